@@ -121,7 +121,7 @@ pub(crate) enum Loosening {
     ExemptNamespace(String),
     FreePath(String),
     Tolerances,
-    ArgoCdNamespace(String),
+    ArgoCdNamespace,
     RequireToken,
 }
 
@@ -131,7 +131,7 @@ pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSe
         (after.mode < before.mode, Loosening::Mode),
         (after.user_prefix != before.user_prefix, Loosening::UserPrefix),
         (before.mode != GateMode::Off && after.has_tolerances() && !before.has_tolerances(), Loosening::Tolerances),
-        (*argocd != before.argocd_namespace && !argocd.is_empty(), Loosening::ArgoCdNamespace(argocd.clone())),
+        (*argocd != before.argocd_namespace && !argocd.is_empty(), Loosening::ArgoCdNamespace),
         (before.require_token && !after.require_token, Loosening::RequireToken),
     ];
     let mut found: BTreeSet<_> = single.into_iter().filter_map(|(is_looser, one)| is_looser.then_some(one)).collect();

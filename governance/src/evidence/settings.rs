@@ -15,6 +15,8 @@ pub(crate) struct GateChange {
     pub cluster: ClusterId,
     pub before: GateSettings,
     pub after: GateSettings,
+    /// The environments to which `before` maps namespaces.
+    pub environments: BTreeSet<Target>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -41,7 +43,13 @@ pub(crate) struct ScheduleRules {
 
 impl GateChange {
     pub(super) fn new(cluster: ClusterId, after: &GateSettings, directory: &Directory) -> Self {
-        Self { cluster, before: directory.gate(cluster).cloned().unwrap_or_default(), after: after.clone() }
+        let [mut before, mut after] = [directory.gate(cluster).cloned().unwrap_or_default(), after.clone()];
+        // A deleted environment stays mapped until the next change, but protects nothing.
+        for settings in [&mut before, &mut after] {
+            settings.namespaces.retain(|_, id| directory.environment(*id).is_some());
+        }
+        let environments = before.namespaces.values().filter_map(|id| directory.environment(*id));
+        Self { cluster, environments: environments.map(Target::for_environment).collect(), before, after }
     }
 }
 

@@ -2,8 +2,8 @@
 
 use crate::changes::cluster_gate::{Loosening, loosenings};
 use crate::evidence::GateChange;
-use crate::ids::ClusterId;
-use crate::resources::GateSettings;
+use crate::ids::{ClusterId, MemberId};
+use crate::resources::{GateSettings, Target};
 use std::collections::BTreeSet;
 
 #[derive(Debug, PartialEq)]
@@ -13,19 +13,22 @@ pub(super) struct GateLoss {
     current: GateSettings,
     /// The loosened settings that this loss is about. Other changes have losses of their own.
     loosened: BTreeSet<Loosening>,
-    /// The settings that reverting the change would loosen.
-    reverse: BTreeSet<Loosening>,
+    /// The environments to which `before` maps namespaces.
+    environments: BTreeSet<Target>,
 }
 
 impl GateLoss {
-    pub fn new(GateChange { cluster, before, after }: GateChange) -> Self {
-        let (loosened, reverse) = (loosenings(&before, &after), loosenings(&after, &before));
-        Self { cluster, before, current: after, loosened, reverse }
+    pub fn new(GateChange { cluster, before, after, environments }: GateChange, loosened: BTreeSet<Loosening>) -> Self {
+        Self { cluster, before, current: after, loosened, environments }
     }
 
-    /// Whether a later change loosens `setting` only by giving it back the value from before this loss.
+    /// Whether a later change gives a setting back its value from before this loss. Only applies to the settings in
+    /// which any change counts as looser, including the way back.
     pub fn is_reverted_by(&self, later: &GateChange, setting: &Loosening) -> bool {
-        self.reverse.contains(setting) && !self.lost_in(&later.after).contains(setting)
+        use Loosening::{ArgoCdNamespace, MappedUser, Namespace, UserPrefix};
+        matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace)
+            && self.loosened.contains(setting)
+            && !self.lost_in(&later.after).contains(setting)
     }
 
     /// Reads a later change of the gate.
@@ -43,9 +46,18 @@ impl GateLoss {
         self.current.clone_from(&later.after);
     }
 
-    /// Edits the earlier and the current settings, to leave out an erased member or a deleted environment.
-    pub fn edit(&mut self, edit: impl Fn(&mut GateSettings)) {
-        [&mut self.before, &mut self.current].into_iter().for_each(edit);
+    /// Reads an erasure, which removes the member's mapped users from every gate.
+    pub fn remove_member(&mut self, member: MemberId) {
+        for settings in [&mut self.before, &mut self.current] {
+            settings.users.retain(|_, mapped| *mapped != member);
+        }
+    }
+
+    /// Reads the deletion of resources. A namespace can't return to a deleted environment.
+    pub fn remove_targets(&mut self, is_deleted: impl Fn(&Target) -> bool) {
+        for deleted in self.environments.iter().filter(|target| is_deleted(target)) {
+            self.before.namespaces.retain(|_, id| Some(*id) != deleted.environment);
+        }
     }
 
     pub fn is_undone(&self) -> bool {

@@ -9,14 +9,14 @@ use crate::action::{Actions, CustomAction};
 use crate::analysis::compare::has_same_rules;
 use crate::analysis::{Change, compare_within};
 use crate::audit::SealedEntry;
-use crate::changes::cluster_gate::{Loosening, loosenings};
+use crate::changes::cluster_gate::loosenings;
 use crate::evaluation::SearchBudget;
 use crate::event::Happening;
 use crate::evidence::{Evidence, FIELD, GateChange, ScheduleChange, StateChange, parse_definition};
 use crate::facts::Facts;
 use crate::ids::{MemberId, TemplateId};
 use crate::policy::{Binding, Mode, Place, Template};
-use crate::resources::{Directory, GateSettings, Target};
+use crate::resources::{Directory, Target};
 use serde::Serialize;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -73,9 +73,7 @@ impl Protection {
             Vec::from_iter(self.read_older_binding(entry, happening).filter(|_| entry.detail.get(FIELD).is_none()));
         for change in &evidence.changes {
             match change {
-                StateChange::Binding(binding) if binding.mode == Mode::Enforce => {
-                    self.restore(entry, |loss| *loss == Loss::Binding(binding.policy, binding.place));
-                }
+                StateChange::Binding(binding) if binding.mode == Mode::Enforce => self.restore_binding(entry, binding),
                 StateChange::Binding(binding) | StateChange::BindingRemoved(binding) if was_enforced(binding) => {
                     losses.push(Loss::Binding(binding.policy, binding.place));
                 }
@@ -114,16 +112,13 @@ impl Protection {
     }
 
     fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange, weakens: bool) -> Option<Loss> {
-        let open = self.revertible(|loss| matches!(loss, Loss::Gate(loss) if loss.cluster == change.cluster));
-        let is_reverted = |setting: &Loosening| {
-            open.iter().any(|loss| matches!(loss, Loss::Gate(loss) if loss.is_reverted_by(change, setting)))
-        };
-        let is_loss = weakens && !loosenings(&change.before, &change.after).iter().all(is_reverted);
+        let mut loosened = loosenings(&change.before, &change.after);
         for (period, loss) in self.gate_losses().filter(|(_, loss)| loss.cluster == change.cluster) {
+            loosened.retain(|setting| period.until.is_some() || !loss.is_reverted_by(change, setting));
             loss.follow(change, weakens);
             period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
         }
-        is_loss.then(|| Loss::Gate(Box::new(GateLoss::new(change.clone()))))
+        (weakens && !loosened.is_empty()).then(|| Loss::Gate(Box::new(GateLoss::new(change.clone(), loosened))))
     }
 
     fn read_schedule(&mut self, entry: &SealedEntry, change: &ScheduleChange, weakens: bool) -> Option<Loss> {
@@ -138,8 +133,8 @@ impl Protection {
         loss.end(entry.at).is_none().then(|| Loss::Schedule(Box::new(loss)))
     }
 
-    /// Returns the open losses of one policy, gate or schedule that can be reverted without starting a period. A change
-    /// that helped to end an earlier period can't, because that loss would return.
+    /// Returns the open losses of one policy or schedule that can be reverted without starting a period. If an earlier
+    /// period ended meanwhile, the revert could bring its loss back.
     fn revertible(&self, is_own: impl Fn(&Loss) -> bool) -> Vec<&Loss> {
         let (mut found, mut latest_end) = (Vec::new(), None);
         for TrackedPeriod { period, loss, .. } in self.periods.iter().filter(|one| is_own(&one.loss)) {
@@ -156,7 +151,6 @@ impl Protection {
             Happening::ProjectDeleted => self.remove_targets(entry, |one| project.is_some() && one.project == project),
             Happening::EnvironmentDeleted => {
                 self.remove_targets(entry, |one| environment.is_some() && one.environment == environment);
-                self.edit_gate_losses(entry, |settings| settings.namespaces.retain(|_, id| Some(*id) != environment));
             }
             Happening::ClusterDeleted => {
                 self.remove_targets(entry, |one| {
@@ -171,7 +165,7 @@ impl Protection {
             }
             Happening::MemberErased { .. } => {
                 let Some(StateChange::Member { id, .. }) = evidence.changes.first() else { return };
-                self.edit_gate_losses(entry, |settings| settings.users.retain(|_, member| member != id));
+                self.edit_gate_losses(entry, |loss| loss.remove_member(*id));
             }
             _ => {}
         }
@@ -179,15 +173,16 @@ impl Protection {
 
     fn remove_targets(&mut self, entry: &SealedEntry, is_deleted: impl Fn(&Target) -> bool) {
         self.schedule_losses().for_each(|(period, loss)| period.until = loss.remove_targets(&is_deleted, entry.at));
+        self.edit_gate_losses(entry, |loss| loss.remove_targets(&is_deleted));
         for tracked in self.periods.iter_mut().filter(|tracked| tracked.target.as_ref().is_some_and(&is_deleted)) {
             tracked.period.until.get_or_insert(entry.at);
             tracked.loss = Loss::Final;
         }
     }
 
-    fn edit_gate_losses(&mut self, entry: &SealedEntry, edit: impl Fn(&mut GateSettings)) {
+    fn edit_gate_losses(&mut self, entry: &SealedEntry, edit: impl Fn(&mut GateLoss)) {
         for (period, loss) in self.gate_losses() {
-            loss.edit(&edit);
+            edit(loss);
             period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
         }
     }
@@ -265,6 +260,24 @@ impl Protection {
                 self.older_bindings.extract_if(.., |(policy, _)| policy == subject).last().map(|_| Loss::Final)
             }
             _ => None,
+        }
+    }
+
+    /// Ends the periods of a policy's bindings at or within the place of this one.
+    fn restore_binding(&mut self, entry: &SealedEntry, binding: &Binding) {
+        let is_within = |target: Target| match binding.place {
+            Place::Organization => true,
+            Place::Project(id) => target.project == Some(id),
+            Place::Cluster(id) => target.cluster == Some(id),
+            Place::Environment(id) => target.environment == Some(id),
+        };
+        for TrackedPeriod { period, target, loss, .. } in &mut self.periods {
+            if let Loss::Binding(policy, place) = *loss
+                && policy == binding.policy
+                && (place == binding.place || target.is_some_and(is_within))
+            {
+                period.until.get_or_insert(entry.at);
+            }
         }
     }
 

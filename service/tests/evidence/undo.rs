@@ -14,7 +14,7 @@ use governance::samples::noon;
 use serde_json::{Value, json};
 use service::directory::{clusters, environments, erasure, projects};
 use service::page::PageRequest;
-use service::{actions, audit, bindings, policies, schedules};
+use service::{actions, audit, bindings, policies, requests, schedules};
 
 /// Returns the minutes after noon at which each period began and ended.
 async fn periods(world: &World, cast: &SampleOrganization) -> Vec<(i64, Option<i64>)> {
@@ -102,11 +102,52 @@ async fn revert_starts_a_period_only_if_it_brings_an_earlier_one_back() {
     assert_eq!(gate_periods(&changes).await, [(1, Some(3)), (2, Some(4)), (4, None)]);
     let (one, two) =
         (json!({ "bob": "ana@example.com" }), json!({ "bob": "ana@example.com", "eve": "bo@example.com" }));
-    let changes = [one, two, json!({})].map(|users| json!({ "users": users }));
+    let changes = [one, two.clone(), json!({})].map(|users| json!({ "users": users }));
     assert_eq!(gate_periods(&changes).await, [(1, Some(3)), (2, Some(3))]);
+    let changes = [json!({ "bob": "ana@example.com" }), two, json!({ "eve": "bo@example.com" }), json!({})];
+    assert_eq!(gate_periods(&changes.map(|users| json!({ "users": users }))).await, [(1, Some(3)), (2, Some(4))]);
     let days: [&[u32]; 4] = [&[10, 11], &[11], &[10], &[11]];
     let found = schedule_periods(&days.map(|days| ("Freeze", "enforce", days))).await;
     assert_eq!(found, [(1, Some(2)), (2, Some(3)), (3, None), (3, None)]);
+}
+
+#[tokio::test]
+async fn unmapping_is_a_loss_although_the_mapping_came_with_an_exception() {
+    let changes = [
+        json!({ "namespaces": { "shop": "api/production" }, "trustedUsers": ["ci"] }),
+        json!({ "namespaces": {} }),
+        json!({ "trustedUsers": [] }),
+    ];
+    assert_eq!(gate_periods(&changes).await, [(1, Some(3)), (2, None)]);
+}
+
+#[tokio::test]
+async fn namespaces_of_a_deleted_project_are_no_loss() {
+    let gate = open_gate().await;
+    let (world, cast) = (&gate.world, &gate.cast);
+    gate.change(json!({ "namespaces": { "shop": "api/production", "test": "api/staging" } })).await.unwrap();
+    gate.change(json!({ "namespaces": { "test": "api/staging" } })).await.unwrap();
+    world.clock.advance(TimeDelta::minutes(1));
+    let deletion = body(json!({ "action": "project.delete", "target": { "project": "api" }, "reason": "Retired" }));
+    requests::open(&world.system, &cast.di, deletion, None).await.unwrap();
+    gate.change(json!({ "namespaces": {} })).await.unwrap();
+    assert_eq!(periods(world, cast).await, [(0, Some(1))]);
+}
+
+#[tokio::test]
+async fn policy_binding_is_restored_by_a_wider_one() {
+    let (world, cast) = world_with_cast().await;
+    let (system, di) = (&world.system, &cast.di);
+    let policy = |scope| json!({ "name": "Deploys", "scope": scope, "actions": ["release.deploy"] });
+    let id = policies::create(system, di, &body(policy("environment")), None).await.unwrap().id;
+    bindings::bind(system, di, &body(json!({ "policy": id, "environment": "api/production" })), "", None)
+        .await
+        .unwrap();
+    bindings::unbind(system, di, first_binding(&world, &cast).await.1, "").await.unwrap();
+    policies::save(system, di, id, &body(json!({ "policy": policy("project") }))).await.unwrap();
+    world.clock.advance(TimeDelta::minutes(1));
+    bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
+    assert_eq!(periods(&world, &cast).await, [(0, Some(1))]);
 }
 
 async fn rename_api(world: &World, cast: &SampleOrganization) {
@@ -124,7 +165,7 @@ async fn namespace_is_restored_although_its_project_was_renamed() {
         gate.world.clock.advance(TimeDelta::minutes(1));
         gate.change(json!({ "namespaces": { "shop": environment } })).await.unwrap();
     }
-    assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(2)), (2, None)]);
+    assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(2))]);
 }
 
 #[tokio::test]
@@ -176,7 +217,7 @@ async fn first_binding(world: &World, cast: &SampleOrganization) -> (TemplateId,
 }
 
 #[tokio::test]
-async fn policy_is_restored_in_test_mode_and_weakened_by_reverting_a_stronger_version() {
+async fn policy_is_restored_in_test_mode_and_by_a_revert() {
     let scene = break_glass_fixture().await;
     let (world, cast) = (&scene.world, &scene.cast);
     let (policy, binding) = first_binding(world, cast).await;
@@ -193,10 +234,11 @@ async fn policy_is_restored_in_test_mode_and_weakened_by_reverting_a_stronger_ve
     save(1, "SRE").await;
     save(3, "SRE").await;
     set_mode(Mode::Enforce).await;
-    save(3, "platform").await;
+    scene.advance_minutes(1);
+    let both = |body: &mut PolicyBody| body.quorum.required_team_ids = vec!["security".into()];
+    scene.save_gate(policy, both).await.unwrap();
     save(3, "SRE").await;
-    // The only tech lead is in SRE, so requiring platform is stronger, and going back is weaker.
-    assert_eq!(periods(world, cast).await, [(0, Some(2)), (1, Some(2)), (4, None)]);
+    assert_eq!(periods(world, cast).await, [(0, Some(2)), (1, Some(2)), (3, Some(4))]);
 }
 
 #[tokio::test]

@@ -22,13 +22,21 @@ impl GateLoss {
         Self { cluster, before, current: after, loosened, environments }
     }
 
-    /// Whether a later change gives a setting back its value from before this loss. Only applies to the settings in
-    /// which any change counts as looser, including the way back.
-    pub fn is_reverted_by(&self, later: &GateChange, setting: &Loosening) -> bool {
+    /// Returns the settings to which a later change gives back their values from before this loss. Considers only those
+    /// in which any change counts as looser, including the way back.
+    pub fn reverted_by(&self, later: &GateChange) -> impl Iterator<Item = Loosening> {
         use Loosening::{ArgoCdNamespace, MappedUser, Namespace, UserPrefix};
-        matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace)
-            && self.loosened.contains(setting)
-            && !self.lost_in(&later.after).contains(setting)
+        let still_lost = self.lost_in(&later.after);
+        self.lost_in(&later.before).into_iter().filter(move |setting| {
+            matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace)
+                && self.loosened.contains(setting)
+                && !still_lost.contains(setting)
+        })
+    }
+
+    /// Stops following settings that are back at their values from before an earlier loss.
+    pub fn remove_settings(&mut self, reverted: &BTreeSet<Loosening>) {
+        self.loosened.retain(|setting| !reverted.contains(setting));
     }
 
     /// Reads a later change of the gate.
@@ -56,7 +64,9 @@ impl GateLoss {
     /// Reads the deletion of resources. A namespace can't return to a deleted environment.
     pub fn remove_targets(&mut self, is_deleted: impl Fn(&Target) -> bool) {
         for deleted in self.environments.iter().filter(|target| is_deleted(target)) {
-            self.before.namespaces.retain(|_, id| Some(*id) != deleted.environment);
+            for (name, _) in self.before.namespaces.extract_if(.., |_, id| Some(*id) == deleted.environment) {
+                self.loosened.remove(&Loosening::Namespace(name));
+            }
         }
     }
 

@@ -112,12 +112,17 @@ impl Protection {
     }
 
     fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange, weakens: bool) -> Option<Loss> {
-        let mut loosened = loosenings(&change.before, &change.after);
+        let mut reverted = BTreeSet::new();
         for (period, loss) in self.gate_losses().filter(|(_, loss)| loss.cluster == change.cluster) {
-            loosened.retain(|setting| period.until.is_some() || !loss.is_reverted_by(change, setting));
+            if period.until.is_none() {
+                loss.remove_settings(&reverted);
+                reverted.extend(loss.reverted_by(change));
+            }
             loss.follow(change, weakens);
             period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
         }
+        let mut loosened = loosenings(&change.before, &change.after);
+        loosened.retain(|setting| !reverted.contains(setting));
         (weakens && !loosened.is_empty()).then(|| Loss::Gate(Box::new(GateLoss::new(change.clone(), loosened))))
     }
 

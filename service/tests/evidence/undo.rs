@@ -91,6 +91,10 @@ async fn exception_that_returns_with_the_mode_was_never_undone() {
     ];
     assert_eq!(gate_periods(&changes[..3]).await, [(1, Some(3)), (2, None)]);
     assert_eq!(gate_periods(&changes).await, [(1, None), (2, Some(4))]);
+    let (mapped, unmapped) = (json!({ "namespaces": { "shop": "api/production" } }), json!({ "namespaces": {} }));
+    let enforce = json!({ "mode": "enforce", "namespaces": {} });
+    let changes = [mapped.clone(), unmapped, json!({ "mode": "observe" }), mapped, enforce];
+    assert_eq!(gate_periods(&changes).await, [(2, None), (3, Some(5))]);
 }
 
 #[tokio::test]
@@ -148,6 +152,14 @@ async fn policy_binding_is_restored_by_a_wider_one() {
     world.clock.advance(TimeDelta::minutes(1));
     bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
     assert_eq!(periods(&world, &cast).await, [(0, Some(1))]);
+}
+
+#[tokio::test]
+async fn original_mapping_ends_the_periods_of_all_later_ones() {
+    let map = |environment: &str| json!({ "namespaces": { "shop": environment } });
+    let (production, staging) = (map("api/production"), map("api/staging"));
+    let changes = [production.clone(), staging.clone(), json!({ "namespaces": {} }), production, staging];
+    assert_eq!(gate_periods(&changes).await, [(2, Some(4)), (3, Some(4)), (5, None)]);
 }
 
 async fn rename_api(world: &World, cast: &SampleOrganization) {

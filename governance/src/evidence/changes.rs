@@ -136,10 +136,10 @@ impl Evidence {
                 self.gate = Some(Box::new(GateChange::new(cluster, settings, &facts.directory)));
             }
             Change::SaveSchedule { ref next } => {
-                self.schedule = ScheduleChange::new(next.id, Some(next), facts).map(Box::new);
+                self.schedule = Some(Box::new(ScheduleChange::new(next.id, Some(next), facts)));
             }
             Change::ArchiveSchedule { schedule } => {
-                self.schedule = ScheduleChange::new(schedule, None, facts).map(Box::new);
+                self.schedule = Some(Box::new(ScheduleChange::new(schedule, None, facts)));
             }
             _ => {}
         }

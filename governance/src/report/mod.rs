@@ -135,6 +135,9 @@ impl LogState {
         if let Some(happening) = &happening {
             self.protection.read(entry, happening, &evidence, &self.history);
         }
+        if entry.request.is_some() && self.history.is_organization_wide(&evidence) {
+            self.requests.mark_organization_wide(entry);
+        }
         evidence.changes.drain(..).for_each(|change| self.history.apply(change, entry.at));
         if let Some(happening) = &happening {
             self.history.read(entry, happening);

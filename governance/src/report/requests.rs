@@ -144,6 +144,14 @@ impl Requests {
         }
     }
 
+    /// Makes the event's request count for every resource.
+    pub fn mark_organization_wide(&mut self, entry: &SealedEntry) {
+        if let Some(position) = entry.request.and_then(|id| self.positions.get(&id)) {
+            let subject = &mut self.all[*position].subject;
+            *subject = self.subjects.share(subject.organization_wide());
+        }
+    }
+
     /// Whether the request with this number is starting a break-glass session for `holder`, and has failed no check.
     pub fn is_starting_session(&self, number: u64, holder: Option<MemberId>) -> bool {
         self.all.iter().rfind(|request| request.number == number).is_some_and(|request| {

@@ -36,13 +36,15 @@ impl Default for Selection {
 }
 
 /// A request's action and target.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subject {
     pub action: Option<Action>,
     pub target: String,
     resources: Vec<Resource>,
     /// Whether the request is too old to say which environments its cluster or its policy change concerned.
     has_unknown_environment: bool,
+    /// Whether the request changed what is bound to the organization. Its opening lists only resources with environments.
+    is_organization_wide: bool,
 }
 
 /// A resource with its name at the opening, as far as the log has them.
@@ -59,7 +61,13 @@ impl Subject {
             .into_iter()
             .flat_map(|(scope, all)| all.iter().map(move |one| (scope, Some(one.id), Some(one.name.clone()))));
         let resources = environments.chain(others).collect();
-        Self { action: Some(opening.action), target: opening.target.clone(), resources, has_unknown_environment: false }
+        Self {
+            action: Some(opening.action),
+            target: opening.target.clone(),
+            resources,
+            has_unknown_environment: false,
+            is_organization_wide: false,
+        }
     }
 
     /// Reads the names of a request without evidence from its subject, such as "api / production on eu-1".
@@ -84,7 +92,11 @@ impl Subject {
         let resources = resources.map(|(scope, id, name)| (scope, id, name.map(str::to_owned))).collect();
         let has_unknown_environment =
             ids.environment.is_none() && (ids.cluster.is_some() || action == Some(Action::EnvironmentPolicyUpdate));
-        Self { action, target: target.to_owned(), resources, has_unknown_environment }
+        Self { action, target: target.to_owned(), resources, has_unknown_environment, is_organization_wide: false }
+    }
+
+    pub fn organization_wide(&self) -> Self {
+        Self { is_organization_wide: true, ..self.clone() }
     }
 }
 
@@ -116,13 +128,15 @@ impl Selection {
             };
             let ids: BTreeSet<Uuid> =
                 known().filter(|resource| is_named(resource)).filter_map(|resource| resource.1).collect();
+            let is_known = known().any(is_named);
             selected.retain(|subject| {
                 let is_selected =
                     |resource: &Resource| is_named(resource) || resource.1.is_some_and(|id| ids.contains(&id));
                 subject.resources.iter().any(is_selected)
+                    || (subject.is_organization_wide && is_known)
                     || (scope == Scope::Environment && subject.has_unknown_environment)
             });
-            if !known().any(is_named) {
+            if !is_known {
                 let meant = nearest(text, known().filter_map(|resource| resource.2.as_deref()));
                 let advice = meant.map(|name| format!(" {}", t!(analysis.did_you_mean, name))).unwrap_or_default();
                 warnings.push(t!(report.unknown_target, scope, name = text) + &advice);

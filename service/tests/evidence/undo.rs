@@ -9,7 +9,7 @@ use governance::Mode;
 use governance::action::ActionBody;
 use governance::ids::{BindingId, ScheduleId, TemplateId};
 use governance::policy::PolicyBody;
-use governance::report::ReportFormat;
+use governance::report::{ReportFormat, Selection};
 use governance::samples::noon;
 use serde_json::{Value, json};
 use service::directory::{clusters, environments, erasure, projects};
@@ -160,6 +160,29 @@ async fn original_mapping_ends_the_periods_of_all_later_ones() {
     let (production, staging) = (map("api/production"), map("api/staging"));
     let changes = [production.clone(), staging.clone(), json!({ "namespaces": {} }), production, staging];
     assert_eq!(gate_periods(&changes).await, [(2, Some(4)), (3, Some(4)), (5, None)]);
+}
+
+#[tokio::test]
+async fn change_for_the_whole_organization_counts_for_a_cluster_without_environments() {
+    let (world, cast) = world_with_cast().await;
+    let (system, di) = (&world.system, &cast.di);
+    clusters::create(system, di, body(json!({ "slug": "lab", "name": "Lab" })), None).await.unwrap();
+    let restart = body(json!({ "action": "cluster.restart", "target": { "cluster": "lab" } }));
+    requests::open(system, di, restart, None).await.unwrap();
+    let policy = body(json!({ "name": "All", "scope": "organization", "actions": ["release.deploy"] }));
+    let id = policies::create(system, di, &policy, None).await.unwrap().id;
+    bindings::bind(system, di, &body(json!({ "policy": id, "organization": true })), "", None).await.unwrap();
+    for (name, bindings) in [("Here", at("api/production", "enforce")), ("All", json!([{ "organization": true }]))] {
+        let mut schedule = closing(&[(8, 18)], bindings);
+        schedule["schedule"]["name"] = name.into();
+        schedules::create(system, di, &body(schedule)).await.unwrap();
+    }
+    let mut selection = Selection::default();
+    selection.cluster = Some("lab".into());
+    let report = audit::report(system, di, selection).await.unwrap().report;
+    let changes = Vec::from_iter(report.rows().flat_map(|row| row.changes));
+    let bound = "policy All: bound the policy to the organization (enforce)";
+    assert_eq!(changes, [bound, "schedule All: created the schedule"]);
 }
 
 async fn rename_api(world: &World, cast: &SampleOrganization) {

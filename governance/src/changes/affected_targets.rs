@@ -12,33 +12,7 @@ impl ChangeSet {
     /// These are the environments within each resource where a changed policy is bound, or where a binding changes. A
     /// resource without environments counts as a target itself. Saving an identical version affects nothing.
     pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
-        let set = &facts.policies;
-        let place_of = |id| set.bindings.iter().find(|known| known.id == id).map(|known| known.place);
-        let places = |change: &Change| -> Vec<Place> {
-            match change {
-                Change::Create { .. }
-                | Change::CreateAction { .. }
-                | Change::ChangeAction { .. }
-                | Change::ArchiveAction { .. }
-                | Change::RestoreAction { .. }
-                | Change::SetGate { .. } => Vec::new(),
-                Change::Save { policy, template, .. }
-                    if set.policy(*policy).is_some_and(|known| known.template == *template) =>
-                {
-                    Vec::new()
-                }
-                Change::Save { policy, .. } | Change::Archive { policy } => {
-                    set.bindings_of(*policy).map(|binding| binding.place).collect()
-                }
-                Change::SaveSchedule { next } => affected_places(next.id, Some(next), facts),
-                Change::ArchiveSchedule { schedule } => affected_places(*schedule, None, facts),
-                Change::Bind { place, .. } => vec![*place],
-                Change::SetMode { binding, .. } | Change::Unbind { binding } => {
-                    place_of(*binding).into_iter().collect()
-                }
-            }
-        };
-        let places: BTreeSet<Place> = self.changes.iter().flat_map(places).collect();
+        let places: BTreeSet<Place> = self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
         let behind_gates = self.changes.iter().flat_map(|change| match change {
             Change::SetGate { cluster, settings, .. } => {
                 super::cluster_gate::affected_targets(*cluster, settings, &facts.directory)
@@ -46,6 +20,34 @@ impl ChangeSet {
             _ => BTreeSet::new(),
         });
         places.iter().flat_map(|place| targets_within(place, &facts.directory)).chain(behind_gates).collect()
+    }
+}
+
+impl Change {
+    /// Returns the places whose rules the change affects, other than through a gate.
+    pub(crate) fn affected_places(&self, facts: &Facts) -> Vec<Place> {
+        let set = &facts.policies;
+        let place_of = |id| set.bindings.iter().find(|known| known.id == id).map(|known| known.place);
+        match self {
+            Change::Create { .. }
+            | Change::CreateAction { .. }
+            | Change::ChangeAction { .. }
+            | Change::ArchiveAction { .. }
+            | Change::RestoreAction { .. }
+            | Change::SetGate { .. } => Vec::new(),
+            Change::Save { policy, template, .. }
+                if set.policy(*policy).is_some_and(|known| known.template == *template) =>
+            {
+                Vec::new()
+            }
+            Change::Save { policy, .. } | Change::Archive { policy } => {
+                set.bindings_of(*policy).map(|binding| binding.place).collect()
+            }
+            Change::SaveSchedule { next } => affected_places(next.id, Some(next), facts),
+            Change::ArchiveSchedule { schedule } => affected_places(*schedule, None, facts),
+            Change::Bind { place, .. } => vec![*place],
+            Change::SetMode { binding, .. } | Change::Unbind { binding } => place_of(*binding).into_iter().collect(),
+        }
     }
 }
 

@@ -9,7 +9,7 @@ use crate::facts::Facts;
 use crate::grants::{Resource, ResourceAccess};
 use crate::ids::{BindingId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{OrgRole, Permission};
-use crate::policy::{Binding, Change, ChangeSet, Template};
+use crate::policy::{Binding, Change, ChangeSet, Place, Template};
 use crate::policy_file::Planned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -108,7 +108,8 @@ impl Evidence {
         let for_change = |(change, planned): (&Change, Option<Planned>)| {
             // Examples name people who have nothing to do with the change.
             let summary = planned.map(|planned| Planned { examples: Vec::new(), ..planned });
-            let mut evidence = Self { summary, ..Self::default() };
+            let organization_wide = change.affected_places(facts).contains(&Place::Organization);
+            let mut evidence = Self { organization_wide, summary, ..Self::default() };
             evidence.change_policies(change, facts);
             evidence
         };
@@ -136,10 +137,10 @@ impl Evidence {
                 self.gate = Some(Box::new(GateChange::new(cluster, settings, &facts.directory)));
             }
             Change::SaveSchedule { ref next } => {
-                self.schedule = Some(Box::new(ScheduleChange::new(next.id, Some(next), facts)));
+                self.schedule = ScheduleChange::new(next.id, Some(next), facts).map(Box::new);
             }
             Change::ArchiveSchedule { schedule } => {
-                self.schedule = Some(Box::new(ScheduleChange::new(schedule, None, facts)));
+                self.schedule = ScheduleChange::new(schedule, None, facts).map(Box::new);
             }
             _ => {}
         }

@@ -86,6 +86,9 @@ pub struct Evidence {
     pub(crate) gate: Option<Box<GateChange>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schedule: Option<Box<ScheduleChange>>,
+    /// Whether a change of a policy, a binding or a schedule affects the rules of the whole organization.
+    #[serde(rename = "organizationWide", default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) organization_wide: bool,
     /// A policy change in words.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) summary: Option<Planned>,

@@ -54,23 +54,21 @@ impl GateChange {
 }
 
 impl ScheduleChange {
-    /// `next` is `None` if the schedule is archived.
-    pub(super) fn new(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Self {
+    /// Returns `None` for a new schedule. `next` is `None` if the schedule is archived.
+    pub(super) fn new(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Option<Self> {
         let directory = &facts.directory;
-        let current = directory.schedule(id);
-        let [before, after] =
-            [current, next].map(|bound| bound.map(|bound| ScheduleRules::new(bound, directory)).unwrap_or_default());
+        let current = directory.schedule(id)?;
+        let after = next.map(|next| ScheduleRules::new(next, directory)).unwrap_or_default();
         let is_enforced = |one: &Target| next.and_then(|next| next.mode_at(&[*one], directory)) == Some(Mode::Enforce);
         let is_everywhere = after.targets.contains(&Target::ORGANIZATION);
         let environments = directory.environments().map(Target::for_environment);
-        let is_named = |bound: &BoundSchedule| facts.policies.applying_during(&bound.schedule.name).next().is_some();
-        Self {
+        Some(Self {
             id,
-            before,
+            before: ScheduleRules::new(current, directory),
             after,
             environments: environments.filter(|one| !is_everywhere && is_enforced(one)).collect(),
-            named_by_policy: current.is_some_and(is_named),
-        }
+            named_by_policy: facts.policies.applying_during(&current.schedule.name).next().is_some(),
+        })
     }
 }
 

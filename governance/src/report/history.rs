@@ -4,12 +4,11 @@ use crate::Timestamp;
 use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::event::{DelegationRef, Happening};
-use crate::evidence::{CHANGE_KINDS, Evidence, FIELD, ROLLING_UPGRADE_DURATION, StateChange, parse_definition};
+use crate::evidence::{CHANGE_KINDS, FIELD, ROLLING_UPGRADE_DURATION, StateChange, parse_definition};
 use crate::grants::{AccessByResource, AccessScope};
 use crate::ids::{BindingId, BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{Member, OrgRole, Roster, Team};
 use crate::policy::{Approval, Binding, Policy};
-use crate::resources::{Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) type PolicyVersion = (TemplateId, u32);
@@ -118,18 +117,6 @@ impl History {
             }
             _ => {}
         }
-    }
-
-    /// Whether an event changes a policy, a binding or a schedule that covers the whole organization.
-    pub fn is_organization_wide(&self, evidence: &Evidence) -> bool {
-        let is_wide = |binding: &Binding| binding.place == Place::Organization;
-        let mut sides = evidence.schedule.iter().flat_map(|change| [&change.before, &change.after]);
-        sides.any(|rules| rules.targets.contains(&Target::ORGANIZATION))
-            || evidence.changes.iter().any(|change| match change {
-                StateChange::Binding(binding) | StateChange::BindingRemoved(binding) => is_wide(binding),
-                StateChange::Policy { id, .. } => self.bindings.values().any(|one| one.policy == *id && is_wide(one)),
-                _ => false,
-            })
     }
 
     pub fn is_upgrading(&self) -> bool {

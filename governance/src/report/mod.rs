@@ -135,7 +135,7 @@ impl LogState {
         if let Some(happening) = &happening {
             self.protection.read(entry, happening, &evidence, &self.history);
         }
-        if entry.request.is_some() && self.history.is_organization_wide(&evidence) {
+        if evidence.organization_wide {
             self.requests.mark_organization_wide(entry);
         }
         evidence.changes.drain(..).for_each(|change| self.history.apply(change, entry.at));

@@ -200,7 +200,7 @@ impl Report {
 
     fn weaker_section(&self) -> Section<'_> {
         let cells = |period: &WeakerPeriod| {
-            let until = period.until.map_or_else(|| t!(report.still_weaker).to_owned(), |at| self.time(at));
+            let until = period.until.map_or_else(|| t!(report.not_ended).to_owned(), |at| self.time(at));
             (vec![capital(&period.change), self.time(period.from), until, period.by.clone()], None)
         };
         Section {

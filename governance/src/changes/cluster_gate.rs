@@ -110,7 +110,7 @@ pub(crate) fn is_looser(before: &GateSettings, after: &GateSettings) -> bool {
 }
 
 /// A setting of a gate that can let more pass than before.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Loosening {
     Mode,
     Namespace(String),

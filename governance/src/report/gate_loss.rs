@@ -11,47 +11,55 @@ pub(super) struct GateLoss {
     pub cluster: ClusterId,
     before: GateSettings,
     current: GateSettings,
-    /// The loosened settings that this loss is about. Other changes have losses of their own.
+    /// The settings that the change loosened, and that aren't back yet.
     loosened: BTreeSet<Loosening>,
+    /// The settings that earlier changes had left loosened. `before` is no standard for them.
+    already_loosened: BTreeSet<Loosening>,
     /// The environments to which `before` maps namespaces.
     environments: BTreeSet<Target>,
 }
 
 impl GateLoss {
-    pub fn new(GateChange { cluster, before, after, environments }: GateChange, loosened: BTreeSet<Loosening>) -> Self {
-        Self { cluster, before, current: after, loosened, environments }
+    /// Applies a change to the gate's open losses, which are sorted oldest first. Returns its own loss, if it has one.
+    pub fn read(change: &GateChange, open: Vec<&mut Self>) -> Option<Self> {
+        let GateChange { cluster, mut before, after, environments } = change.clone();
+        let lowered = open.iter().find(|loss| loss.loosened.contains(&Loosening::Mode));
+        // Exceptions that come with a stricter mode than the gate had take nothing away.
+        let is_stricter = after.mode > lowered.map_or(before.mode, |loss| loss.before.mode);
+        before.mode = before.mode.max(after.mode);
+        let mut loosened = loosenings(&before, &after);
+        // What was only tried in a lower mode is no loss.
+        if let Some(lowered) = lowered {
+            let lost = lowered.lost_in(&after);
+            loosened.retain(|setting| lost.contains(setting) || lowered.already_loosened.contains(setting));
+        }
+        let already_loosened = open.iter().flat_map(|loss| &loss.loosened).cloned().collect();
+        let mut reverted = BTreeSet::new();
+        for loss in open {
+            // A setting that is back at its value from before an earlier loss is no loss for later ones.
+            loss.loosened.retain(|setting| !reverted.contains(setting));
+            reverted.extend(loss.follow(change));
+        }
+        loosened.retain(|setting| !reverted.contains(setting));
+        let loss = Self { cluster, before, current: after, loosened, already_loosened, environments };
+        (!is_stricter && !loss.is_undone()).then_some(loss)
     }
 
-    /// Returns the settings to which a later change gives back their values from before this loss. Considers only those
-    /// in which any change counts as looser, including the way back.
-    pub fn reverted_by(&self, later: &GateChange) -> impl Iterator<Item = Loosening> {
+    /// Reads a later change. Returns the settings that it restores, of those in which the way back counts as looser too.
+    fn follow(&mut self, later: &GateChange) -> impl Iterator<Item = Loosening> {
         use Loosening::{ArgoCdNamespace, MappedUser, Namespace, UserPrefix};
-        let still_lost = self.lost_in(&later.after);
-        self.lost_in(&later.before).into_iter().filter(move |setting| {
-            matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace)
-                && self.loosened.contains(setting)
-                && !still_lost.contains(setting)
-        })
-    }
-
-    /// Stops following settings that are back at their values from before an earlier loss.
-    pub fn remove_settings(&mut self, reverted: &BTreeSet<Loosening>) {
-        self.loosened.retain(|setting| !reverted.contains(setting));
-    }
-
-    /// Reads a later change of the gate.
-    pub fn follow(&mut self, later: &GateChange, weakens: bool) {
-        let (recorded, found) = (self.lost_in(&self.current), self.lost_in(&later.before));
         // An erasure replaces a user's name in earlier events, although the gate still trusts that user.
-        if !self.loosened.intersection(&recorded).all(|setting| found.contains(setting)) {
+        if !self.loosened.is_subset(&self.lost_in(&later.before)) {
             self.loosened.extend(loosenings(&self.current, &later.before));
         }
-        // Exceptions that come with a stricter mode have no loss of their own.
-        if self.loosened.contains(&Loosening::Mode) && self.is_mode_lower() && !weakens {
-            let lost = self.lost_in(&later.after);
-            self.loosened.extend(lost.into_iter().filter(|setting| !found.contains(setting)));
-        }
         self.current.clone_from(&later.after);
+        let restored = self.remove_restored().into_iter();
+        restored.filter(|setting| matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace))
+    }
+
+    fn remove_restored(&mut self) -> Vec<Loosening> {
+        let lost = self.lost_in(&self.current);
+        self.loosened.extract_if(.., |setting| !lost.contains(setting)).collect()
     }
 
     /// Reads an erasure, which removes the member's mapped users from every gate.
@@ -59,6 +67,7 @@ impl GateLoss {
         for settings in [&mut self.before, &mut self.current] {
             settings.users.retain(|_, mapped| *mapped != member);
         }
+        self.remove_restored();
     }
 
     /// Reads the deletion of resources. A namespace can't return to a deleted environment.
@@ -71,15 +80,54 @@ impl GateLoss {
     }
 
     pub fn is_undone(&self) -> bool {
-        self.loosened.is_disjoint(&self.lost_in(&self.current))
-    }
-
-    /// Whether the gate is in a lower mode than before. An undone loss can then return with the mode.
-    pub fn is_mode_lower(&self) -> bool {
-        self.current.mode < self.before.mode
+        self.loosened.is_empty()
     }
 
     fn lost_in(&self, settings: &GateSettings) -> BTreeSet<Loosening> {
         loosenings(&self.before, settings)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::resources::GateMode;
+    use crate::samples::{ANA, BO, EU_1, PRODUCTION, STAGING};
+    use proptest::prelude::*;
+    use proptest::sample::select;
+
+    fn settings() -> impl Strategy<Value = GateSettings> {
+        let mode = select(vec![GateMode::Off, GateMode::Observe, GateMode::Enforce]);
+        let environment = select(vec![Some(PRODUCTION), Some(PRODUCTION), Some(STAGING), None]);
+        let member = select(vec![None, None, Some(ANA), Some(BO)]);
+        let flags = [prop::bool::weighted(0.3), prop::bool::weighted(0.5)];
+        (mode, environment, member, flags).prop_map(|(mode, environment, member, [is_trusted, require_token])| {
+            GateSettings {
+                mode,
+                namespaces: environment.into_iter().map(|id| ("shop".into(), id)).collect(),
+                users: member.into_iter().map(|id| ("bob".into(), id)).collect(),
+                trusted_users: is_trusted.then(|| "eve".into()).into_iter().collect(),
+                require_token,
+                ..GateSettings::default()
+            }
+        })
+    }
+
+    proptest! {
+        #[test]
+        fn loss_is_open_exactly_while_less_is_enforced_than_before(saves in prop::collection::vec(settings(), 40)) {
+            let namespaces = [("shop".into(), PRODUCTION)].into();
+            let mut strictest = GateSettings { mode: GateMode::Enforce, namespaces, ..GateSettings::default() };
+            let (mut before, mut open) = (strictest.clone(), Vec::new());
+            for after in saves {
+                strictest.require_token |= after.require_token && after.mode == GateMode::Enforce;
+                let change = GateChange { cluster: EU_1, before, after, environments: BTreeSet::new() };
+                let loss = GateLoss::read(&change, open.iter_mut().collect());
+                open.retain(|loss| !loss.is_undone());
+                open.extend(loss);
+                prop_assert_eq!(open.is_empty(), loosenings(&strictest, &change.after).is_empty());
+                before = change.after;
+            }
+        }
     }
 }

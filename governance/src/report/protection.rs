@@ -9,7 +9,6 @@ use crate::action::{Actions, CustomAction};
 use crate::analysis::compare::has_same_rules;
 use crate::analysis::{Change, compare_within};
 use crate::audit::SealedEntry;
-use crate::changes::cluster_gate::loosenings;
 use crate::evaluation::SearchBudget;
 use crate::event::Happening;
 use crate::evidence::{Evidence, FIELD, GateChange, ScheduleChange, StateChange, parse_definition};
@@ -30,7 +29,7 @@ pub struct WeakerPeriod {
     /// The sequence number of the event that weakened protection.
     pub event: u64,
     pub from: Timestamp,
-    /// `None` if protection is still weaker at the end of the log.
+    /// `None` if the period hasn't ended at the end of the log.
     pub until: Option<Timestamp>,
     pub change: String,
     pub by: String,
@@ -87,7 +86,7 @@ impl Protection {
             }
         }
         self.read_removal(entry, happening, evidence);
-        losses.extend(evidence.gate.as_ref().and_then(|change| self.read_gate(entry, change, evidence.weakens())));
+        losses.extend(evidence.gate.as_ref().and_then(|change| self.read_gate(entry, change)));
         losses.extend(
             evidence.schedule.as_ref().and_then(|change| self.read_schedule(entry, change, evidence.weakens())),
         );
@@ -111,19 +110,11 @@ impl Protection {
         }
     }
 
-    fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange, weakens: bool) -> Option<Loss> {
-        let mut reverted = BTreeSet::new();
-        for (period, loss) in self.gate_losses().filter(|(_, loss)| loss.cluster == change.cluster) {
-            if period.until.is_none() {
-                loss.remove_settings(&reverted);
-                reverted.extend(loss.reverted_by(change));
-            }
-            loss.follow(change, weakens);
-            period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
-        }
-        let mut loosened = loosenings(&change.before, &change.after);
-        loosened.retain(|setting| !reverted.contains(setting));
-        (weakens && !loosened.is_empty()).then(|| Loss::Gate(Box::new(GateLoss::new(change.clone(), loosened))))
+    fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange) -> Option<Loss> {
+        let open = self.gate_losses().filter(|loss| loss.cluster == change.cluster);
+        let loss = GateLoss::read(change, open.collect());
+        self.restore_gates(entry);
+        loss.map(|loss| Loss::Gate(Box::new(loss)))
     }
 
     fn read_schedule(&mut self, entry: &SealedEntry, change: &ScheduleChange, weakens: bool) -> Option<Loss> {
@@ -170,7 +161,8 @@ impl Protection {
             }
             Happening::MemberErased { .. } => {
                 let Some(StateChange::Member { id, .. }) = evidence.changes.first() else { return };
-                self.edit_gate_losses(entry, |loss| loss.remove_member(*id));
+                self.gate_losses().for_each(|loss| loss.remove_member(*id));
+                self.restore_gates(entry);
             }
             _ => {}
         }
@@ -178,24 +170,22 @@ impl Protection {
 
     fn remove_targets(&mut self, entry: &SealedEntry, is_deleted: impl Fn(&Target) -> bool) {
         self.schedule_losses().for_each(|(period, loss)| period.until = loss.remove_targets(&is_deleted, entry.at));
-        self.edit_gate_losses(entry, |loss| loss.remove_targets(&is_deleted));
+        self.gate_losses().for_each(|loss| loss.remove_targets(&is_deleted));
+        self.restore_gates(entry);
         for tracked in self.periods.iter_mut().filter(|tracked| tracked.target.as_ref().is_some_and(&is_deleted)) {
             tracked.period.until.get_or_insert(entry.at);
             tracked.loss = Loss::Final;
         }
     }
 
-    fn edit_gate_losses(&mut self, entry: &SealedEntry, edit: impl Fn(&mut GateLoss)) {
-        for (period, loss) in self.gate_losses() {
-            edit(loss);
-            period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
-        }
+    fn restore_gates(&mut self, entry: &SealedEntry) {
+        self.restore(entry, |loss| matches!(loss, Loss::Gate(loss) if loss.is_undone()));
     }
 
-    /// Returns the open losses of gates, and those that can return with the mode.
-    fn gate_losses(&mut self) -> impl Iterator<Item = (&mut WeakerPeriod, &mut GateLoss)> {
+    /// Returns the open losses of gates.
+    fn gate_losses(&mut self) -> impl Iterator<Item = &mut GateLoss> {
         self.periods.iter_mut().filter_map(|TrackedPeriod { period, loss, .. }| match loss {
-            Loss::Gate(loss) if period.until.is_none() || loss.is_mode_lower() => Some((period, &mut **loss)),
+            Loss::Gate(loss) if period.until.is_none() => Some(&mut **loss),
             _ => None,
         })
     }

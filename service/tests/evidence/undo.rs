@@ -42,7 +42,7 @@ async fn exception_of_a_gate_lasts_until_it_is_removed() {
 }
 
 #[tokio::test]
-async fn lowered_gate_is_restored_by_a_mode_as_strict_without_new_exceptions() {
+async fn exception_that_comes_with_the_restored_mode_has_its_own_period() {
     let changes = [
         json!({ "mode": "observe" }),
         json!({ "mode": "off" }),
@@ -52,7 +52,7 @@ async fn lowered_gate_is_restored_by_a_mode_as_strict_without_new_exceptions() {
         json!({ "mode": "observe" }),
         json!({ "mode": "enforce" }),
     ];
-    assert_eq!(gate_periods(&changes).await, [(1, Some(4)), (2, Some(4)), (5, Some(7))]);
+    assert_eq!(gate_periods(&changes).await, [(1, Some(3)), (2, Some(3)), (3, Some(4)), (5, Some(7))]);
 }
 
 #[tokio::test]
@@ -66,7 +66,7 @@ async fn gate_that_observes_again_is_restored_only_if_it_observed_before() {
         json!({ "mode": "enforce" }),
         json!({ "trustedUsers": [] }),
     ];
-    assert_eq!(gate_periods(&changes).await, [(1, Some(7)), (2, Some(3)), (4, Some(7))]);
+    assert_eq!(gate_periods(&changes).await, [(1, Some(6)), (2, Some(3)), (4, Some(5)), (5, Some(7))]);
 }
 
 #[tokio::test]
@@ -82,7 +82,7 @@ async fn mapped_user_lasts_until_the_mapping_is_reverted() {
 }
 
 #[tokio::test]
-async fn exception_that_returns_with_the_mode_was_never_undone() {
+async fn exception_that_returns_with_the_mode_starts_another_period() {
     let changes = [
         json!({ "trustedUsers": ["bob"] }),
         json!({ "mode": "observe" }),
@@ -90,11 +90,25 @@ async fn exception_that_returns_with_the_mode_was_never_undone() {
         json!({ "mode": "enforce", "trustedUsers": ["bob"] }),
     ];
     assert_eq!(gate_periods(&changes[..3]).await, [(1, Some(3)), (2, None)]);
-    assert_eq!(gate_periods(&changes).await, [(1, None), (2, Some(4))]);
+    assert_eq!(gate_periods(&changes).await, [(1, Some(3)), (2, Some(4)), (4, None)]);
     let (mapped, unmapped) = (json!({ "namespaces": { "shop": "api/production" } }), json!({ "namespaces": {} }));
     let enforce = json!({ "mode": "enforce", "namespaces": {} });
     let changes = [mapped.clone(), unmapped, json!({ "mode": "observe" }), mapped, enforce];
-    assert_eq!(gate_periods(&changes).await, [(2, None), (3, Some(5))]);
+    assert_eq!(gate_periods(&changes).await, [(2, Some(4)), (3, Some(5)), (5, None)]);
+}
+
+#[tokio::test]
+async fn namespace_that_is_only_tried_in_test_mode_is_no_loss() {
+    let tried = json!({ "mode": "observe", "namespaces": { "pay": "api/production" } });
+    assert_eq!(gate_periods(&[tried, json!({ "mode": "enforce", "namespaces": {} })]).await, [(1, Some(2))]);
+}
+
+#[tokio::test]
+async fn original_settings_in_one_save_end_every_period() {
+    let map = |environment: &str| json!({ "mode": "enforce", "namespaces": { "shop": environment } });
+    let (production, staging) = (map("api/production"), map("api/staging"));
+    let changes = [production.clone(), staging.clone(), json!({ "mode": "observe" }), production, staging];
+    assert_eq!(gate_periods(&changes).await, [(2, Some(4)), (3, Some(4)), (5, None)]);
 }
 
 #[tokio::test]
@@ -169,20 +183,32 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
     clusters::create(system, di, body(json!({ "slug": "lab", "name": "Lab" })), None).await.unwrap();
     let restart = body(json!({ "action": "cluster.restart", "target": { "cluster": "lab" } }));
     requests::open(system, di, restart, None).await.unwrap();
-    let policy = body(json!({ "name": "All", "scope": "organization", "actions": ["release.deploy"] }));
-    let id = policies::create(system, di, &policy, None).await.unwrap().id;
+    let mut policy = json!({ "name": "All", "scope": "organization", "actions": ["release.deploy"] });
+    let id = policies::create(system, di, &body(policy.clone()), None).await.unwrap().id;
     bindings::bind(system, di, &body(json!({ "policy": id, "organization": true })), "", None).await.unwrap();
-    for (name, bindings) in [("Here", at("api/production", "enforce")), ("All", json!([{ "organization": true }]))] {
-        let mut schedule = closing(&[(8, 18)], bindings);
+    let named = |name: &str, hours, bindings| {
+        let mut schedule = closing(&[hours], bindings);
         schedule["schedule"]["name"] = name.into();
-        schedules::create(system, di, &body(schedule)).await.unwrap();
+        body(schedule)
+    };
+    let (everywhere, staging) = (json!({ "organization": true }), json!({ "environment": "api/staging" }));
+    for (name, bindings) in [("Here", json!([staging])), ("All", json!([everywhere])), ("Named", json!([]))] {
+        schedules::create(system, di, &named(name, (8, 18), bindings)).await.unwrap();
+    }
+    policy["conditions"] = json!({ "during": "Named" });
+    policies::save(system, di, id, &body(json!({ "policy": policy }))).await.unwrap();
+    let all = schedules::list(system, di).await.unwrap();
+    // The first save affects only staging, and the second everything, through the policy.
+    for (name, hours, bindings) in [("All", (8, 18), json!([everywhere, staging])), ("Named", (8, 12), json!([]))] {
+        let id = all.iter().find(|one| one.schedule.name == name).unwrap().id;
+        schedules::save(system, di, id, &named(name, hours, bindings)).await.unwrap();
     }
     let mut selection = Selection::default();
     selection.cluster = Some("lab".into());
     let report = audit::report(system, di, selection).await.unwrap().report;
     let changes = Vec::from_iter(report.rows().flat_map(|row| row.changes));
-    let bound = "policy All: bound the policy to the organization (enforce)";
-    assert_eq!(changes, [bound, "schedule All: created the schedule"]);
+    let subjects = Vec::from_iter(changes.iter().map(|change| change.split_once(':').unwrap().0));
+    assert_eq!(subjects, ["policy All", "schedule All", "policy All", "schedule Named"]);
 }
 
 async fn rename_api(world: &World, cast: &SampleOrganization) {

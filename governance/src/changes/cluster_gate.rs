@@ -2,12 +2,16 @@
 
 use super::ChangeError;
 use super::apply::{ChangeEvent, PolicyWorkingCopy};
+use crate::analysis::Change;
 use crate::event::Happening;
 use crate::facts::Facts;
+use crate::grants::Resource;
 use crate::ids::ClusterId;
+use crate::impact::is_enforced_at;
 use crate::payload::Digest;
+use crate::policy::Mode;
 use crate::policy::describe::FieldChange;
-use crate::resources::{Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, Target};
+use crate::resources::{BoundSchedule, Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PolicyWorkingCopy<'_> {
@@ -97,16 +101,60 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
     numbered.flat_map(|(at, group)| group.into_iter().map(move |(label, value)| ((at, label), value))).collect()
 }
 
-/// Returns whether something could pass under `after` that needs approval under `before`.
-pub(crate) fn is_weaker(before: &GateSettings, after: &GateSettings) -> bool {
-    if before.mode == after.mode { is_looser(before, after) } else { after.mode < before.mode }
+/// Rates a change of a gate. Returns `None` if it's neither weaker nor stronger.
+pub(crate) fn effect(id: ClusterId, after: &GateSettings, facts: &Facts) -> Option<Change> {
+    let before = facts.directory.gate(id).cloned().unwrap_or_default();
+    let moves = move_effects(id, after, facts);
+    let rate = |setting: &Loosening| match setting {
+        Loosening::Namespace(name) => *moves.get(name)?,
+        // Someone whose login is mapped to a colleague can approve their own changes.
+        Loosening::MappedUser(_) | Loosening::UserPrefix => Some(Change::Undecided),
+        _ => Some(Change::Weaker),
+    };
+    let ratings = Vec::from_iter(loosenings(&before, after).iter().filter_map(rate));
+    if after.mode > before.mode {
+        // Nothing was denied before, but exceptions can leave little of the stricter mode.
+        ratings.is_empty().then_some(Change::Stronger)
+    } else {
+        ratings.into_iter().max_by_key(|rating| *rating == Change::Weaker)
+    }
 }
 
-/// Returns whether `after` would let more pass than `before`. Ignores the mode and the mapping of users.
-pub(crate) fn is_looser(before: &GateSettings, after: &GateSettings) -> bool {
-    loosenings(before, after)
-        .iter()
-        .any(|one| !matches!(one, Loosening::Mode | Loosening::MappedUser(_) | Loosening::UserPrefix))
+/// Rates each namespace whose mapping changes. `None` means that the move is safe.
+pub(crate) fn move_effects(id: ClusterId, after: &GateSettings, facts: &Facts) -> BTreeMap<String, Option<Change>> {
+    let before = facts.directory.gate(id).cloned().unwrap_or_default();
+    let changed = facts.directory.clone().with_gate(id, after.clone());
+    let rate = |name: &String| {
+        let [old, new] = [&facts.directory, &changed].map(|directory| directory.namespace_target(id, name));
+        if loses_protection(&old, &new, facts) {
+            return Some(Change::Weaker);
+        }
+        // Leaving an environment for no gain is suspect, because its policies may be unbound only for now.
+        (old.environment.is_some() && !loses_protection(&new, &old, facts)).then_some(Change::Undecided)
+    };
+    changed_keys(&before.namespaces, &after.namespaces).map(|name| (name.clone(), rate(name))).collect()
+}
+
+/// Whether a policy, a schedule, a freeze or a restriction of access holds at `from`, but not at `to`.
+fn loses_protection(from: &Target, to: &Target, facts: &Facts) -> bool {
+    let Facts { directory, policies, roster, .. } = facts;
+    let is_lost = |holds: &dyn Fn(&Target) -> bool| holds(from) && !holds(to);
+    let requesters = |target: &Target| {
+        let access = roster.all_access().get(&Resource::Project(target.project?))?;
+        access.is_restricted().then(|| BTreeSet::from_iter(access.requesters(target.environment)))
+    };
+    let blocks = |bound: &BoundSchedule, target: &Target| bound.mode_at(&[*target], directory) == Some(Mode::Enforce);
+    policies.policies.iter().any(|policy| is_lost(&|target| is_enforced_at(policy, target, facts)))
+        || directory.schedules().iter().any(|bound| is_lost(&|target| blocks(bound, target)))
+        || is_lost(&|target| directory.freeze(target).is_some())
+        || requesters(from).is_some_and(|old| requesters(to).is_none_or(|new| !new.is_subset(&old)))
+}
+
+fn changed_keys<'a, V: PartialEq>(
+    before: &'a BTreeMap<String, V>,
+    after: &'a BTreeMap<String, V>,
+) -> impl Iterator<Item = &'a String> {
+    before.keys().chain(after.keys()).filter(|key| before.get(*key) != after.get(*key))
 }
 
 /// A setting of a gate that can let more pass than before.
@@ -135,11 +183,8 @@ pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSe
         (before.require_token && !after.require_token, Loosening::RequireToken),
     ];
     let mut found: BTreeSet<_> = single.into_iter().filter_map(|(is_looser, one)| is_looser.then_some(one)).collect();
-    let unmapped = before.namespaces.iter().filter(|(name, id)| after.namespaces.get(*name) != Some(id));
-    found.extend(unmapped.map(|(name, _)| Loosening::Namespace(name.clone())));
-    let users = before.users.keys().chain(after.users.keys());
-    let remapped = users.filter(|name| before.users.get(*name) != after.users.get(*name));
-    found.extend(remapped.cloned().map(Loosening::MappedUser));
+    found.extend(changed_keys(&before.namespaces, &after.namespaces).cloned().map(Loosening::Namespace));
+    found.extend(changed_keys(&before.users, &after.users).cloned().map(Loosening::MappedUser));
     found.extend(after.trusted_users.difference(&before.trusted_users).cloned().map(Loosening::TrustedUser));
     found.extend(after.trusted_groups.difference(&before.trusted_groups).cloned().map(Loosening::TrustedGroup));
     let exempt = after.exempt_namespaces.difference(&before.exempt_namespaces);

@@ -134,7 +134,7 @@ impl Evidence {
             }
             Change::Unbind { binding } => self.remove_bindings(find(binding)),
             Change::SetGate { cluster, ref settings, .. } => {
-                self.gate = Some(Box::new(GateChange::new(cluster, settings, &facts.directory)));
+                self.gate = Some(Box::new(GateChange::new(cluster, settings, facts)));
             }
             Change::SaveSchedule { ref next } => {
                 self.schedule = ScheduleChange::new(next.id, Some(next), facts).map(Box::new);

@@ -1,6 +1,7 @@
 //! A gate or a schedule before and after a change. With both sides in one event, the baseline needs neither.
 
 use crate::action::Action;
+use crate::changes::cluster_gate::move_effects;
 use crate::facts::Facts;
 use crate::ids::{ClusterId, ScheduleId};
 use crate::policy::Mode;
@@ -11,12 +12,16 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct GateChange {
     pub cluster: ClusterId,
     pub before: GateSettings,
     pub after: GateSettings,
-    /// The environments to which `before` maps namespaces.
+    /// The environments to which either side maps namespaces.
     pub environments: BTreeSet<Target>,
+    /// The namespaces whose mapping changes without a loss of protection.
+    #[serde(default)]
+    pub safe_moves: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -42,14 +47,18 @@ pub(crate) struct ScheduleRules {
 }
 
 impl GateChange {
-    pub(super) fn new(cluster: ClusterId, after: &GateSettings, directory: &Directory) -> Self {
+    pub(super) fn new(cluster: ClusterId, after: &GateSettings, facts: &Facts) -> Self {
+        let directory = &facts.directory;
+        let moves = move_effects(cluster, after, facts).into_iter();
+        let safe_moves = moves.filter_map(|(name, effect)| effect.is_none().then_some(name)).collect();
         let [mut before, mut after] = [directory.gate(cluster).cloned().unwrap_or_default(), after.clone()];
         // A deleted environment stays mapped until the next change, but protects nothing.
         for settings in [&mut before, &mut after] {
             settings.namespaces.retain(|_, id| directory.environment(*id).is_some());
         }
-        let environments = before.namespaces.values().filter_map(|id| directory.environment(*id));
-        Self { cluster, environments: environments.map(Target::for_environment).collect(), before, after }
+        let environments =
+            before.namespaces.values().chain(after.namespaces.values()).filter_map(|id| directory.environment(*id));
+        Self { cluster, environments: environments.map(Target::for_environment).collect(), before, after, safe_moves }
     }
 }
 

@@ -4,6 +4,7 @@ mod grants;
 mod lockout;
 
 pub use grants::{add_restricted_policies, rosters_at};
+pub(crate) use lockout::is_enforced_at;
 pub use lockout::{LockoutAudience, lockout};
 
 use crate::Timestamp;

@@ -279,19 +279,9 @@ impl Planner<'_> {
             }
             Change::SetGate { cluster, settings, .. } => {
                 let current = self.facts.directory.gate(*cluster).cloned().unwrap_or_default();
-                // Someone whose login is mapped to a colleague can approve their own changes.
-                let maps = (&settings.users, &settings.user_prefix) != (&current.users, &current.user_prefix);
-                let effect = if cluster_gate::is_weaker(&current, settings) {
-                    Some(analysis::Change::Weaker)
-                } else if settings.mode > current.mode {
-                    // Nothing was denied before, but exceptions can leave little of the stricter mode.
-                    (!maps && !cluster_gate::is_looser(&current, settings)).then_some(analysis::Change::Stronger)
-                } else {
-                    maps.then_some(analysis::Change::Undecided)
-                };
                 Planned {
                     fields: cluster_gate::differences(&current, settings, self.facts),
-                    effect,
+                    effect: cluster_gate::effect(*cluster, settings, self.facts),
                     ..new_entry(Verb::SetGate, &self.facts.directory.cluster(*cluster)?.slug, Scope::Cluster)
                 }
             }

@@ -15,14 +15,14 @@ pub(super) struct GateLoss {
     loosened: BTreeSet<Loosening>,
     /// The settings that earlier changes had left loosened. `before` is no standard for them.
     already_loosened: BTreeSet<Loosening>,
-    /// The environments to which `before` maps namespaces.
+    /// The environments to which the gate mapped namespaces before or after the change.
     environments: BTreeSet<Target>,
 }
 
 impl GateLoss {
     /// Applies a change to the gate's open losses, which are sorted oldest first. Returns its own loss, if it has one.
     pub fn read(change: &GateChange, open: Vec<&mut Self>) -> Option<Self> {
-        let GateChange { cluster, mut before, after, environments } = change.clone();
+        let GateChange { cluster, mut before, after, environments, safe_moves } = change.clone();
         let lowered = open.iter().find(|loss| loss.loosened.contains(&Loosening::Mode));
         // Exceptions that come with a stricter mode than the gate had take nothing away.
         let is_stricter = after.mode > lowered.map_or(before.mode, |loss| loss.before.mode);
@@ -40,6 +40,7 @@ impl GateLoss {
             loss.loosened.retain(|setting| !reverted.contains(setting));
             reverted.extend(loss.follow(change));
         }
+        reverted.extend(safe_moves.into_iter().map(Loosening::Namespace));
         loosened.retain(|setting| !reverted.contains(setting));
         let loss = Self { cluster, before, current: after, loosened, already_loosened, environments };
         (!is_stricter && !loss.is_undone()).then_some(loss)
@@ -76,7 +77,9 @@ impl GateLoss {
             for (name, _) in self.before.namespaces.extract_if(.., |_, id| Some(*id) == deleted.environment) {
                 self.loosened.remove(&Loosening::Namespace(name));
             }
+            self.current.namespaces.retain(|_, id| Some(*id) != deleted.environment);
         }
+        self.remove_restored();
     }
 
     pub fn is_undone(&self) -> bool {
@@ -121,7 +124,9 @@ mod tests {
             let (mut before, mut open) = (strictest.clone(), Vec::new());
             for after in saves {
                 strictest.require_token |= after.require_token && after.mode == GateMode::Enforce;
-                let change = GateChange { cluster: EU_1, before, after, environments: BTreeSet::new() };
+                let is_safe = before.namespaces.is_empty() || after.namespaces == strictest.namespaces;
+                let safe_moves = is_safe.then(|| "shop".into()).into_iter().collect();
+                let change = GateChange { cluster: EU_1, before, after, environments: BTreeSet::new(), safe_moves };
                 let loss = GateLoss::read(&change, open.iter_mut().collect());
                 open.retain(|loss| !loss.is_undone());
                 open.extend(loss);

@@ -2,7 +2,8 @@
 
 use super::{body, export, written};
 use crate::break_glass::break_glass_fixture;
-use crate::cluster_gates::open_gate;
+use crate::cluster_gates::{GateFixture, open_gate};
+use crate::resource_access;
 use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::Mode;
@@ -23,9 +24,12 @@ async fn periods(world: &World, cast: &SampleOrganization) -> Vec<(i64, Option<i
     report.weaker_periods().iter().map(|period| (minutes(period.from), period.until.map(minutes))).collect()
 }
 
-/// Changes an enforcing gate once a minute, from minute 1.
 async fn gate_periods(changes: &[Value]) -> Vec<(i64, Option<i64>)> {
-    let gate = open_gate().await;
+    periods_after(&open_gate().await, changes).await
+}
+
+/// Changes a gate once a minute, from minute 1.
+async fn periods_after(gate: &GateFixture, changes: &[Value]) -> Vec<(i64, Option<i64>)> {
     for change in changes {
         gate.world.clock.advance(TimeDelta::minutes(1));
         gate.change(change.clone()).await.unwrap();
@@ -101,6 +105,44 @@ async fn exception_that_returns_with_the_mode_starts_another_period() {
 async fn namespace_that_is_only_tried_in_test_mode_is_no_loss() {
     let tried = json!({ "mode": "observe", "namespaces": { "pay": "api/production" } });
     assert_eq!(gate_periods(&[tried, json!({ "mode": "enforce", "namespaces": {} })]).await, [(1, Some(2))]);
+}
+
+#[tokio::test]
+async fn new_mapping_is_weaker_only_if_the_namespace_loses_protection() {
+    let map = |environment: &str| json!({ "namespaces": { "shop": environment } });
+    let changes = [map("api/staging"), map("api/production"), map("api/staging")];
+    for protection in ["policy", "schedule", "freeze", "access", "none"] {
+        let gate = open_gate().await;
+        let (system, di) = (gate.system(), &gate.cast.di);
+        match protection {
+            "policy" => gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await,
+            "schedule" => drop(schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap()),
+            "freeze" => drop(requests::gated::freeze(system, di, gate.cast.production, "Incident").await.unwrap()),
+            "access" => {
+                let mut access = resource_access::restricted_to(&["security", "SRE"]);
+                access["grants"][1]["environments"] = json!(["staging"]);
+                resource_access::set(system, di, gate.cast.api, access).await;
+            }
+            _ => {}
+        }
+        let (period, rating) =
+            if protection == "none" { ((2, Some(3)), ". Possibly weaker. ") } else { ((3, None), ". Weaker. ") };
+        assert_eq!(periods_after(&gate, &changes).await, [period], "{protection}");
+        let report = audit::report(system, di, Default::default()).await.unwrap().report;
+        assert!(report.weaker_periods()[0].change.contains(rating), "{protection}");
+    }
+}
+
+#[tokio::test]
+async fn first_mapping_is_weaker_if_the_cluster_counts_as_a_protected_environment() {
+    let gate = open_gate().await;
+    let (system, cast) = (gate.system(), &gate.cast);
+    gate.protect("Production", &["manifest.apply"], json!({ "conditions": { "environments": ["production"] } })).await;
+    gate.change(json!({ "namespaces": { "shop": "api/production", "test": "api/staging" } })).await.unwrap();
+    gate.world.clock.advance(TimeDelta::minutes(1));
+    let deletion = body(json!({ "action": "project.delete", "target": { "project": "api" }, "reason": "Retired" }));
+    requests::open(system, &cast.di, deletion, None).await.unwrap();
+    assert_eq!(periods(&gate.world, cast).await, [(0, Some(1))]);
 }
 
 #[tokio::test]

@@ -7,11 +7,9 @@ use crate::event::Happening;
 use crate::facts::Facts;
 use crate::grants::Resource;
 use crate::ids::ClusterId;
-use crate::impact::is_enforced_at;
 use crate::payload::Digest;
-use crate::policy::Mode;
 use crate::policy::describe::FieldChange;
-use crate::resources::{BoundSchedule, Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, Target};
+use crate::resources::{Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PolicyWorkingCopy<'_> {
@@ -138,15 +136,13 @@ pub(crate) fn move_effects(id: ClusterId, after: &GateSettings, facts: &Facts) -
 /// Whether a policy, a schedule, a freeze or a restriction of access holds at `from`, but not at `to`.
 fn loses_protection(from: &Target, to: &Target, facts: &Facts) -> bool {
     let Facts { directory, policies, roster, .. } = facts;
-    let is_lost = |holds: &dyn Fn(&Target) -> bool| holds(from) && !holds(to);
     let requesters = |target: &Target| {
         let access = roster.all_access().get(&Resource::Project(target.project?))?;
         access.is_restricted().then(|| BTreeSet::from_iter(access.requesters(target.environment)))
     };
-    let blocks = |bound: &BoundSchedule, target: &Target| bound.mode_at(&[*target], directory) == Some(Mode::Enforce);
-    policies.policies.iter().any(|policy| is_lost(&|target| is_enforced_at(policy, target, facts)))
-        || directory.schedules().iter().any(|bound| is_lost(&|target| blocks(bound, target)))
-        || is_lost(&|target| directory.freeze(target).is_some())
+    policies.no_longer_enforced(policies.enforced_at(from, directory), to, directory).next().is_some()
+        || directory.lost_schedule(from, to, directory).is_some()
+        || (directory.freeze(from).is_some() && directory.freeze(to).is_none())
         || requesters(from).is_some_and(|old| requesters(to).is_none_or(|new| !new.is_subset(&old)))
 }
 

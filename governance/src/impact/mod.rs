@@ -4,7 +4,6 @@ mod grants;
 mod lockout;
 
 pub use grants::{add_restricted_policies, rosters_at};
-pub(crate) use lockout::is_enforced_at;
 pub use lockout::{LockoutAudience, lockout};
 
 use crate::Timestamp;

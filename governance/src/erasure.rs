@@ -165,6 +165,13 @@ impl Person {
         for field in items(evidence.pointer_mut("/summary/fields")) {
             ["field", "was", "is"].into_iter().for_each(|part| redact(field.get_mut(part)));
         }
+        for target in items(evidence.pointer_mut("/gate/targets")) {
+            if let Some(Value::Object(labels)) = target.get_mut("labels") {
+                let text = |text: &str| self.redact_generated_text(text, false);
+                let redact = |(key, value): (&String, &Value)| Some((text(key), text(value.as_str()?).into()));
+                *labels = labels.iter().filter_map(redact).collect();
+            }
+        }
         for side in ["/gate/before", "/gate/after"] {
             let Some(settings) = evidence.pointer_mut(side) else { continue };
             items(settings.get_mut("trustedUsers")).for_each(|name| redact(Some(name)));

@@ -2,10 +2,11 @@
 
 use super::ChangeError;
 use super::apply::{ChangeEvent, PolicyWorkingCopy};
+use super::safeguards::ProtectedTarget;
+use crate::Timestamp;
 use crate::analysis::Change;
 use crate::event::Happening;
 use crate::facts::Facts;
-use crate::grants::Resource;
 use crate::ids::ClusterId;
 use crate::payload::Digest;
 use crate::policy::describe::FieldChange;
@@ -100,11 +101,12 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
 }
 
 /// Rates a change of a gate. Returns `None` if it's neither weaker nor stronger.
-pub(crate) fn effect(id: ClusterId, after: &GateSettings, facts: &Facts) -> Option<Change> {
+pub(crate) fn effect(id: ClusterId, after: &GateSettings, facts: &Facts, now: Timestamp) -> Option<Change> {
     let before = facts.directory.gate(id).cloned().unwrap_or_default();
-    let moves = move_effects(id, after, facts);
+    let target =
+        |gate: &GateSettings, name: &str| ProtectedTarget::new(id, gate.namespaces.get(name).copied(), facts, now);
     let rate = |setting: &Loosening| match setting {
-        Loosening::Namespace(name) => *moves.get(name)?,
+        Loosening::Namespace(name) => target(&before, name).rate_move(&target(after, name)),
         // Someone whose login is mapped to a colleague can approve their own changes.
         Loosening::MappedUser(_) | Loosening::UserPrefix => Some(Change::Undecided),
         _ => Some(Change::Weaker),
@@ -118,35 +120,7 @@ pub(crate) fn effect(id: ClusterId, after: &GateSettings, facts: &Facts) -> Opti
     }
 }
 
-/// Rates each namespace whose mapping changes. `None` means that the move is safe.
-pub(crate) fn move_effects(id: ClusterId, after: &GateSettings, facts: &Facts) -> BTreeMap<String, Option<Change>> {
-    let before = facts.directory.gate(id).cloned().unwrap_or_default();
-    let changed = facts.directory.clone().with_gate(id, after.clone());
-    let rate = |name: &String| {
-        let [old, new] = [&facts.directory, &changed].map(|directory| directory.namespace_target(id, name));
-        if loses_protection(&old, &new, facts) {
-            return Some(Change::Weaker);
-        }
-        // Leaving an environment for no gain is suspect, because its policies may be unbound only for now.
-        (old.environment.is_some() && !loses_protection(&new, &old, facts)).then_some(Change::Undecided)
-    };
-    changed_keys(&before.namespaces, &after.namespaces).map(|name| (name.clone(), rate(name))).collect()
-}
-
-/// Whether a policy, a schedule, a freeze or a restriction of access holds at `from`, but not at `to`.
-fn loses_protection(from: &Target, to: &Target, facts: &Facts) -> bool {
-    let Facts { directory, policies, roster, .. } = facts;
-    let requesters = |target: &Target| {
-        let access = roster.all_access().get(&Resource::Project(target.project?))?;
-        access.is_restricted().then(|| BTreeSet::from_iter(access.requesters(target.environment)))
-    };
-    policies.no_longer_enforced(policies.enforced_at(from, directory), to, directory).next().is_some()
-        || directory.lost_schedule(from, to, directory).is_some()
-        || (directory.freeze(from).is_some() && directory.freeze(to).is_none())
-        || requesters(from).is_some_and(|old| requesters(to).is_none_or(|new| !new.is_subset(&old)))
-}
-
-fn changed_keys<'a, V: PartialEq>(
+pub(crate) fn changed_keys<'a, V: PartialEq>(
     before: &'a BTreeMap<String, V>,
     after: &'a BTreeMap<String, V>,
 ) -> impl Iterator<Item = &'a String> {

@@ -5,6 +5,7 @@ mod affected_targets;
 mod apply;
 pub(crate) mod cluster_gate;
 mod gaps;
+pub(crate) mod safeguards;
 pub(crate) mod schedules;
 mod warnings;
 

@@ -194,10 +194,11 @@ pub(crate) fn effect(
     };
     let is_named = before.is_some_and(|bound| facts.policies.applying_during(&bound.schedule.name).next().is_some());
     let blocks_more = |one: Option<&BoundSchedule>, other: Option<&BoundSchedule>| {
-        let (places, other_places) = (enforced(one), enforced(other));
+        let Some(one) = one.filter(|bound| bound.schedule.can_block(now)) else { return false };
+        let (places, other_places) = (enforced(Some(one)), enforced(other));
         let is_covered =
             |place: &Place| other_places.iter().any(|other| other.contains_target(&place.target(directory), directory));
-        let (Some(one), Some(other)) = (one, other) else { return !places.is_empty() };
+        let Some(other) = other else { return !places.is_empty() };
         let covers =
             |bound: &BoundSchedule, action: &Definition| bound.schedule.covers(action.action, action.blocked_by_freeze);
         let has_more_actions = || directory.actions().all().any(|action| covers(one, action) && !covers(other, action));

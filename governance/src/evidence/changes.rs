@@ -110,13 +110,13 @@ impl Evidence {
             let summary = planned.map(|planned| Planned { examples: Vec::new(), ..planned });
             let organization_wide = change.affected_places(facts).contains(&Place::Organization);
             let mut evidence = Self { organization_wide, summary, ..Self::default() };
-            evidence.change_policies(change, facts);
+            evidence.change_policies(change, facts, now);
             evidence
         };
         set.changes.iter().zip(set.plan_each(facts, now, SearchBudget::default())).map(for_change).collect()
     }
 
-    fn change_policies(&mut self, change: &Change, facts: &Facts) {
+    fn change_policies(&mut self, change: &Change, facts: &Facts, now: Timestamp) {
         let before = &facts.policies;
         let find = |id: BindingId| before.bindings.iter().find(|binding| binding.id == id);
         match *change {
@@ -134,13 +134,13 @@ impl Evidence {
             }
             Change::Unbind { binding } => self.remove_bindings(find(binding)),
             Change::SetGate { cluster, ref settings, .. } => {
-                self.gate = Some(Box::new(GateChange::new(cluster, settings, facts)));
+                self.gate = Some(Box::new(GateChange::new(cluster, settings, facts, now)));
             }
             Change::SaveSchedule { ref next } => {
-                self.schedule = ScheduleChange::new(next.id, Some(next), facts).map(Box::new);
+                self.schedule = Some(Box::new(ScheduleChange::new(next.id, Some(next), facts)));
             }
             Change::ArchiveSchedule { schedule } => {
-                self.schedule = ScheduleChange::new(schedule, None, facts).map(Box::new);
+                self.schedule = Some(Box::new(ScheduleChange::new(schedule, None, facts)));
             }
             _ => {}
         }

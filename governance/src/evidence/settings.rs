@@ -1,7 +1,9 @@
 //! A gate or a schedule before and after a change. With both sides in one event, the baseline needs neither.
 
+use crate::Timestamp;
 use crate::action::Action;
-use crate::changes::cluster_gate::move_effects;
+use crate::changes::cluster_gate::changed_keys;
+use crate::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::facts::Facts;
 use crate::ids::{ClusterId, ScheduleId};
 use crate::policy::Mode;
@@ -9,7 +11,7 @@ use crate::resources::{BoundSchedule, Directory, GateSettings, Target};
 use crate::schedule::Window;
 use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -17,11 +19,12 @@ pub(crate) struct GateChange {
     pub cluster: ClusterId,
     pub before: GateSettings,
     pub after: GateSettings,
-    /// The environments to which either side maps namespaces.
-    pub environments: BTreeSet<Target>,
-    /// The namespaces whose mapping changes without a loss of protection.
-    #[serde(default)]
-    pub safe_moves: BTreeSet<String>,
+    /// Both sides of each namespace's move, and the target of the namespaces that aren't mapped.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub targets: Vec<ProtectedTarget>,
+    /// The end of each schedule in `targets` that has one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub schedule_ends: BTreeMap<ScheduleId, Timestamp>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -47,37 +50,36 @@ pub(crate) struct ScheduleRules {
 }
 
 impl GateChange {
-    pub(super) fn new(cluster: ClusterId, after: &GateSettings, facts: &Facts) -> Self {
+    pub(super) fn new(cluster: ClusterId, after: &GateSettings, facts: &Facts, now: Timestamp) -> Self {
         let directory = &facts.directory;
-        let moves = move_effects(cluster, after, facts).into_iter();
-        let safe_moves = moves.filter_map(|(name, effect)| effect.is_none().then_some(name)).collect();
         let [mut before, mut after] = [directory.gate(cluster).cloned().unwrap_or_default(), after.clone()];
         // A deleted environment stays mapped until the next change, but protects nothing.
         for settings in [&mut before, &mut after] {
             settings.namespaces.retain(|_, id| directory.environment(*id).is_some());
         }
-        let environments =
-            before.namespaces.values().chain(after.namespaces.values()).filter_map(|id| directory.environment(*id));
-        Self { cluster, environments: environments.map(Target::for_environment).collect(), before, after, safe_moves }
+        let sides = |name: &String| [before.namespaces.get(name).copied(), after.namespaces.get(name).copied(), None];
+        let environments = BTreeSet::from_iter(changed_keys(&before.namespaces, &after.namespaces).flat_map(sides));
+        let targets = Vec::from_iter(environments.into_iter().map(|id| ProtectedTarget::new(cluster, id, facts, now)));
+        let protects = |bound: &&BoundSchedule| targets.iter().any(|one| one.has(&Safeguard::Schedule(bound.id)));
+        let schedules = directory.schedules().iter().filter(protects);
+        let schedule_ends = schedules.filter_map(|bound| Some((bound.id, bound.schedule.last_end()?))).collect();
+        Self { cluster, before, after, targets, schedule_ends }
     }
 }
 
 impl ScheduleChange {
-    /// Returns `None` for a new schedule. `next` is `None` if the schedule is archived.
-    pub(super) fn new(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Option<Self> {
+    /// `next` is `None` if the schedule is archived.
+    pub(super) fn new(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Self {
         let directory = &facts.directory;
-        let current = directory.schedule(id)?;
-        let after = next.map(|next| ScheduleRules::new(next, directory)).unwrap_or_default();
+        let current = directory.schedule(id);
+        let [before, after] =
+            [current, next].map(|one| one.map(|one| ScheduleRules::new(one, directory)).unwrap_or_default());
         let is_enforced = |one: &Target| next.and_then(|next| next.mode_at(&[*one], directory)) == Some(Mode::Enforce);
         let is_everywhere = after.targets.contains(&Target::ORGANIZATION);
         let environments = directory.environments().map(Target::for_environment);
-        Some(Self {
-            id,
-            before: ScheduleRules::new(current, directory),
-            after,
-            environments: environments.filter(|one| !is_everywhere && is_enforced(one)).collect(),
-            named_by_policy: facts.policies.applying_during(&current.schedule.name).next().is_some(),
-        })
+        let is_named = |bound: &BoundSchedule| facts.policies.applying_during(&bound.schedule.name).next().is_some();
+        let environments = environments.filter(|one| !is_everywhere && is_enforced(one)).collect();
+        Self { id, before, after, environments, named_by_policy: current.is_some_and(is_named) }
     }
 }
 

@@ -281,7 +281,7 @@ impl Planner<'_> {
                 let current = self.facts.directory.gate(*cluster).cloned().unwrap_or_default();
                 Planned {
                     fields: cluster_gate::differences(&current, settings, self.facts),
-                    effect: cluster_gate::effect(*cluster, settings, self.facts),
+                    effect: cluster_gate::effect(*cluster, settings, self.facts, self.now),
                     ..new_entry(Verb::SetGate, &self.facts.directory.cluster(*cluster)?.slug, Scope::Cluster)
                 }
             }

@@ -1,10 +1,12 @@
 //! Follows a change that weakened a cluster's gate, until each setting that it loosened is back.
 
+use super::namespaces::{Move, NamespaceTargets};
 use crate::changes::cluster_gate::{Loosening, loosenings};
+use crate::changes::safeguards::Safeguard;
 use crate::evidence::GateChange;
 use crate::ids::{ClusterId, MemberId};
-use crate::resources::{GateSettings, Target};
-use std::collections::BTreeSet;
+use crate::resources::{GateMode, GateSettings};
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug, PartialEq)]
 pub(super) struct GateLoss {
@@ -15,35 +17,40 @@ pub(super) struct GateLoss {
     loosened: BTreeSet<Loosening>,
     /// The settings that earlier changes had left loosened. `before` is no standard for them.
     already_loosened: BTreeSet<Loosening>,
-    /// The environments to which the gate mapped namespaces before or after the change.
-    environments: BTreeSet<Target>,
+    /// The moves of namespaces that are a loss, or can still become one.
+    moves: BTreeMap<String, Move>,
 }
 
 impl GateLoss {
     /// Applies a change to the gate's open losses, which are sorted oldest first. Returns its own loss, if it has one.
-    pub fn read(change: &GateChange, open: Vec<&mut Self>) -> Option<Self> {
-        let GateChange { cluster, mut before, after, environments, safe_moves } = change.clone();
+    pub fn read(change: &GateChange, mut moves: BTreeMap<String, Move>, open: Vec<&mut Self>) -> Option<Self> {
+        let (cluster, mut before, after) = (change.cluster, change.before.clone(), change.after.clone());
         let lowered = open.iter().find(|loss| loss.loosened.contains(&Loosening::Mode));
-        // Exceptions that come with a stricter mode than the gate had take nothing away.
-        let is_stricter = after.mode > lowered.map_or(before.mode, |loss| loss.before.mode);
+        // Exceptions take nothing away from a gate that didn't enforce yet.
+        let was_enforcing = lowered.map_or(before.mode, |loss| loss.before.mode) == GateMode::Enforce;
         before.mode = before.mode.max(after.mode);
         let mut loosened = loosenings(&before, &after);
+        loosened.retain(|setting| was_enforcing || *setting == Loosening::Mode);
         // What was only tried in a lower mode is no loss.
         if let Some(lowered) = lowered {
             let lost = lowered.lost_in(&after);
             loosened.retain(|setting| lost.contains(setting) || lowered.already_loosened.contains(setting));
         }
         let already_loosened = open.iter().flat_map(|loss| &loss.loosened).cloned().collect();
+        for (name, one) in &mut moves {
+            one.is_revertible =
+                !open.iter().filter_map(|loss| loss.moves.get(name)).any(|earlier| earlier.is_reduced_by(one));
+        }
         let mut reverted = BTreeSet::new();
         for loss in open {
             // A setting that is back at its value from before an earlier loss is no loss for later ones.
             loss.loosened.retain(|setting| !reverted.contains(setting));
+            loss.moves.retain(|name, _| !reverted.contains(&Loosening::Namespace(name.clone())));
             reverted.extend(loss.follow(change));
         }
-        reverted.extend(safe_moves.into_iter().map(Loosening::Namespace));
         loosened.retain(|setting| !reverted.contains(setting));
-        let loss = Self { cluster, before, current: after, loosened, already_loosened, environments };
-        (!is_stricter && !loss.is_undone()).then_some(loss)
+        moves.retain(|name, _| loosened.contains(&Loosening::Namespace(name.clone())));
+        (!loosened.is_empty()).then_some(Self { cluster, before, current: after, loosened, already_loosened, moves })
     }
 
     /// Reads a later change. Returns the settings that it restores, of those in which the way back counts as looser too.
@@ -55,7 +62,10 @@ impl GateLoss {
         }
         self.current.clone_from(&later.after);
         let restored = self.remove_restored().into_iter();
-        restored.filter(|setting| matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace))
+        restored.filter(|setting| match setting {
+            Namespace(name) => self.moves.get(name).is_some_and(|one| one.is_revertible),
+            other => matches!(other, MappedUser(_) | UserPrefix | ArgoCdNamespace),
+        })
     }
 
     fn remove_restored(&mut self) -> Vec<Loosening> {
@@ -71,19 +81,28 @@ impl GateLoss {
         self.remove_restored();
     }
 
-    /// Reads the deletion of resources. A namespace can't return to a deleted environment.
-    pub fn remove_targets(&mut self, is_deleted: impl Fn(&Target) -> bool) {
-        for deleted in self.environments.iter().filter(|target| is_deleted(target)) {
-            for (name, _) in self.before.namespaces.extract_if(.., |_, id| Some(*id) == deleted.environment) {
-                self.loosened.remove(&Loosening::Namespace(name));
-            }
-            self.current.namespaces.retain(|_, id| Some(*id) != deleted.environment);
-        }
-        self.remove_restored();
+    pub fn remove_schedule(&mut self, ended: &Safeguard) {
+        self.moves.values_mut().for_each(|one| one.remove(ended));
+    }
+
+    /// Counts a namespace as loosened only while it lacks protection.
+    pub fn update_moves(&mut self, targets: &NamespaceTargets) {
+        self.moves.retain(|name, one| {
+            let sides = targets.sides(self.cluster, name, &self.before, &self.current);
+            sides.is_some_and(|(former, current)| one.follow(former, current))
+        });
+        self.loosened.retain(|setting| !matches!(setting, Loosening::Namespace(_)));
+        let lost = self.moves.iter().filter(|(_, one)| one.is_loss());
+        self.loosened.extend(lost.map(|(name, _)| Loosening::Namespace(name.clone())));
     }
 
     pub fn is_undone(&self) -> bool {
         self.loosened.is_empty()
+    }
+
+    /// Whether no later event can make the change a loss.
+    pub fn is_final(&self) -> bool {
+        self.is_undone() && self.moves.is_empty()
     }
 
     fn lost_in(&self, settings: &GateSettings) -> BTreeSet<Loosening> {
@@ -94,7 +113,8 @@ impl GateLoss {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::resources::GateMode;
+    use crate::changes::safeguards::ProtectedTarget;
+    use crate::resources::Target;
     use crate::samples::{ANA, BO, EU_1, PRODUCTION, STAGING};
     use proptest::prelude::*;
     use proptest::sample::select;
@@ -116,20 +136,30 @@ mod tests {
         })
     }
 
+    /// Returns the cluster's targets, of which only production is protected.
+    fn targets() -> Vec<ProtectedTarget> {
+        let target = |environment| ProtectedTarget {
+            target: Target { cluster: Some(EU_1), environment, project: None },
+            safeguards: (environment == Some(PRODUCTION)).then_some(Safeguard::Freeze).into_iter().collect(),
+            ..ProtectedTarget::default()
+        };
+        [None, Some(STAGING), Some(PRODUCTION)].map(target).into()
+    }
+
     proptest! {
         #[test]
         fn loss_is_open_exactly_while_less_is_enforced_than_before(saves in prop::collection::vec(settings(), 40)) {
             let namespaces = [("shop".into(), PRODUCTION)].into();
             let mut strictest = GateSettings { mode: GateMode::Enforce, namespaces, ..GateSettings::default() };
-            let (mut before, mut open) = (strictest.clone(), Vec::new());
+            let (mut before, mut open, mut known) = (strictest.clone(), Vec::new(), NamespaceTargets::default());
             for after in saves {
                 strictest.require_token |= after.require_token && after.mode == GateMode::Enforce;
-                let is_safe = before.namespaces.is_empty() || after.namespaces == strictest.namespaces;
-                let safe_moves = is_safe.then(|| "shop".into()).into_iter().collect();
-                let change = GateChange { cluster: EU_1, before, after, environments: BTreeSet::new(), safe_moves };
-                let loss = GateLoss::read(&change, open.iter_mut().collect());
-                open.retain(|loss| !loss.is_undone());
+                let change = GateChange { cluster: EU_1, before, after, targets: targets(), schedule_ends: BTreeMap::new() };
+                let moves = known.read_moves(&change, |_| BTreeSet::new());
+                let loss = GateLoss::read(&change, moves, open.iter_mut().collect());
                 open.extend(loss);
+                open.iter_mut().for_each(|loss| loss.update_moves(&known));
+                open.retain(|loss| !loss.is_final());
                 prop_assert_eq!(open.is_empty(), loosenings(&strictest, &change.after).is_empty());
                 before = change.after;
             }

@@ -8,7 +8,7 @@ use crate::evidence::{CHANGE_KINDS, FIELD, ROLLING_UPGRADE_DURATION, StateChange
 use crate::grants::{AccessByResource, AccessScope};
 use crate::ids::{BindingId, BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{Member, OrgRole, Roster, Team};
-use crate::policy::{Approval, Binding, Policy};
+use crate::policy::{Approval, Binding, Mode, Place, Policy};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) type PolicyVersion = (TemplateId, u32);
@@ -142,6 +142,11 @@ impl History {
 
     pub fn current_policy(&self, id: TemplateId) -> Option<&Policy> {
         self.policies.range((id, 0)..=(id, u32::MAX)).next_back().map(|(_, policy)| policy)
+    }
+
+    pub fn enforced_places(&self, id: TemplateId) -> impl Iterator<Item = Place> {
+        let enforced = self.bindings.values().filter(move |one| one.policy == id && one.mode == Mode::Enforce);
+        enforced.map(|binding| binding.place)
     }
 
     /// Whether a delegation covers the approval. Its days are local, so one more day on each side is accepted.

@@ -8,6 +8,7 @@ mod document;
 mod formats;
 mod gate_loss;
 mod history;
+mod namespaces;
 mod protection;
 mod quorum;
 mod requests;
@@ -139,6 +140,7 @@ impl LogState {
             self.requests.mark_organization_wide(entry);
         }
         evidence.changes.drain(..).for_each(|change| self.history.apply(change, entry.at));
+        self.protection.update_gates(entry, &self.history);
         if let Some(happening) = &happening {
             self.history.read(entry, happening);
             self.requests.read(entry, happening, evidence, &self.history, &self.selection);

@@ -3,12 +3,14 @@
 use super::Selection;
 use super::gate_loss::GateLoss;
 use super::history::History;
+use super::namespaces::{NamespaceTargets, matches_conditions};
 use super::schedule_loss::ScheduleLoss;
 use crate::Timestamp;
 use crate::action::{Actions, CustomAction};
 use crate::analysis::compare::has_same_rules;
 use crate::analysis::{Change, compare_within};
 use crate::audit::SealedEntry;
+use crate::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::evaluation::SearchBudget;
 use crate::event::Happening;
 use crate::evidence::{Evidence, FIELD, GateChange, ScheduleChange, StateChange, parse_definition};
@@ -38,8 +40,11 @@ pub struct WeakerPeriod {
 #[derive(Debug, Default)]
 pub(super) struct Protection {
     periods: Vec<TrackedPeriod>,
-    /// The enforced bindings, as their policy's subject and their place's name.
-    older_bindings: BTreeSet<(String, String)>,
+    /// The enforced bindings, with their policy's name.
+    older_bindings: BTreeSet<(String, Place)>,
+    namespace_targets: NamespaceTargets,
+    /// Whether the current event can start or end a gate's period.
+    affects_gates: bool,
 }
 
 #[derive(Debug)]
@@ -49,18 +54,36 @@ struct TrackedPeriod {
     /// The resource of the weakened binding or gate.
     target: Option<Target>,
     loss: Loss,
+    /// `false` for a gate's change that hasn't been a loss so far.
+    is_listed: bool,
 }
 
 /// The protection that must come back to end a period.
 #[derive(Debug, PartialEq)]
 enum Loss {
     Binding(TemplateId, Place),
-    OlderBinding(String, String),
+    /// A binding from before 0.4.0, until an event has the ID of the policy with this name.
+    OlderBinding(String, Place),
     Rules(TemplateId, Box<Template>),
     Gate(Box<GateLoss>),
     Schedule(Box<ScheduleLoss>),
-    /// A loss that no later event changes, because its policy is archived or its resource is deleted.
+    /// A loss that no later event changes, because it's undone, its policy is archived or its resource is deleted.
     Final,
+}
+
+impl Loss {
+    /// Returns the safeguard that a target can lack because of this loss.
+    fn lifted_at(&self, at: &ProtectedTarget, history: &History, now: Timestamp) -> Option<Safeguard> {
+        let is_here = |place| at.target.is_within(place);
+        match self {
+            Self::Binding(id, place) if is_here(*place) => Some(Safeguard::Policy(*id)),
+            Self::Rules(id, lost) if matches_conditions(at, lost) && history.enforced_places(*id).any(is_here) => {
+                Some(Safeguard::Policy(*id))
+            }
+            Self::Schedule(loss) if loss.is_lifted_at(&at.target, now) => Some(Safeguard::Schedule(loss.id())),
+            _ => None,
+        }
+    }
 }
 
 impl Protection {
@@ -68,25 +91,33 @@ impl Protection {
     pub fn read(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence, before: &History) {
         let was_enforced =
             |binding: &Binding| before.bindings.get(&binding.id).is_some_and(|known| known.mode == Mode::Enforce);
-        let mut losses =
-            Vec::from_iter(self.read_older_binding(entry, happening).filter(|_| entry.detail.get(FIELD).is_none()));
+        self.end_schedules(entry.at);
+        let older = self.read_older_binding(entry, happening, before);
+        let mut losses = Vec::from_iter(older.filter(|_| entry.detail.get(FIELD).is_none()));
+        self.affects_gates = self.namespace_targets.read(entry, happening, evidence) || evidence.gate.is_some();
         for change in &evidence.changes {
             match change {
-                StateChange::Binding(binding) if binding.mode == Mode::Enforce => self.restore_binding(entry, binding),
+                StateChange::Binding(binding) if binding.mode == Mode::Enforce => {
+                    self.restore_bindings(
+                        entry,
+                        binding.place,
+                        |loss| matches!(loss, Loss::Binding(policy, _) if *policy == binding.policy),
+                    );
+                }
                 StateChange::Binding(binding) | StateChange::BindingRemoved(binding) if was_enforced(binding) => {
                     losses.push(Loss::Binding(binding.policy, binding.place));
                 }
                 StateChange::Policy { id, definition, .. } => {
-                    losses.extend(
-                        parse_definition(definition)
-                            .and_then(|new| self.read_version(entry, *id, &new, evidence, before)),
-                    );
+                    let Some(new) = parse_definition(definition) else { continue };
+                    let name = &before.current_policy(*id).map_or(&new, |old| &old.template).name;
+                    self.replace_older_bindings(name, |place| Loss::Binding(*id, place));
+                    losses.extend(self.read_version(entry, *id, &new, evidence, before));
                 }
                 _ => {}
             }
         }
         self.read_removal(entry, happening, evidence);
-        losses.extend(evidence.gate.as_ref().and_then(|change| self.read_gate(entry, change)));
+        losses.extend(evidence.gate.as_ref().and_then(|change| self.read_gate(entry, change, before)));
         losses.extend(
             evidence.schedule.as_ref().and_then(|change| self.read_schedule(entry, change, evidence.weakens())),
         );
@@ -106,15 +137,46 @@ impl Protection {
                 change,
                 by: happening.system_actor_name(),
             };
-            self.periods.push(TrackedPeriod { period, actor: entry.actor, target: entry.target, loss });
+            let is_listed = !matches!(loss, Loss::Gate(_));
+            self.periods.push(TrackedPeriod { period, actor: entry.actor, target: entry.target, loss, is_listed });
         }
     }
 
-    fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange) -> Option<Loss> {
+    fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange, history: &History) -> Option<Loss> {
+        let open = self.periods.iter().filter(|one| one.period.until.is_none());
+        let moves = self.namespace_targets.read_moves(change, |target| {
+            open.clone().filter_map(|one| one.loss.lifted_at(target, history, entry.at)).collect()
+        });
         let open = self.gate_losses().filter(|loss| loss.cluster == change.cluster);
-        let loss = GateLoss::read(change, open.collect());
-        self.restore_gates(entry);
-        loss.map(|loss| Loss::Gate(Box::new(loss)))
+        GateLoss::read(change, moves, open.collect()).map(|loss| Loss::Gate(Box::new(loss)))
+    }
+
+    /// Starts and ends the periods of gates, once `history` has the event's changes.
+    pub fn update_gates(&mut self, entry: &SealedEntry, history: &History) {
+        if std::mem::take(&mut self.affects_gates) {
+            self.namespace_targets.update_policies(history);
+            self.update_gate_periods(entry.at);
+        }
+    }
+
+    /// Ends the moves that have lost only schedules which block nothing any more.
+    fn end_schedules(&mut self, now: Timestamp) {
+        while let Some((schedule, end)) = self.namespace_targets.remove_ended_schedule(now) {
+            self.gate_losses().for_each(|loss| loss.remove_schedule(&schedule));
+            self.update_gate_periods(end);
+        }
+    }
+
+    fn update_gate_periods(&mut self, at: Timestamp) {
+        for tracked in &mut self.periods {
+            let Loss::Gate(loss) = &mut tracked.loss else { continue };
+            loss.update_moves(&self.namespace_targets);
+            tracked.is_listed |= !loss.is_undone();
+            tracked.period.until = loss.is_undone().then(|| tracked.period.until.unwrap_or(at));
+            if loss.is_final() {
+                tracked.loss = Loss::Final;
+            }
+        }
     }
 
     fn read_schedule(&mut self, entry: &SealedEntry, change: &ScheduleChange, weakens: bool) -> Option<Loss> {
@@ -162,7 +224,6 @@ impl Protection {
             Happening::MemberErased { .. } => {
                 let Some(StateChange::Member { id, .. }) = evidence.changes.first() else { return };
                 self.gate_losses().for_each(|loss| loss.remove_member(*id));
-                self.restore_gates(entry);
             }
             _ => {}
         }
@@ -170,24 +231,18 @@ impl Protection {
 
     fn remove_targets(&mut self, entry: &SealedEntry, is_deleted: impl Fn(&Target) -> bool) {
         self.schedule_losses().for_each(|(period, loss)| period.until = loss.remove_targets(&is_deleted, entry.at));
-        self.gate_losses().for_each(|loss| loss.remove_targets(&is_deleted));
-        self.restore_gates(entry);
+        self.namespace_targets.remove(&is_deleted);
+        self.affects_gates = true;
         for tracked in self.periods.iter_mut().filter(|tracked| tracked.target.as_ref().is_some_and(&is_deleted)) {
             tracked.period.until.get_or_insert(entry.at);
             tracked.loss = Loss::Final;
         }
     }
 
-    fn restore_gates(&mut self, entry: &SealedEntry) {
-        self.restore(entry, |loss| matches!(loss, Loss::Gate(loss) if loss.is_undone()));
-    }
-
-    /// Returns the open losses of gates.
     fn gate_losses(&mut self) -> impl Iterator<Item = &mut GateLoss> {
-        self.periods.iter_mut().filter_map(|TrackedPeriod { period, loss, .. }| match loss {
-            Loss::Gate(loss) if period.until.is_none() => Some(&mut **loss),
-            _ => None,
-        })
+        self.periods
+            .iter_mut()
+            .filter_map(|one| if let Loss::Gate(loss) = &mut one.loss { Some(&mut **loss) } else { None })
     }
 
     /// Returns the open losses of schedules.
@@ -232,44 +287,56 @@ impl Protection {
         let is_lifted = self.periods.iter().any(|TrackedPeriod { period, loss, .. }| {
             period.until.is_none() && matches!(loss, Loss::Binding(policy, _) if *policy == id)
         });
-        let is_enforced = before.bindings.values().any(|binding| binding.policy == id && binding.mode == Mode::Enforce);
+        let is_enforced = before.enforced_places(id).next().is_some();
         let is_weaker = evidence.weakens() || ((is_enforced || is_lifted) && compare(&old.template).weaker.is_some());
         is_weaker.then(|| Loss::Rules(id, Box::new(old.template.clone())))
     }
 
-    /// Follows bindings by name, because events of earlier releases have no IDs.
-    fn read_older_binding(&mut self, entry: &SealedEntry, happening: &Happening) -> Option<Loss> {
-        let subject = &entry.subject;
-        let loss = |place: &String| Loss::OlderBinding(subject.clone(), place.clone());
+    /// Follows bindings by their policy's name, because events of earlier releases don't have its ID.
+    fn read_older_binding(&mut self, entry: &SealedEntry, happening: &Happening, history: &History) -> Option<Loss> {
+        let name = entry.subject.strip_prefix("policy ")?;
+        let place = entry.target.unwrap_or_default().narrowest_place();
         match happening {
-            Happening::BindingCreated { place, mode: Mode::Enforce }
-            | Happening::BindingChanged { place, mode: Mode::Enforce } => {
-                self.restore(entry, |lost| *lost == loss(place));
-                self.older_bindings.insert((subject.clone(), place.clone()));
+            Happening::BindingCreated { mode: Mode::Enforce, .. }
+            | Happening::BindingChanged { mode: Mode::Enforce, .. } => {
+                let is_older = entry.detail.get(FIELD).is_none();
+                self.restore_bindings(entry, place, |loss| match loss {
+                    Loss::OlderBinding(policy, _) => policy == name,
+                    Loss::Binding(id, _) => {
+                        is_older && history.current_policy(*id).is_some_and(|one| one.template.name == name)
+                    }
+                    _ => false,
+                });
+                self.older_bindings.insert((name.to_owned(), place));
                 None
             }
-            Happening::BindingChanged { place, .. } | Happening::BindingRemoved { place, .. } => {
-                self.older_bindings.remove(&(subject.clone(), place.clone())).then(|| loss(place))
+            Happening::BindingChanged { .. } | Happening::BindingRemoved { .. } => {
+                self.older_bindings.take(&(name.to_owned(), place)).map(|(name, place)| Loss::OlderBinding(name, place))
             }
             Happening::PolicyArchived => {
-                self.older_bindings.extract_if(.., |(policy, _)| policy == subject).last().map(|_| Loss::Final)
+                self.replace_older_bindings(name, |_| Loss::Final);
+                self.older_bindings.extract_if(.., |(policy, _)| policy == name).last().map(|_| Loss::Final)
             }
             _ => None,
         }
     }
 
-    /// Ends the periods of a policy's bindings at or within the place of this one.
-    fn restore_binding(&mut self, entry: &SealedEntry, binding: &Binding) {
-        let is_within = |target: Target| match binding.place {
-            Place::Organization => true,
-            Place::Project(id) => target.project == Some(id),
-            Place::Cluster(id) => target.cluster == Some(id),
-            Place::Environment(id) => target.environment == Some(id),
-        };
+    fn replace_older_bindings(&mut self, name: &str, replacement: impl Fn(Place) -> Loss) {
+        for TrackedPeriod { loss, .. } in &mut self.periods {
+            if let Loss::OlderBinding(policy, place) = loss
+                && policy == name
+            {
+                *loss = replacement(*place);
+            }
+        }
+    }
+
+    /// Ends the periods of a policy's bindings at or within a place.
+    fn restore_bindings(&mut self, entry: &SealedEntry, place: Place, is_own: impl Fn(&Loss) -> bool) {
         for TrackedPeriod { period, target, loss, .. } in &mut self.periods {
-            if let Loss::Binding(policy, place) = *loss
-                && policy == binding.policy
-                && (place == binding.place || target.is_some_and(is_within))
+            if let Loss::Binding(_, lost) | Loss::OlderBinding(_, lost) = *loss
+                && is_own(loss)
+                && (lost == place || target.unwrap_or_default().is_within(place))
             {
                 period.until.get_or_insert(entry.at);
             }
@@ -288,10 +355,11 @@ impl Protection {
                 && selection.from.zip(period.until).is_none_or(|(from, until)| from <= until)
         };
         self.schedule_losses().for_each(|(period, loss)| period.until = loss.end(now));
-        let named = self.periods.into_iter().map(|TrackedPeriod { period, actor, .. }| WeakerPeriod {
-            by: actor.map_or(period.by, |id| history.name(id)),
-            ..period
-        });
+        self.end_schedules(now);
+        let named =
+            self.periods.into_iter().filter(|one| one.is_listed).map(|TrackedPeriod { period, actor, .. }| {
+                WeakerPeriod { by: actor.map_or(period.by, |id| history.name(id)), ..period }
+            });
         named.filter(overlaps).collect()
     }
 }

@@ -33,6 +33,11 @@ impl ScheduleLoss {
         self.weakening.id
     }
 
+    /// Whether the schedule blocked a target before the change, and something is still lost.
+    pub fn is_lifted_at(&self, target: &Target, now: Timestamp) -> bool {
+        blocks(&self.weakening.before, target, now) && self.end(now).is_none()
+    }
+
     /// Whether a later change exactly reverses the weakening, while something is still lost.
     pub fn is_reverted_by(&self, later: &ScheduleChange, at: Timestamp) -> bool {
         later.before == self.weakening.after && later.after == self.weakening.before && self.end(at).is_none()
@@ -74,7 +79,7 @@ impl ScheduleLoss {
             let others: Vec<&Schedule> =
                 closing.iter().zip(applies).filter_map(|(one, is)| is.then_some(one)).collect();
             // If no version applies, a window beyond the horizon of the search is lost too.
-            if (others.is_empty() && !before.is_over(now)) || before.closes_more_than_all(&others, now) {
+            if (others.is_empty() && before.can_block(now)) || before.closes_more_than_all(&others, now) {
                 return None;
             }
             let lost = before.periods_closed_only_here(&others, self.since..now.min(self.since + MAX_SEARCH_LENGTH));
@@ -95,13 +100,18 @@ impl ScheduleLoss {
     }
 }
 
+/// Whether a version of a schedule can still block a target that names its cluster.
+pub(super) fn blocks(rules: &ScheduleRules, target: &Target, now: Timestamp) -> bool {
+    rules.targets.iter().any(|bound| target.is_within(bound.narrowest_place())) && times(rules).can_block(now)
+}
+
 fn is_enforced_at(version: &ScheduleChange, target: &Target) -> bool {
     let targets = &version.after.targets;
     targets.contains(&Target::ORGANIZATION) || targets.contains(target) || version.environments.contains(target)
 }
 
 /// Returns a schedule that is closed at the same times.
-fn times(rules: &ScheduleRules) -> Schedule {
+pub(super) fn times(rules: &ScheduleRules) -> Schedule {
     let (name, description, actions, except_actions) = Default::default();
     Schedule { timezone: rules.timezone, windows: rules.windows.clone(), name, description, actions, except_actions }
 }

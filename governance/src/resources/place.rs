@@ -16,6 +16,24 @@ pub enum Place {
     Environment(EnvironmentId),
 }
 
+#[cfg(feature = "report")]
+impl Target {
+    pub(crate) fn narrowest_place(&self) -> Place {
+        let place = self.environment.map(Place::Environment).or_else(|| self.project.map(Place::Project));
+        place.or_else(|| self.cluster.map(Place::Cluster)).unwrap_or(Place::Organization)
+    }
+
+    /// Like [`Place::contains_target`], for a target whose cluster is resolved.
+    pub(crate) fn is_within(&self, place: Place) -> bool {
+        match place {
+            Place::Organization => true,
+            Place::Project(id) => self.project == Some(id),
+            Place::Cluster(id) => self.cluster == Some(id),
+            Place::Environment(id) => self.environment == Some(id),
+        }
+    }
+}
+
 impl Place {
     /// Returns every place to which a template of this scope can be bound.
     pub fn all(scope: Scope, directory: &Directory) -> BTreeSet<Self> {

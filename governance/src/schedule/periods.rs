@@ -60,10 +60,18 @@ impl Schedule {
         gaps(&join(left_out), range)
     }
 
-    /// Whether the last occurrence of every window has ended.
-    #[cfg(feature = "report")]
-    pub(crate) fn is_over(&self, now: Timestamp) -> bool {
-        self.windows.iter().all(|window| window.is_over(now.with_timezone(&self.timezone).naive_local()))
+    /// Returns the time from which the schedule stays open, if there is one. With an allow window, there is none.
+    pub(crate) fn last_end(&self) -> Option<Timestamp> {
+        self.windows.iter().try_fold(Timestamp::MIN_UTC, |latest, window| {
+            let end = window.last_end().filter(|_| window.kind == WindowKind::Deny)?;
+            // A clock change can skip the local time.
+            let to_instant = |local| self.timezone.from_local_datetime(&local).latest();
+            Some(latest.max(to_instant(end).or_else(|| to_instant(end + TimeDelta::hours(1)))?.to_utc()))
+        })
+    }
+
+    pub(crate) fn can_block(&self, now: Timestamp) -> bool {
+        self.last_end().is_none_or(|end| now < end)
     }
 }
 

@@ -168,6 +168,11 @@ impl Window {
 
     /// Whether the last occurrence has ended by the local time `now`.
     pub fn is_over(&self, now: NaiveDateTime) -> bool {
-        self.last_day.is_some_and(|last| last.and_time(self.start.time()) + (self.end - self.start) <= now)
+        self.last_end().is_some_and(|end| end <= now)
+    }
+
+    /// Returns the local end of the last occurrence, or `None` if the window repeats without end.
+    pub(crate) fn last_end(&self) -> Option<NaiveDateTime> {
+        Some(self.last_day?.and_time(self.start.time()) + (self.end - self.start))
     }
 }

@@ -1,12 +1,13 @@
 //! The report must catch a faulty server, although that signs its log correctly.
 
-use super::{export, row, written};
+use super::{body, export, row, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
 use governance::audit::{Checkpoint, ExportStream, Hash, Header, Line, SealedEntry, SigningKey, Writer, link};
 use governance::ids::RequestId;
 use governance::report::{CheckResult, Report, ReportFormat, ReportStream, Selection};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
+use service::{bindings, policies};
 
 /// A real log, in which tests change the events of one request.
 #[derive(Clone)]
@@ -185,7 +186,7 @@ async fn weaker_policy_is_found_without_the_verdict_of_the_server() {
 async fn changes_of_an_older_process_fail_no_request_and_count_as_weaker() {
     let scene = break_glass_fixture().await;
     let id = scene.run_approved().await;
-    service::policies::archive(&scene.world.system, &scene.cast.di, scene.gate_id().await, "").await.unwrap();
+    policies::archive(&scene.world.system, &scene.cast.di, scene.gate_id().await, "").await.unwrap();
     let mut log = Log::new(&scene, id).await;
     for event in
         log.events.iter_mut().filter(|event| ["team.changed", "policy.archived"].contains(&event.kind.as_str()))
@@ -197,6 +198,32 @@ async fn changes_of_an_older_process_fail_no_request_and_count_as_weaker() {
     log.events.insert(0, SealedEntry { detail: Value::Null, ..log.events[0].clone() });
     let upgraded = log.signed_report();
     assert_eq!((row(&upgraded, id).check, upgraded.weaker_periods().len()), (CheckResult::NotCheckable, 1));
+}
+
+#[tokio::test]
+async fn older_binding_is_restored_by_a_wider_one() {
+    // The policy is renamed and bound again after the upgrade, or keeps its name and is bound again before it.
+    for (name, older_events) in [("Releases", 2), ("Deploys", 3)] {
+        let scene = break_glass_fixture().await;
+        let (system, di) = (&scene.world.system, &scene.cast.di);
+        let policy = |name, scope| json!({ "name": name, "scope": scope, "actions": ["release.deploy"] });
+        let id = policies::create(system, di, &body(policy("Deploys", "environment")), None).await.unwrap().id;
+        let narrow = body(json!({ "policy": id, "environment": "api/staging" }));
+        bindings::bind(system, di, &narrow, "", None).await.unwrap();
+        bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "").await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(name, "project") }))).await.unwrap();
+        scene.advance_minutes(1);
+        bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
+
+        let mut log = Log::new(&scene, uuid::Uuid::nil().into()).await;
+        let is_own = |event: &&mut SealedEntry| event.kind.starts_with("binding.") && event.subject == "policy Deploys";
+        let older = Vec::from_iter(log.events.iter_mut().filter(is_own));
+        assert_eq!(older.len(), older_events);
+        older.into_iter().for_each(|event| _ = event.detail.as_object_mut().unwrap().remove("evidence"));
+        let report = log.signed_report();
+        let lengths = report.weaker_periods().iter().map(|one| one.until.map(|until| (until - one.from).num_minutes()));
+        assert_eq!(Vec::from_iter(lengths), [Some(1)], "{name}");
+    }
 }
 
 #[tokio::test]

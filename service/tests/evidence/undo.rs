@@ -133,6 +133,185 @@ async fn new_mapping_is_weaker_only_if_the_namespace_loses_protection() {
     }
 }
 
+fn shop_in(environment: &str) -> Value {
+    json!({ "namespaces": { "shop": environment } })
+}
+
+/// Returns a gate whose namespace is in production. Only staging is frozen, so moving there gains something.
+async fn gate_with_frozen_staging() -> GateFixture {
+    let gate = open_gate().await;
+    requests::gated::freeze(gate.system(), &gate.cast.di, gate.cast.staging, "Incident").await.unwrap();
+    gate.change(shop_in("api/production")).await.unwrap();
+    gate
+}
+
+async fn bind_deploys(gate: &GateFixture, policy: TemplateId, environment: &str) {
+    let binding = body(json!({ "policy": policy, "environment": environment }));
+    bindings::bind(gate.system(), &gate.cast.di, &binding, "", None).await.unwrap();
+}
+
+#[tokio::test]
+async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
+    for lifted in ["binding", "test mode", "environments", "labels", "schedule"] {
+        let gate = gate_with_frozen_staging().await;
+        let (world, system, di) = (&gate.world, gate.system(), &gate.cast.di);
+        gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+        let (policy, binding) = first_binding(world, &gate.cast).await;
+        if lifted == "schedule" {
+            bind_deploys(&gate, policy, "api/staging").await;
+            schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
+        }
+        let save = async |conditions: Value| {
+            let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": conditions });
+            policies::save(system, di, policy, &body(json!({ "policy": version }))).await.unwrap();
+        };
+        let set = async |is_on: bool| {
+            world.clock.advance(TimeDelta::minutes(1));
+            let mode = if is_on { Mode::Enforce } else { Mode::Observe };
+            match (lifted, is_on) {
+                ("binding", false) => drop(bindings::unbind(system, di, binding, "").await.unwrap()),
+                ("binding", true) => bind_deploys(&gate, policy, "api/production").await,
+                ("test mode", _) => drop(bindings::set_mode(system, di, binding, mode, "").await.unwrap()),
+                ("environments", false) => save(json!({ "environments": ["other"] })).await,
+                ("labels", false) => save(json!({ "labels": { "tier": "other" } })).await,
+                ("schedule", _) => {
+                    let id = schedules::list(system, di).await.unwrap()[0].id;
+                    let version = if is_on { in_production(&[(8, 18)]) } else { closing(&[(8, 18)], json!([])) };
+                    schedules::save(system, di, id, &body(version)).await.unwrap();
+                }
+                _ => save(json!({})).await,
+            }
+        };
+        set(false).await;
+        assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)], "{lifted}");
+        set(true).await;
+        assert_eq!(periods(world, &gate.cast).await, [(1, Some(3)), (2, None)], "{lifted}");
+        assert_eq!(periods_after(&gate, &[shop_in("api/production")]).await, [(1, Some(3)), (2, Some(4))], "{lifted}");
+    }
+}
+
+#[tokio::test]
+async fn move_is_no_loss_if_the_lifted_policy_follows_the_namespace() {
+    let gate = gate_with_frozen_staging().await;
+    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+    let (policy, binding) = first_binding(&gate.world, &gate.cast).await;
+    bindings::unbind(gate.system(), &gate.cast.di, binding, "").await.unwrap();
+    assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(0, None)]);
+    bind_deploys(&gate, policy, "api/staging").await;
+    bind_deploys(&gate, policy, "api/production").await;
+    assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(1))]);
+}
+
+#[tokio::test]
+async fn return_from_a_safe_move_is_no_revert() {
+    let gate = gate_with_frozen_staging().await;
+    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+    bindings::unbind(gate.system(), &gate.cast.di, first_binding(&gate.world, &gate.cast).await.1, "").await.unwrap();
+    assert_eq!(periods_after(&gate, &["api/staging", "api/production"].map(shop_in)).await, [(0, None), (2, None)]);
+}
+
+#[tokio::test]
+async fn unmapping_ends_in_a_stricter_environment() {
+    let gate = open_gate().await;
+    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+    let unmapped = json!({ "namespaces": {} });
+    let changes = [shop_in("api/staging"), unmapped, shop_in("api/production"), shop_in("api/staging")];
+    assert_eq!(periods_after(&gate, &changes).await, [(2, Some(3)), (4, None)]);
+}
+
+#[tokio::test]
+async fn move_ends_when_nothing_is_missing_in_the_new_environment() {
+    let gate = open_gate().await;
+    let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
+    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+    schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
+    requests::gated::freeze(system, di, cast.production, "Incident").await.unwrap();
+    let mut access = resource_access::restricted_to(&["security", "SRE"]);
+    access["grants"][1]["environments"] = json!(["staging"]);
+    resource_access::set(system, di, cast.api, access).await;
+    assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(2, None)]);
+
+    bind_deploys(&gate, first_binding(world, cast).await.0, "api/staging").await;
+    let (id, wider) = (schedules::list(system, di).await.unwrap()[0].id, json!([{ "project": "api" }]));
+    schedules::save(system, di, id, &body(closing(&[(8, 18)], wider))).await.unwrap();
+    resource_access::set(system, di, cast.api, resource_access::restricted_to(&["security"])).await;
+    world.clock.advance(TimeDelta::minutes(1));
+    requests::gated::unfreeze(system, di, cast.production, "Resolved").await.unwrap();
+    assert_eq!(periods(world, cast).await, [(2, Some(3))]);
+}
+
+#[tokio::test]
+async fn possibly_weaker_move_ends_with_a_gain() {
+    for gain in ["policy", "schedule"] {
+        let gate = open_gate().await;
+        let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
+        gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+        let (policy, binding) = first_binding(world, cast).await;
+        bindings::unbind(system, di, binding, "").await.unwrap();
+        assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(0, None), (2, None)]);
+        world.clock.advance(TimeDelta::minutes(1));
+        let expected = if gain == "policy" {
+            bind_deploys(&gate, policy, "api/production").await;
+            bind_deploys(&gate, policy, "api/staging").await;
+            [(0, Some(3)), (2, Some(3))]
+        } else {
+            schedules::create(system, di, &body(closing(&[(8, 18)], at("api/staging", "enforce")))).await.unwrap();
+            [(0, None), (2, Some(3))]
+        };
+        assert_eq!(periods(world, cast).await, expected, "{gain}");
+    }
+}
+
+#[tokio::test]
+async fn way_back_is_no_revert_if_it_loses_a_policy_again() {
+    let gate = gate_with_frozen_staging().await;
+    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+    gate.world.create_environment(&gate.cast.di, "api", "canary", None).await;
+    bind_deploys(&gate, first_binding(&gate.world, &gate.cast).await.0, "api/canary").await;
+    let changes = ["api/staging", "api/canary", "api/staging"].map(shop_in);
+    assert_eq!(periods_after(&gate, &changes).await, [(1, Some(2)), (2, Some(3)), (3, None)]);
+}
+
+#[tokio::test]
+async fn move_out_of_a_schedule_lasts_until_its_end() {
+    let gate = open_gate().await;
+    schedules::create(gate.system(), &gate.cast.di, &body(in_production(&[(8, 18)]))).await.unwrap();
+    assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(2, None)]);
+    gate.world.clock.advance(TimeDelta::days(2));
+    assert_eq!(periods(&gate.world, &gate.cast).await, [(2, Some(DAY + 6 * 60))]);
+}
+
+#[tokio::test]
+async fn exceptions_of_a_gate_that_never_enforced_are_no_loss() {
+    let gate = open_gate().await;
+    let (system, di) = (gate.system(), &gate.cast.di);
+    let lab = clusters::create(system, di, body(json!({ "slug": "lab", "name": "Lab" })), None).await.unwrap().id;
+    let trust = |user: &str| json!({ "trustedUsers": [user] });
+    for change in [json!({ "mode": "observe" }), trust("bob"), json!({ "mode": "enforce" }), trust("eve")] {
+        gate.world.clock.advance(TimeDelta::minutes(1));
+        service::cluster_gates::change(system, di, lab.into(), &body(change), "").await.unwrap();
+    }
+    assert_eq!(periods(&gate.world, &gate.cast).await, [(4, None)]);
+}
+
+#[tokio::test]
+async fn schedule_that_has_passed_is_no_loss_unless_it_allowed() {
+    for (kind, expected) in [("deny", &[][..]), ("allow", &["cluster eu-1", "schedule Freeze"])] {
+        let gate = gate_with_frozen_staging().await;
+        let (system, di) = (gate.system(), &gate.cast.di);
+        let mut version = in_production(&[(8, 18)]);
+        version["schedule"]["windows"][0]["kind"] = kind.into();
+        schedules::create(system, di, &body(version)).await.unwrap();
+        gate.world.clock.advance(TimeDelta::days(2));
+        gate.change(shop_in("api/staging")).await.unwrap();
+        schedules::archive(system, di, schedules::list(system, di).await.unwrap()[0].id, "").await.unwrap();
+        let filter = audit::AuditFilter { prominent: true, ..Default::default() };
+        let events = audit::list(system, di, &filter, &PageRequest::first()).await.unwrap().items;
+        assert_eq!(Vec::from_iter(events.iter().rev().map(|event| event.subject.as_str())), expected, "{kind}");
+        assert_eq!(periods(&gate.world, &gate.cast).await.len(), expected.len(), "{kind}");
+    }
+}
+
 #[tokio::test]
 async fn first_mapping_is_weaker_if_the_cluster_counts_as_a_protected_environment() {
     let gate = open_gate().await;
@@ -279,6 +458,9 @@ async fn erasure_removes_an_address_and_ends_only_the_period_of_its_mapping() {
         world.clock.advance(TimeDelta::minutes(1));
         gate.change(settings).await.unwrap();
     };
+    let labelled = json!({ "project": "api", "name": "canary", "labels": { "owner": "cy@example.com" } });
+    environments::create(&world.system, &cast.di, body(labelled), None).await.unwrap();
+    gate.change(shop_in("api/canary")).await.unwrap();
     change(json!({ "users": { "sso:cy@example.com": "cy@example.com" } })).await;
     change(json!({ "trustedUsers": ["cy@example.com"] })).await;
     world.clock.advance(TimeDelta::minutes(1));

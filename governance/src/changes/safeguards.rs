@@ -1,0 +1,84 @@
+//! What protects a target. A namespace's move from one target to another is rated by comparing them.
+
+use crate::Timestamp;
+use crate::analysis::Change;
+use crate::facts::Facts;
+use crate::grants::{Grantee, Resource, ResourceAccess};
+use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
+use crate::labels::Labels;
+use crate::policy::Mode;
+use crate::resources::{BoundSchedule, Place, Target};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Safeguard {
+    Policy(TemplateId),
+    Schedule(ScheduleId),
+    Freeze,
+    /// Access is restricted to these requesters.
+    Requesters(BTreeSet<Grantee>),
+}
+
+/// The target of a cluster's namespace, with the attributes that a policy's conditions compare.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ProtectedTarget {
+    pub target: Target,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub environment_name: Option<String>,
+    pub labels: Labels,
+    pub safeguards: BTreeSet<Safeguard>,
+}
+
+impl Safeguard {
+    pub fn for_access(access: &ResourceAccess, target: &Target) -> Option<Self> {
+        access.is_restricted().then(|| Self::Requesters(access.requesters(target.environment).collect()))
+    }
+}
+
+impl ProtectedTarget {
+    /// `environment` is `None` for a namespace that isn't mapped.
+    pub fn new(cluster: ClusterId, environment: Option<EnvironmentId>, facts: &Facts, now: Timestamp) -> Self {
+        let Facts { directory, policies, roster, .. } = facts;
+        let environment = environment.and_then(|id| directory.environment(id));
+        let target =
+            Target { cluster: Some(cluster), ..environment.map_or(Target::ORGANIZATION, Target::for_environment) };
+        let blocks = |bound: &&BoundSchedule| {
+            bound.mode_at(&[target], directory) == Some(Mode::Enforce) && bound.schedule.can_block(now)
+        };
+        let access = target.project.and_then(|id| roster.all_access().get(&Resource::Project(id)));
+        let enforced = policies.enforced_at(&target, directory).into_iter();
+        let safeguards = (enforced.map(|policy| Safeguard::Policy(policy.id)))
+            .chain(directory.schedules().iter().filter(blocks).map(|bound| Safeguard::Schedule(bound.id)))
+            .chain(directory.freeze(&target).map(|_| Safeguard::Freeze))
+            .chain(access.and_then(|access| Safeguard::for_access(access, &target)));
+        let places = [Place::Cluster(cluster)].into_iter().chain(target.environment.map(Place::Environment));
+        let labels = places.flat_map(|place| directory.labels(place));
+        Self {
+            target,
+            environment_name: directory.environment_name(&target).map(str::to_owned),
+            labels: labels.map(|(key, value)| (crate::names::key(key), value.clone())).collect(),
+            safeguards: safeguards.collect(),
+        }
+    }
+
+    pub fn has(&self, wanted: &Safeguard) -> bool {
+        let Safeguard::Requesters(allowed) = wanted else { return self.safeguards.contains(wanted) };
+        self.safeguards.iter().any(|own| matches!(own, Safeguard::Requesters(own) if own.is_subset(allowed)))
+    }
+
+    pub fn has_all_of(&self, other: &Self) -> bool {
+        other.safeguards.iter().all(|one| self.has(one))
+    }
+
+    /// Rates a namespace's move from this target to another. Returns `None` if it's safe.
+    pub fn rate_move(&self, to: &Self) -> Option<Change> {
+        if !to.has_all_of(self) {
+            return Some(Change::Weaker);
+        }
+        // Leaving an environment for no gain is suspect, because its policies may be unbound only for now.
+        (self.target.environment.is_some() && self.has_all_of(to)).then_some(Change::Undecided)
+    }
+}

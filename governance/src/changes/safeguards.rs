@@ -6,10 +6,11 @@ use crate::facts::Facts;
 use crate::grants::{Grantee, Resource, ResourceAccess};
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::labels::Labels;
+use crate::names;
 use crate::policy::Mode;
 use crate::resources::{BoundSchedule, Place, Target};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -55,11 +56,13 @@ impl ProtectedTarget {
             .chain(directory.freeze(&target).map(|_| Safeguard::Freeze))
             .chain(access.and_then(|access| Safeguard::for_access(access, &target)));
         let places = [Place::Cluster(cluster)].into_iter().chain(target.environment.map(Place::Environment));
-        let labels = places.flat_map(|place| directory.labels(place));
+        let labels = places.flat_map(|place| directory.labels(place).clone());
+        // The environment's label replaces the cluster's, also if their keys differ in case.
+        let labels = BTreeMap::from_iter(labels.map(|label| (names::key(&label.0), label)));
         Self {
             target,
             environment_name: directory.environment_name(&target).map(str::to_owned),
-            labels: labels.map(|(key, value)| (crate::names::key(key), value.clone())).collect(),
+            labels: labels.into_values().collect(),
             safeguards: safeguards.collect(),
         }
     }

@@ -37,20 +37,24 @@ impl GateLoss {
             loosened.retain(|setting| lost.contains(setting) || lowered.already_loosened.contains(setting));
         }
         let already_loosened = open.iter().flat_map(|loss| &loss.loosened).cloned().collect();
-        for (name, one) in &mut moves {
-            one.is_revertible =
-                !open.iter().filter_map(|loss| loss.moves.get(name)).any(|earlier| earlier.is_reduced_by(one));
-        }
         let mut reverted = BTreeSet::new();
         for loss in open {
-            // A setting that is back at its value from before an earlier loss is no loss for later ones.
-            loss.loosened.retain(|setting| !reverted.contains(setting));
-            loss.moves.retain(|name, _| !reverted.contains(&Loosening::Namespace(name.clone())));
+            loss.remove_reverted(&reverted);
             reverted.extend(loss.follow(change));
         }
-        loosened.retain(|setting| !reverted.contains(setting));
         moves.retain(|name, _| loosened.contains(&Loosening::Namespace(name.clone())));
-        (!loosened.is_empty()).then_some(Self { cluster, before, current: after, loosened, already_loosened, moves })
+        let mut loss = Self { cluster, before, current: after, loosened, already_loosened, moves };
+        loss.remove_reverted(&reverted);
+        (!loss.is_final()).then_some(loss)
+    }
+
+    /// A setting that is back at its value from before an earlier loss is no loss for later ones. A namespace's return
+    /// still counts if it loses a safeguard.
+    fn remove_reverted(&mut self, reverted: &BTreeSet<Loosening>) {
+        self.loosened.retain(|setting| !reverted.contains(setting));
+        for (name, one) in &mut self.moves {
+            one.is_suspect &= !reverted.contains(&Loosening::Namespace(name.clone()));
+        }
     }
 
     /// Reads a later change. Returns the settings that it restores, of those in which the way back counts as looser too.
@@ -62,10 +66,7 @@ impl GateLoss {
         }
         self.current.clone_from(&later.after);
         let restored = self.remove_restored().into_iter();
-        restored.filter(|setting| match setting {
-            Namespace(name) => self.moves.get(name).is_some_and(|one| one.is_revertible),
-            other => matches!(other, MappedUser(_) | UserPrefix | ArgoCdNamespace),
-        })
+        restored.filter(|setting| matches!(setting, Namespace(_) | MappedUser(_) | UserPrefix | ArgoCdNamespace))
     }
 
     fn remove_restored(&mut self) -> Vec<Loosening> {

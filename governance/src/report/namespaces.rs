@@ -32,12 +32,10 @@ pub(super) struct Move {
     lost: BTreeSet<Safeguard>,
     /// What the former target lacked only because of an open period. It's lost as soon as it returns there.
     lifted: BTreeSet<Safeguard>,
-    /// The former target of a possibly weaker move as it was then, until the namespace has more.
-    suspect: Option<ProtectedTarget>,
-    /// What the namespace had right after the move.
-    arrival: ProtectedTarget,
-    /// `false` if the move brought back what an earlier one had lost, which the way back would lose again.
-    pub is_revertible: bool,
+    /// The former target at the time of the move.
+    from: ProtectedTarget,
+    /// Whether the move was possibly weaker, and the namespace has gained nothing since.
+    pub is_suspect: bool,
 }
 
 impl NamespaceTargets {
@@ -115,9 +113,9 @@ impl NamespaceTargets {
         self.targets.extend(targets.iter().map(|one| ((one.target.cluster, one.target.environment), one.clone())));
         let read = |name: &String| {
             let (from, to) = self.sides(*cluster, name, before, after)?;
-            let suspect = (from.rate_move(to) == Some(Change::Undecided)).then(|| from.clone());
+            let is_suspect = from.rate_move(to) == Some(Change::Undecided);
             let (lost, lifted) = (from.safeguards.clone(), lifted_at(from));
-            Some((name.clone(), Move { lost, lifted, suspect, arrival: to.clone(), is_revertible: true }))
+            Some((name.clone(), Move { lost, lifted, from: from.clone(), is_suspect }))
         };
         changed_keys(&before.namespaces, &after.namespaces).filter_map(read).collect()
     }
@@ -155,17 +153,12 @@ impl Move {
                 !current.has(one) && former.safeguards.iter().any(is_missing)
             }
         });
-        self.suspect.take_if(|then| !then.has_all_of(current));
+        self.is_suspect &= self.from.has_all_of(current);
         self.is_loss() || !self.lifted.is_empty()
     }
 
     pub fn is_loss(&self) -> bool {
-        self.suspect.is_some() || !self.lost.is_empty()
-    }
-
-    /// Whether a later move brings back something that this one has lost, or can still lose.
-    pub fn is_reduced_by(&self, later: &Self) -> bool {
-        self.lost.iter().chain(&self.lifted).any(|one| later.arrival.has(one))
+        self.is_suspect || !self.lost.is_empty()
     }
 
     pub fn remove(&mut self, ended: &Safeguard) {

@@ -186,7 +186,9 @@ async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
         assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)], "{lifted}");
         set(true).await;
         assert_eq!(periods(world, &gate.cast).await, [(1, Some(3)), (2, None)], "{lifted}");
-        assert_eq!(periods_after(&gate, &[shop_in("api/production")]).await, [(1, Some(3)), (2, Some(4))], "{lifted}");
+        // The way back loses staging's freeze.
+        let found = periods_after(&gate, &[shop_in("api/production")]).await;
+        assert_eq!(found, [(1, Some(3)), (2, Some(4)), (4, None)], "{lifted}");
     }
 }
 
@@ -200,14 +202,6 @@ async fn move_is_no_loss_if_the_lifted_policy_follows_the_namespace() {
     bind_deploys(&gate, policy, "api/staging").await;
     bind_deploys(&gate, policy, "api/production").await;
     assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(1))]);
-}
-
-#[tokio::test]
-async fn return_from_a_safe_move_is_no_revert() {
-    let gate = gate_with_frozen_staging().await;
-    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    bindings::unbind(gate.system(), &gate.cast.di, first_binding(&gate.world, &gate.cast).await.1, "").await.unwrap();
-    assert_eq!(periods_after(&gate, &["api/staging", "api/production"].map(shop_in)).await, [(0, None), (2, None)]);
 }
 
 #[tokio::test]
@@ -263,12 +257,10 @@ async fn possibly_weaker_move_ends_with_a_gain() {
 }
 
 #[tokio::test]
-async fn way_back_is_no_revert_if_it_loses_a_policy_again() {
+async fn way_back_starts_a_period_if_it_loses_a_policy() {
     let gate = gate_with_frozen_staging().await;
     gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    gate.world.create_environment(&gate.cast.di, "api", "canary", None).await;
-    bind_deploys(&gate, first_binding(&gate.world, &gate.cast).await.0, "api/canary").await;
-    let changes = ["api/staging", "api/canary", "api/staging"].map(shop_in);
+    let changes = ["api/staging", "api/production", "api/staging"].map(shop_in);
     assert_eq!(periods_after(&gate, &changes).await, [(1, Some(2)), (2, Some(3)), (3, None)]);
 }
 

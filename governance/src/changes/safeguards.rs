@@ -1,4 +1,4 @@
-//! What protects a target. A namespace's move from one target to another is rated by comparing them.
+//! The safeguards of a target. Comparing those of two targets rates a namespace's move between them.
 
 use crate::Timestamp;
 use crate::analysis::Change;
@@ -43,9 +43,7 @@ impl ProtectedTarget {
     /// `environment` is `None` for a namespace that isn't mapped.
     pub fn new(cluster: ClusterId, environment: Option<EnvironmentId>, facts: &Facts, now: Timestamp) -> Self {
         let Facts { directory, policies, roster, .. } = facts;
-        let environment = environment.and_then(|id| directory.environment(id));
-        let target =
-            Target { cluster: Some(cluster), ..environment.map_or(Target::ORGANIZATION, Target::for_environment) };
+        let target = directory.mapped_target(cluster, environment);
         let blocks = |bound: &&BoundSchedule| {
             bound.mode_at(&[target], directory) == Some(Mode::Enforce) && bound.schedule.can_block(now)
         };
@@ -81,7 +79,7 @@ impl ProtectedTarget {
         if !to.has_all_of(self) {
             return Some(Change::Weaker);
         }
-        // Leaving an environment for no gain is suspect, because its policies may be unbound only for now.
+        // Leaving an environment for no gain is suspect, because its policies can be unbound only for now.
         (self.target.environment.is_some() && self.has_all_of(to)).then_some(Change::Undecided)
     }
 }

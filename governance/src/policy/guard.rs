@@ -64,7 +64,7 @@ impl PolicySet {
         lost.collect()
     }
 
-    pub(crate) fn no_longer_enforced<'a>(
+    fn no_longer_enforced<'a>(
         &self,
         enforced_before: Vec<&'a Policy>,
         target: &Target,

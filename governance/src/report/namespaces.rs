@@ -1,4 +1,4 @@
-//! Follows what protects the targets between which gates moved namespaces, and what each move has lost.
+//! Follows the safeguards of moved namespaces, at their former and current targets.
 
 use super::history::History;
 use super::schedule_loss::{blocks, times};
@@ -26,11 +26,11 @@ pub(super) struct NamespaceTargets {
     schedule_ends: BTreeMap<ScheduleId, Timestamp>,
 }
 
-/// What a namespace lacks since it left a target.
+/// The safeguards that a namespace lacks since it left a target.
 #[derive(Debug, PartialEq)]
 pub(super) struct Move {
     lost: BTreeSet<Safeguard>,
-    /// What the former target lacked only because of an open period. It's lost as soon as it returns there.
+    /// The safeguards that an open period had removed from the former target. Each is lost once it returns there.
     lifted: BTreeSet<Safeguard>,
     /// The former target at the time of the move.
     from: ProtectedTarget,

@@ -11,7 +11,7 @@ use crate::gate::Bypass;
 use crate::ids::MemberId;
 use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
-use crate::resources::{Place, Target};
+use crate::resources::Target;
 
 impl Request {
     /// Whether the request waits for something that break-glass skips.
@@ -30,12 +30,8 @@ impl Request {
 
     /// Returns the narrowest grant that covers the request.
     pub fn narrowest_grant(&self) -> Grant {
-        let place = |target: Target| {
-            let (environment, cluster) =
-                (target.environment.map(Place::Environment), target.cluster.map(Place::Cluster));
-            environment.or(cluster).or(target.project.map(Place::Project)).unwrap_or(Place::Organization)
-        };
-        let (actions, scope) = (self.actions().into_iter().collect(), self.targets().into_iter().map(place).collect());
+        let actions = self.actions().into_iter().collect();
+        let scope = self.targets().iter().map(Target::narrowest_place).collect();
         Grant { actions, scope, ..Grant::default() }
     }
 

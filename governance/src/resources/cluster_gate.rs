@@ -224,7 +224,12 @@ impl Directory {
 
     /// Returns the target of a change in a namespace: the cluster, with the environment that its gate maps it to.
     pub fn namespace_target(&self, cluster: ClusterId, namespace: &str) -> Target {
-        let environment = self.gate(cluster).and_then(|gate| self.environment(*gate.namespaces.get(namespace)?));
+        self.mapped_target(cluster, self.gate(cluster).and_then(|gate| gate.namespaces.get(namespace).copied()))
+    }
+
+    /// Like [`Self::namespace_target`], given the mapping. A deleted environment counts as none.
+    pub(crate) fn mapped_target(&self, cluster: ClusterId, environment: Option<EnvironmentId>) -> Target {
+        let environment = environment.and_then(|id| self.environment(id));
         Target { cluster: Some(cluster), ..environment.map_or(Target::ORGANIZATION, Target::for_environment) }
     }
 

@@ -16,14 +16,14 @@ pub enum Place {
     Environment(EnvironmentId),
 }
 
-#[cfg(feature = "report")]
 impl Target {
     pub(crate) fn narrowest_place(&self) -> Place {
-        let place = self.environment.map(Place::Environment).or_else(|| self.project.map(Place::Project));
-        place.or_else(|| self.cluster.map(Place::Cluster)).unwrap_or(Place::Organization)
+        let (environment, cluster) = (self.environment.map(Place::Environment), self.cluster.map(Place::Cluster));
+        environment.or(cluster).or(self.project.map(Place::Project)).unwrap_or(Place::Organization)
     }
 
     /// Like [`Place::contains_target`], for a target whose cluster is resolved.
+    #[cfg(feature = "report")]
     pub(crate) fn is_within(&self, place: Place) -> bool {
         match place {
             Place::Organization => true,

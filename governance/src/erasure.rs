@@ -165,8 +165,8 @@ impl Person {
         for field in items(evidence.pointer_mut("/summary/fields")) {
             ["field", "was", "is"].into_iter().for_each(|part| redact(field.get_mut(part)));
         }
-        for target in items(evidence.pointer_mut("/gate/targets")) {
-            if let Some(Value::Object(labels)) = target.get_mut("labels") {
+        for (list, field) in [("/changes", "labels"), ("/gate/targets", "labels"), ("/gate/targets", "clusterLabels")] {
+            for labels in items(evidence.pointer_mut(list)).filter_map(|one| one.get_mut(field)?.as_object_mut()) {
                 let text = |text: &str| self.redact_generated_text(text, false);
                 let redact = |(key, value): (&String, &Value)| Some((text(key), text(value.as_str()?).into()));
                 *labels = labels.iter().filter_map(redact).collect();

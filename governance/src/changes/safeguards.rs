@@ -6,11 +6,10 @@ use crate::facts::Facts;
 use crate::grants::{Grantee, Resource, ResourceAccess};
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::labels::Labels;
-use crate::names;
 use crate::policy::Mode;
 use crate::resources::{BoundSchedule, Place, Target};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -29,7 +28,10 @@ pub(crate) struct ProtectedTarget {
     pub target: Target,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub environment_name: Option<String>,
+    /// The environment's own labels.
     pub labels: Labels,
+    #[serde(default)]
+    pub cluster_labels: Labels,
     pub safeguards: BTreeSet<Safeguard>,
 }
 
@@ -53,14 +55,12 @@ impl ProtectedTarget {
             .chain(directory.schedules().iter().filter(blocks).map(|bound| Safeguard::Schedule(bound.id)))
             .chain(directory.freeze(&target).map(|_| Safeguard::Freeze))
             .chain(access.and_then(|access| Safeguard::for_access(access, &target)));
-        let places = [Place::Cluster(cluster)].into_iter().chain(target.environment.map(Place::Environment));
-        let labels = places.flat_map(|place| directory.labels(place).clone());
-        // The environment's label replaces the cluster's, also if their keys differ in case.
-        let labels = BTreeMap::from_iter(labels.map(|label| (names::key(&label.0), label)));
+        let labels = |place| directory.labels(place).clone();
         Self {
             target,
             environment_name: directory.environment_name(&target).map(str::to_owned),
-            labels: labels.into_values().collect(),
+            labels: target.environment.map(Place::Environment).map(labels).unwrap_or_default(),
+            cluster_labels: labels(Place::Cluster(cluster)),
             safeguards: safeguards.collect(),
         }
     }

@@ -8,9 +8,11 @@ use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::grants::{Resource, ResourceAccess};
 use crate::ids::{BindingId, MemberId, OrgRoleId, TeamId, TemplateId};
+use crate::labels::Labels;
 use crate::people::{OrgRole, Permission};
 use crate::policy::{Binding, Change, ChangeSet, Place, Template};
 use crate::policy_file::Planned;
+use crate::resources::Directory;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -73,6 +75,14 @@ pub(crate) enum StateChange {
     Access {
         resource: Resource,
         access: ResourceAccess,
+    },
+    /// The new environment name and labels of an environment or a cluster.
+    #[serde(rename_all = "camelCase")]
+    Attributes {
+        place: Place,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        environment_name: Option<String>,
+        labels: Labels,
     },
     Binding(Binding),
     BindingRemoved(Binding),
@@ -174,6 +184,12 @@ impl Evidence {
 
     pub fn set_access(&mut self, resource: Resource, access: &ResourceAccess) {
         self.changes.push(StateChange::Access { resource, access: access.clone() });
+    }
+
+    /// Records the environment name and the labels of an environment or a cluster.
+    pub fn set_attributes(&mut self, place: Place, directory: &Directory) {
+        let environment_name = directory.environment_name(&place.target(directory)).map(str::to_owned);
+        self.changes.push(StateChange::Attributes { place, environment_name, labels: directory.labels(place).clone() });
     }
 
     pub fn save_team(&mut self, id: TeamId, name: &str) {

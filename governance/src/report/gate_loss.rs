@@ -1,10 +1,10 @@
 //! Follows a change that weakened a cluster's gate, until each setting that it loosened is back.
 
 use super::namespaces::{Move, NamespaceTargets};
+use crate::Timestamp;
 use crate::changes::cluster_gate::{Loosening, loosenings};
-use crate::changes::safeguards::Safeguard;
 use crate::evidence::GateChange;
-use crate::ids::{ClusterId, MemberId};
+use crate::ids::{ClusterId, MemberId, TemplateId};
 use crate::resources::{GateMode, GateSettings};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -82,19 +82,21 @@ impl GateLoss {
         self.remove_restored();
     }
 
-    pub fn remove_schedule(&mut self, ended: &Safeguard) {
-        self.moves.values_mut().for_each(|one| one.remove(ended));
+    pub fn replace_policy_id(&mut self, provisional: TemplateId, id: TemplateId) {
+        self.moves.values_mut().for_each(|one| one.replace_policy_id(provisional, id));
     }
 
     /// Counts a namespace as loosened only while it lacks protection.
-    pub fn update_moves(&mut self, targets: &NamespaceTargets) {
-        self.moves.retain(|name, one| {
-            let sides = targets.sides(self.cluster, name, &self.before, &self.current);
-            sides.is_some_and(|(former, current)| one.follow(former, current))
-        });
+    pub fn update_moves(&mut self, targets: &NamespaceTargets, now: Timestamp) {
         self.loosened.retain(|setting| !matches!(setting, Loosening::Namespace(_)));
-        let lost = self.moves.iter().filter(|(_, one)| one.is_loss());
-        self.loosened.extend(lost.map(|(name, _)| Loosening::Namespace(name.clone())));
+        self.moves.retain(|name, one| {
+            let Some(sides) = targets.sides(self.cluster, name, &self.before, &self.current) else { return false };
+            self.loosened.extend(one.follow(sides, targets, now).then(|| Loosening::Namespace(name.clone())));
+            true
+        });
+        if self.is_undone() {
+            self.moves.retain(|_, one| one.end_period());
+        }
     }
 
     pub fn is_undone(&self) -> bool {
@@ -114,9 +116,9 @@ impl GateLoss {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::changes::safeguards::ProtectedTarget;
+    use crate::changes::safeguards::{ProtectedTarget, Safeguard};
     use crate::resources::Target;
-    use crate::samples::{ANA, BO, EU_1, PRODUCTION, STAGING};
+    use crate::samples::{ANA, BO, EU_1, PRODUCTION, STAGING, noon};
     use proptest::prelude::*;
     use proptest::sample::select;
 
@@ -156,10 +158,10 @@ mod tests {
             for after in saves {
                 strictest.require_token |= after.require_token && after.mode == GateMode::Enforce;
                 let change = GateChange { cluster: EU_1, before, after, targets: targets(), schedule_ends: BTreeMap::new() };
-                let moves = known.read_moves(&change, |_| BTreeSet::new());
+                let moves = known.read_moves(&change, |_| BTreeMap::new());
                 let loss = GateLoss::read(&change, moves, open.iter_mut().collect());
                 open.extend(loss);
-                open.iter_mut().for_each(|loss| loss.update_moves(&known));
+                open.iter_mut().for_each(|loss| loss.update_moves(&known, noon()));
                 open.retain(|loss| !loss.is_final());
                 prop_assert_eq!(open.is_empty(), loosenings(&strictest, &change.after).is_empty());
                 before = change.after;

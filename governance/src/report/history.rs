@@ -6,7 +6,7 @@ use crate::audit::SealedEntry;
 use crate::event::{DelegationRef, Happening};
 use crate::evidence::{CHANGE_KINDS, FIELD, ROLLING_UPGRADE_DURATION, StateChange, parse_definition};
 use crate::grants::{AccessByResource, AccessScope};
-use crate::ids::{BindingId, BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
+use crate::ids::{BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{Member, OrgRole, Roster, Team};
 use crate::policy::{Approval, Binding, Mode, Place, Policy};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,8 @@ pub(super) struct History {
     roles: BTreeMap<OrgRoleId, OrgRole>,
     access: AccessByResource,
     pub policies: BTreeMap<PolicyVersion, Policy>,
-    pub bindings: BTreeMap<BindingId, Binding>,
+    /// The places of each policy's enforced bindings.
+    enforced: BTreeMap<TemplateId, BTreeSet<Place>>,
     delegations: Vec<DelegationRef>,
     pub sessions: BTreeMap<BreakGlassSessionId, Session>,
 }
@@ -51,7 +52,7 @@ impl History {
             StateChange::Baseline => {
                 self.since.get_or_insert(at);
                 self.is_stale = false;
-                (self.members, self.duplicates, self.teams, self.roles, self.bindings) = Default::default();
+                (self.members, self.duplicates, self.teams, self.roles, self.enforced) = Default::default();
                 self.access.clear();
             }
             StateChange::Member { id, name, active } => {
@@ -81,10 +82,19 @@ impl History {
                 }
             }
             StateChange::Access { resource, access } => _ = self.access.insert(resource, access),
-            StateChange::Binding(binding) => _ = self.bindings.insert(binding.id, binding),
-            StateChange::BindingRemoved(binding) => _ = self.bindings.remove(&binding.id),
-            StateChange::PolicyArchived { .. } | StateChange::Unknown => {}
+            StateChange::Binding(Binding { policy, place, mode: Mode::Enforce, .. }) => {
+                self.enforced.entry(policy).or_default().insert(place);
+            }
+            StateChange::Binding(binding) | StateChange::BindingRemoved(binding) => {
+                self.enforced.entry(binding.policy).or_default().remove(&binding.place);
+            }
+            StateChange::Attributes { .. } | StateChange::PolicyArchived { .. } | StateChange::Unknown => {}
         }
+    }
+
+    pub fn replace_policy_id(&mut self, provisional: TemplateId, id: TemplateId) {
+        let places = self.enforced.remove(&provisional).unwrap_or_default();
+        self.enforced.entry(id).or_default().extend(places);
     }
 
     /// Reads what all releases have recorded.
@@ -145,8 +155,11 @@ impl History {
     }
 
     pub fn enforced_places(&self, id: TemplateId) -> impl Iterator<Item = Place> {
-        let enforced = self.bindings.values().filter(move |one| one.policy == id && one.mode == Mode::Enforce);
-        enforced.map(|binding| binding.place)
+        self.enforced.get(&id).into_iter().flatten().copied()
+    }
+
+    pub fn enforced_policies(&self) -> impl Iterator<Item = TemplateId> {
+        self.enforced.iter().filter(|(_, places)| !places.is_empty()).map(|(id, _)| *id)
     }
 
     /// Whether a delegation covers the approval. Its days are local, so one more day on each side is accepted.

@@ -9,6 +9,7 @@ mod formats;
 mod gate_loss;
 mod history;
 mod namespaces;
+mod policy_names;
 mod protection;
 mod quorum;
 mod requests;
@@ -28,6 +29,7 @@ use crate::evidence::{self, Evidence, ScheduleChange, StateChange};
 use crate::policy::PolicyBody;
 use crate::schedule::MAX_WINDOWS;
 use history::History;
+use policy_names::{PolicyNames, older_changes};
 use protection::Protection;
 use requests::{Requests, TrackedRequest};
 use serde::Deserialize;
@@ -44,6 +46,7 @@ struct LogState {
     selection: Selection,
     history: History,
     requests: Requests,
+    policy_names: PolicyNames,
     protection: Protection,
     events: u64,
     /// The first event whose detail isn't what its kind requires.
@@ -87,7 +90,7 @@ impl ReportStream {
 
     pub fn finish(mut self) -> Result<Report, UnreadableExport> {
         let (header, verified) = self.export.finish_with(&mut |entry| self.log.read(entry))?;
-        let LogState { selection, history, requests, protection, events, malformed } = self.log;
+        let LogState { selection, history, requests, protection, events, malformed, .. } = self.log;
         let problem = match &verified {
             Err(fault) => Some(t!(report.broken, fault = fault.says)),
             Ok(summary) if summary.shown < summary.last => {
@@ -116,6 +119,22 @@ impl ReportStream {
 }
 
 impl LogState {
+    /// Gives an event without evidence its changes of bindings, and replaces provisional IDs once they're known.
+    fn identify_policies(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &mut Evidence) {
+        if entry.detail.get(evidence::FIELD).is_none()
+            && let Some(policy) = self.policy_names.identify(entry)
+        {
+            evidence.changes = older_changes(policy, entry, happening, &self.history);
+            if matches!(happening, Happening::PolicyChanged { .. }) {
+                self.protection.read_older_version(policy, &self.history);
+            }
+        }
+        for (provisional, id) in evidence.changes.iter().filter_map(|change| self.policy_names.read(entry, change)) {
+            self.protection.replace_policy_id(provisional, id, &self.history);
+            self.history.replace_policy_id(provisional, id);
+        }
+    }
+
     fn read(&mut self, entry: &SealedEntry) {
         self.events += 1;
         let evidence = entry.detail.get(evidence::FIELD).map_or_else(|| Ok(Evidence::default()), Evidence::deserialize);
@@ -134,6 +153,7 @@ impl LogState {
             self.malformed.get_or_insert(entry.sequence);
         }
         if let Some(happening) = &happening {
+            self.identify_policies(entry, happening, &mut evidence);
             self.protection.read(entry, happening, &evidence, &self.history);
         }
         if evidence.organization_wide {

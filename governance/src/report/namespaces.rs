@@ -1,7 +1,7 @@
 //! Follows the safeguards of moved namespaces, at their former and current targets.
 
 use super::history::History;
-use super::schedule_loss::{blocks, times};
+use super::schedule_loss::{ENDLESS, blocks, times};
 use crate::Timestamp;
 use crate::analysis::Change;
 use crate::audit::SealedEntry;
@@ -13,7 +13,7 @@ use crate::grants::Resource;
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::labels::EffectiveLabels;
 use crate::policy::Template;
-use crate::resources::{GateSettings, Target};
+use crate::resources::{GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
@@ -22,16 +22,26 @@ pub(super) struct NamespaceTargets {
     targets: BTreeMap<(Option<ClusterId>, Option<EnvironmentId>), ProtectedTarget>,
     /// The policies whose changes `targets` doesn't have yet.
     changed_policies: BTreeSet<TemplateId>,
-    /// The future times after which schedules block nothing.
+    /// Whether names or labels have changed, so that `targets` must be compared with every policy again.
+    has_new_attributes: bool,
+    /// The times after which the current versions of schedules block nothing.
     schedule_ends: BTreeMap<ScheduleId, Timestamp>,
+    /// The ends of current and former versions that haven't passed yet.
+    pending_ends: BTreeSet<Timestamp>,
 }
+
+/// Safeguards, each with the time until which it would have held.
+pub(super) type SafeguardEnds = BTreeMap<Safeguard, Timestamp>;
 
 /// The safeguards that a namespace lacks since it left a target.
 #[derive(Debug, PartialEq)]
 pub(super) struct Move {
-    lost: BTreeSet<Safeguard>,
+    /// The lost safeguards, including those that are back for now.
+    lost: SafeguardEnds,
+    /// The lost safeguards that have been back. They're missing again only while the former target has them.
+    regained: BTreeSet<Safeguard>,
     /// The safeguards that an open period had removed from the former target. Each is lost once it returns there.
-    lifted: BTreeSet<Safeguard>,
+    lifted: SafeguardEnds,
     /// The former target at the time of the move.
     from: ProtectedTarget,
     /// Whether the move was possibly weaker, and the namespace has gained nothing since.
@@ -53,14 +63,24 @@ impl NamespaceTargets {
                         one.safeguards.extend(Safeguard::for_access(access, &one.target));
                     }
                 }
+                StateChange::Attributes { place, environment_name, labels } => {
+                    for one in self.targets.values_mut().filter(|one| one.target.is_within(*place)) {
+                        let is_cluster = matches!(place, Place::Cluster(_));
+                        labels.clone_into(if is_cluster { &mut one.cluster_labels } else { &mut one.labels });
+                        if one.target.narrowest_place() == *place {
+                            one.environment_name.clone_from(environment_name);
+                        }
+                        self.has_new_attributes = true;
+                    }
+                }
                 _ => {}
             }
         }
         if let Some(change) = &evidence.schedule {
             self.set(&Safeguard::Schedule(change.id), |one| blocks(&change.after, &one.target, entry.at));
             let [before, after] = [&change.before, &change.after].map(|rules| times(rules).last_end());
-            // A schedule that is shortened or archived stays lost until its former end.
-            match before.zip(after).map(|(before, after)| before.max(after)).filter(|end| *end > entry.at) {
+            self.pending_ends.extend([before, after].into_iter().flatten().filter(|end| *end > entry.at));
+            match after.filter(|end| *end > entry.at) {
                 Some(end) => self.schedule_ends.insert(change.id, end),
                 None => self.schedule_ends.remove(&change.id),
             };
@@ -74,9 +94,12 @@ impl NamespaceTargets {
         changes_freeze || evidence.schedule.is_some() || !evidence.changes.is_empty()
     }
 
-    /// Applies the changes of policies and bindings, once `history` has them.
+    /// Applies the changes of policies, bindings and attributes, once `history` has them.
     pub fn update_policies(&mut self, history: &History) {
-        let changed = std::mem::take(&mut self.changed_policies);
+        let mut changed = std::mem::take(&mut self.changed_policies);
+        if std::mem::take(&mut self.has_new_attributes) {
+            changed.extend(history.enforced_policies());
+        }
         if self.targets.is_empty() {
             return;
         }
@@ -88,12 +111,18 @@ impl NamespaceTargets {
         }
     }
 
-    /// Removes the first schedule that has ended by `now`, and returns it with its end.
-    pub fn remove_ended_schedule(&mut self, now: Timestamp) -> Option<(Safeguard, Timestamp)> {
-        let (&id, &end) = self.schedule_ends.iter().filter(|(_, end)| **end <= now).min_by_key(|(_, end)| **end)?;
-        self.schedule_ends.remove(&id);
-        self.set(&Safeguard::Schedule(id), |_| false);
-        Some((Safeguard::Schedule(id), end))
+    /// Advances to the next end of a schedule's version, if that has passed by `now`, and returns it.
+    pub fn pass_next_end(&mut self, now: Timestamp) -> Option<Timestamp> {
+        let next = self.pending_ends.extract_if(..=now, |_| true).next()?;
+        for (id, _) in Vec::from_iter(self.schedule_ends.extract_if(.., |_, end| *end <= next)) {
+            self.set(&Safeguard::Schedule(id), |_| false);
+        }
+        Some(next)
+    }
+
+    fn end(&self, safeguard: &Safeguard) -> Timestamp {
+        let Safeguard::Schedule(id) = safeguard else { return ENDLESS };
+        self.schedule_ends.get(id).copied().unwrap_or(ENDLESS)
     }
 
     fn set(&mut self, safeguard: &Safeguard, holds: impl Fn(&ProtectedTarget) -> bool) {
@@ -106,16 +135,18 @@ impl NamespaceTargets {
     pub fn read_moves(
         &mut self,
         change: &GateChange,
-        lifted_at: impl Fn(&ProtectedTarget) -> BTreeSet<Safeguard>,
+        lifted_at: impl Fn(&ProtectedTarget) -> SafeguardEnds,
     ) -> BTreeMap<String, Move> {
         let GateChange { cluster, before, after, targets, schedule_ends } = change;
         self.schedule_ends.extend(schedule_ends);
+        self.pending_ends.extend(schedule_ends.values());
         self.targets.extend(targets.iter().map(|one| ((one.target.cluster, one.target.environment), one.clone())));
         let read = |name: &String| {
             let (from, to) = self.sides(*cluster, name, before, after)?;
             let is_suspect = from.rate_move(to) == Some(Change::Undecided);
-            let (lost, lifted) = (from.safeguards.clone(), lifted_at(from));
-            Some((name.clone(), Move { lost, lifted, from: from.clone(), is_suspect }))
+            let lost = from.safeguards.iter().filter(|one| !to.has(one)).map(|one| (one.clone(), self.end(one)));
+            let (lost, lifted, regained) = (lost.collect(), lifted_at(from), BTreeSet::new());
+            Some((name.clone(), Move { lost, regained, lifted, from: from.clone(), is_suspect }))
         };
         changed_keys(&before.namespaces, &after.namespaces).filter_map(read).collect()
     }
@@ -141,33 +172,51 @@ impl NamespaceTargets {
 }
 
 impl Move {
-    /// Compares the namespace's targets again. Returns whether the move is a loss, or can still become one.
-    pub fn follow(&mut self, former: &ProtectedTarget, current: &ProtectedTarget) -> bool {
-        self.lost.extend(self.lifted.extract_if(.., |one| former.has(one)));
-        self.lifted.retain(|one| !current.has(one));
-        self.lost.retain(|one| match one {
-            Safeguard::Policy(_) | Safeguard::Schedule(_) => !current.has(one),
-            // Lifting a freeze or widening access starts no period, so neither prolongs one.
-            Safeguard::Freeze | Safeguard::Requesters(_) => {
-                let is_missing = |now: &Safeguard| discriminant(now) == discriminant(one) && !current.has(now);
-                !current.has(one) && former.safeguards.iter().any(is_missing)
+    /// Compares the namespace's former and current target again. Returns whether the move is a loss at `now`.
+    pub fn follow(
+        &mut self,
+        (former, current): (&ProtectedTarget, &ProtectedTarget),
+        targets: &NamespaceTargets,
+        now: Timestamp,
+    ) -> bool {
+        self.lifted.retain(|one, end| now < *end && !current.has(one));
+        for one in &former.safeguards {
+            if self.lost.contains_key(one) || self.lifted.contains_key(one) {
+                // A schedule that is shortened or archived stays lost until its former end.
+                let end = self.lost.entry(one.clone()).or_insert(now);
+                *end = targets.end(one).max(*end);
             }
-        });
+        }
+        // Lifting a freeze or widening access starts no period, so neither prolongs one.
+        let has_id = |one: &Safeguard| matches!(one, Safeguard::Policy(_) | Safeguard::Schedule(_));
+        let of_kind = |one: &Safeguard| former.safeguards.iter().find(|own| discriminant(*own) == discriminant(one));
+        self.lost.retain(|one, end| now < *end && (has_id(one) || of_kind(one).is_some()));
+        self.regained.extend(self.lost.keys().filter(|one| current.has(one)).cloned());
         self.is_suspect &= self.from.has_all_of(current);
-        self.is_loss() || !self.lifted.is_empty()
+        let is_needed = |one: &Safeguard| {
+            if has_id(one) {
+                former.has(one) || !self.regained.contains(one)
+            } else {
+                of_kind(one).is_some_and(|own| !current.has(own))
+            }
+        };
+        self.is_suspect || self.lost.keys().any(|one| !current.has(one) && is_needed(one))
     }
 
-    pub fn is_loss(&self) -> bool {
-        self.is_suspect || !self.lost.is_empty()
+    /// Clears the losses of a period that has ended. Returns whether a lifted safeguard can start another.
+    pub fn end_period(&mut self) -> bool {
+        (self.lost, self.regained) = Default::default();
+        !self.lifted.is_empty()
     }
 
-    pub fn remove(&mut self, ended: &Safeguard) {
-        self.lost.remove(ended);
-        self.lifted.remove(ended);
+    pub fn replace_policy_id(&mut self, provisional: TemplateId, id: TemplateId) {
+        if let Some(end) = self.lifted.remove(&Safeguard::Policy(provisional)) {
+            self.lifted.insert(Safeguard::Policy(id), end);
+        }
     }
 }
 
 pub(super) fn matches_conditions(target: &ProtectedTarget, template: &Template) -> bool {
-    let labels = || EffectiveLabels::merged([&target.labels]);
+    let labels = || EffectiveLabels::merged([&target.cluster_labels, &target.labels]);
     template.conditions.matches_attributes(target.environment_name.as_deref(), labels)
 }

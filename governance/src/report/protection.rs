@@ -3,8 +3,8 @@
 use super::Selection;
 use super::gate_loss::GateLoss;
 use super::history::History;
-use super::namespaces::{NamespaceTargets, matches_conditions};
-use super::schedule_loss::ScheduleLoss;
+use super::namespaces::{NamespaceTargets, SafeguardEnds, matches_conditions};
+use super::schedule_loss::{ENDLESS, ScheduleLoss};
 use crate::Timestamp;
 use crate::action::{Actions, CustomAction};
 use crate::analysis::compare::has_same_rules;
@@ -13,14 +13,14 @@ use crate::audit::SealedEntry;
 use crate::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::evaluation::SearchBudget;
 use crate::event::Happening;
-use crate::evidence::{Evidence, FIELD, GateChange, ScheduleChange, StateChange, parse_definition};
+use crate::evidence::{Evidence, GateChange, ScheduleChange, StateChange, parse_definition};
 use crate::facts::Facts;
 use crate::ids::{MemberId, TemplateId};
 use crate::policy::{Binding, Mode, Place, Template};
 use crate::resources::{Directory, Target};
 use serde::Serialize;
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// The limit on each comparison of two policy versions. Beyond it, the server's recorded verdict decides.
 const MAX_COMPARISON_STEPS: usize = 200_000;
@@ -40,8 +40,8 @@ pub struct WeakerPeriod {
 #[derive(Debug, Default)]
 pub(super) struct Protection {
     periods: Vec<TrackedPeriod>,
-    /// The enforced bindings, with their policy's name.
-    older_bindings: BTreeSet<(String, Place)>,
+    /// The policies that an older process has saved, and whether each was enforced or lifted at one of those saves.
+    older_saves: BTreeMap<TemplateId, bool>,
     namespace_targets: NamespaceTargets,
     /// Whether the current event can start or end a gate's period.
     affects_gates: bool,
@@ -62,8 +62,6 @@ struct TrackedPeriod {
 #[derive(Debug, PartialEq)]
 enum Loss {
     Binding(TemplateId, Place),
-    /// A binding from before 0.4.0, until an event has the ID of the policy with this name.
-    OlderBinding(String, Place),
     Rules(TemplateId, Box<Template>),
     Gate(Box<GateLoss>),
     Schedule(Box<ScheduleLoss>),
@@ -72,15 +70,15 @@ enum Loss {
 }
 
 impl Loss {
-    /// Returns the safeguard that a target can lack because of this loss.
-    fn lifted_at(&self, at: &ProtectedTarget, history: &History, now: Timestamp) -> Option<Safeguard> {
+    /// Returns the safeguard that a target can lack because of this loss, and until when.
+    fn lifted_at(&self, at: &ProtectedTarget, history: &History, now: Timestamp) -> Option<(Safeguard, Timestamp)> {
         let is_here = |place| at.target.is_within(place);
         match self {
-            Self::Binding(id, place) if is_here(*place) => Some(Safeguard::Policy(*id)),
+            Self::Binding(id, place) if is_here(*place) => Some((Safeguard::Policy(*id), ENDLESS)),
             Self::Rules(id, lost) if matches_conditions(at, lost) && history.enforced_places(*id).any(is_here) => {
-                Some(Safeguard::Policy(*id))
+                Some((Safeguard::Policy(*id), ENDLESS))
             }
-            Self::Schedule(loss) if loss.is_lifted_at(&at.target, now) => Some(Safeguard::Schedule(loss.id())),
+            Self::Schedule(loss) => Some((Safeguard::Schedule(loss.id()), loss.lifted_until(&at.target, now)?)),
             _ => None,
         }
     }
@@ -89,28 +87,18 @@ impl Loss {
 impl Protection {
     /// Reads an event. `before` doesn't have its changes yet.
     pub fn read(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence, before: &History) {
-        let was_enforced =
-            |binding: &Binding| before.bindings.get(&binding.id).is_some_and(|known| known.mode == Mode::Enforce);
+        let was_enforced = |one: &Binding| before.enforced_places(one.policy).any(|place| place == one.place);
         self.end_schedules(entry.at);
-        let older = self.read_older_binding(entry, happening, before);
-        let mut losses = Vec::from_iter(older.filter(|_| entry.detail.get(FIELD).is_none()));
+        let mut losses = Vec::new();
         self.affects_gates = self.namespace_targets.read(entry, happening, evidence) || evidence.gate.is_some();
         for change in &evidence.changes {
             match change {
-                StateChange::Binding(binding) if binding.mode == Mode::Enforce => {
-                    self.restore_bindings(
-                        entry,
-                        binding.place,
-                        |loss| matches!(loss, Loss::Binding(policy, _) if *policy == binding.policy),
-                    );
-                }
+                StateChange::Binding(binding) if binding.mode == Mode::Enforce => self.restore_bindings(entry, binding),
                 StateChange::Binding(binding) | StateChange::BindingRemoved(binding) if was_enforced(binding) => {
                     losses.push(Loss::Binding(binding.policy, binding.place));
                 }
                 StateChange::Policy { id, definition, .. } => {
                     let Some(new) = parse_definition(definition) else { continue };
-                    let name = &before.current_policy(*id).map_or(&new, |old| &old.template).name;
-                    self.replace_older_bindings(name, |place| Loss::Binding(*id, place));
                     losses.extend(self.read_version(entry, *id, &new, evidence, before));
                 }
                 _ => {}
@@ -145,7 +133,11 @@ impl Protection {
     fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange, history: &History) -> Option<Loss> {
         let open = self.periods.iter().filter(|one| one.period.until.is_none());
         let moves = self.namespace_targets.read_moves(change, |target| {
-            open.clone().filter_map(|one| one.loss.lifted_at(target, history, entry.at)).collect()
+            let mut lifted = SafeguardEnds::new();
+            for (safeguard, end) in open.clone().filter_map(|one| one.loss.lifted_at(target, history, entry.at)) {
+                lifted.entry(safeguard).and_modify(|latest| *latest = end.max(*latest)).or_insert(end);
+            }
+            lifted
         });
         let open = self.gate_losses().filter(|loss| loss.cluster == change.cluster);
         GateLoss::read(change, moves, open.collect()).map(|loss| Loss::Gate(Box::new(loss)))
@@ -161,22 +153,31 @@ impl Protection {
 
     /// Ends the moves that have lost only schedules which block nothing any more.
     fn end_schedules(&mut self, now: Timestamp) {
-        while let Some((schedule, end)) = self.namespace_targets.remove_ended_schedule(now) {
-            self.gate_losses().for_each(|loss| loss.remove_schedule(&schedule));
+        while let Some(end) = self.namespace_targets.pass_next_end(now) {
             self.update_gate_periods(end);
         }
     }
 
     fn update_gate_periods(&mut self, at: Timestamp) {
+        let mut ended = Vec::new();
         for tracked in &mut self.periods {
             let Loss::Gate(loss) = &mut tracked.loss else { continue };
-            loss.update_moves(&self.namespace_targets);
-            tracked.is_listed |= !loss.is_undone();
-            tracked.period.until = loss.is_undone().then(|| tracked.period.until.unwrap_or(at));
-            if loss.is_final() {
-                tracked.loss = Loss::Final;
+            loss.update_moves(&self.namespace_targets, at);
+            if loss.is_undone() {
+                tracked.period.until.get_or_insert(at);
+                if loss.is_final() {
+                    tracked.loss = Loss::Final;
+                }
+                continue;
             }
+            // A lifted safeguard has returned without the namespace, which starts a period of its own.
+            if tracked.period.until.is_some() {
+                ended.push(TrackedPeriod { period: tracked.period.clone(), loss: Loss::Final, ..*tracked });
+                (tracked.period.from, tracked.period.until) = (at, None);
+            }
+            tracked.is_listed = true;
         }
+        self.periods.extend(ended);
     }
 
     fn read_schedule(&mut self, entry: &SealedEntry, change: &ScheduleChange, weakens: bool) -> Option<Loss> {
@@ -262,6 +263,7 @@ impl Protection {
         evidence: &Evidence,
         before: &History,
     ) -> Option<Loss> {
+        let older_save = self.older_saves.remove(&id);
         let old = before.current_policy(id).filter(|old| !has_same_rules(&old.template, new))?;
         let roster = before.roster(before.members.keys().copied(), &[old]);
         let compare = |old: &Template| {
@@ -283,60 +285,44 @@ impl Protection {
         if is_revert {
             return None;
         }
-        // A policy that is edited while it's unbound, and then bound again, comes back weaker.
-        let is_lifted = self.periods.iter().any(|TrackedPeriod { period, loss, .. }| {
-            period.until.is_none() && matches!(loss, Loss::Binding(policy, _) if *policy == id)
-        });
-        let is_enforced = before.enforced_places(id).next().is_some();
-        let is_weaker = evidence.weakens() || ((is_enforced || is_lifted) && compare(&old.template).weaker.is_some());
+        let was_needed = older_save.unwrap_or_else(|| self.is_enforced_or_lifted(id, before));
+        let is_weaker = evidence.weakens() || (was_needed && compare(&old.template).weaker.is_some());
         is_weaker.then(|| Loss::Rules(id, Box::new(old.template.clone())))
     }
 
-    /// Follows bindings by their policy's name, because events of earlier releases don't have its ID.
-    fn read_older_binding(&mut self, entry: &SealedEntry, happening: &Happening, history: &History) -> Option<Loss> {
-        let name = entry.subject.strip_prefix("policy ")?;
-        let place = entry.target.unwrap_or_default().narrowest_place();
-        match happening {
-            Happening::BindingCreated { mode: Mode::Enforce, .. }
-            | Happening::BindingChanged { mode: Mode::Enforce, .. } => {
-                let is_older = entry.detail.get(FIELD).is_none();
-                self.restore_bindings(entry, place, |loss| match loss {
-                    Loss::OlderBinding(policy, _) => policy == name,
-                    Loss::Binding(id, _) => {
-                        is_older && history.current_policy(*id).is_some_and(|one| one.template.name == name)
-                    }
-                    _ => false,
-                });
-                self.older_bindings.insert((name.to_owned(), place));
-                None
-            }
-            Happening::BindingChanged { .. } | Happening::BindingRemoved { .. } => {
-                self.older_bindings.take(&(name.to_owned(), place)).map(|(name, place)| Loss::OlderBinding(name, place))
-            }
-            Happening::PolicyArchived => {
-                self.replace_older_bindings(name, |_| Loss::Final);
-                self.older_bindings.extract_if(.., |(policy, _)| policy == name).last().map(|_| Loss::Final)
-            }
-            _ => None,
-        }
+    /// Reads a version without evidence. Its rules follow in the next baseline.
+    pub fn read_older_version(&mut self, id: TemplateId, history: &History) {
+        *self.older_saves.entry(id).or_default() |= self.is_enforced_or_lifted(id, history);
     }
 
-    fn replace_older_bindings(&mut self, name: &str, replacement: impl Fn(Place) -> Loss) {
-        for TrackedPeriod { loss, .. } in &mut self.periods {
-            if let Loss::OlderBinding(policy, place) = loss
-                && policy == name
-            {
-                *loss = replacement(*place);
+    /// A policy that is edited while it's unbound, and then bound again, comes back weaker.
+    fn is_enforced_or_lifted(&self, id: TemplateId, history: &History) -> bool {
+        let lifts = |TrackedPeriod { period, loss, .. }: &TrackedPeriod| {
+            period.until.is_none() && matches!(loss, Loss::Binding(policy, _) if *policy == id)
+        };
+        history.enforced_places(id).next().is_some() || self.periods.iter().any(lifts)
+    }
+
+    pub fn replace_policy_id(&mut self, provisional: TemplateId, id: TemplateId, before: &History) {
+        // A save that renames a policy has the new name.
+        if let Some(was_needed) = self.older_saves.remove(&provisional) {
+            *self.older_saves.entry(id).or_default() |= was_needed || self.is_enforced_or_lifted(id, before);
+        }
+        for tracked in &mut self.periods {
+            match &mut tracked.loss {
+                Loss::Binding(policy, _) if *policy == provisional => *policy = id,
+                Loss::Gate(loss) => loss.replace_policy_id(provisional, id),
+                _ => {}
             }
         }
     }
 
-    /// Ends the periods of a policy's bindings at or within a place.
-    fn restore_bindings(&mut self, entry: &SealedEntry, place: Place, is_own: impl Fn(&Loss) -> bool) {
+    /// Ends the periods of a policy's bindings at or within the place of an enforced one.
+    fn restore_bindings(&mut self, entry: &SealedEntry, binding: &Binding) {
         for TrackedPeriod { period, target, loss, .. } in &mut self.periods {
-            if let Loss::Binding(_, lost) | Loss::OlderBinding(_, lost) = *loss
-                && is_own(loss)
-                && (lost == place || target.unwrap_or_default().is_within(place))
+            if let Loss::Binding(policy, lost) = *loss
+                && policy == binding.policy
+                && (lost == binding.place || target.unwrap_or_default().is_within(binding.place))
             {
                 period.until.get_or_insert(entry.at);
             }
@@ -356,6 +342,7 @@ impl Protection {
         };
         self.schedule_losses().for_each(|(period, loss)| period.until = loss.end(now));
         self.end_schedules(now);
+        self.periods.sort_by_key(|one| (one.period.from, one.period.event));
         let named =
             self.periods.into_iter().filter(|one| one.is_listed).map(|TrackedPeriod { period, actor, .. }| {
                 WeakerPeriod { by: actor.map_or(period.by, |id| history.name(id)), ..period }

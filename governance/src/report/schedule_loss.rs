@@ -16,6 +16,9 @@ use std::collections::BTreeSet;
 /// Limits the search for the last lost period, which takes a step for each day.
 const MAX_SEARCH_LENGTH: TimeDelta = TimeDelta::days(20 * 366);
 
+/// The end of a safeguard that doesn't pass with time.
+pub(super) const ENDLESS: Timestamp = Timestamp::MAX_UTC;
+
 #[derive(Debug, PartialEq)]
 pub(super) struct ScheduleLoss {
     weakening: ScheduleChange,
@@ -33,9 +36,10 @@ impl ScheduleLoss {
         self.weakening.id
     }
 
-    /// Whether the schedule blocked a target before the change, and something is still lost.
-    pub fn is_lifted_at(&self, target: &Target, now: Timestamp) -> bool {
-        blocks(&self.weakening.before, target, now) && self.end(now).is_none()
+    /// Returns the schedule's former end, if it blocked a target before the change, and something is still lost.
+    pub fn lifted_until(&self, target: &Target, now: Timestamp) -> Option<Timestamp> {
+        let before = &self.weakening.before;
+        (blocks(before, target, now) && self.end(now).is_none()).then(|| times(before).last_end().unwrap_or(ENDLESS))
     }
 
     /// Whether a later change exactly reverses the weakening, while something is still lost.

@@ -146,6 +146,9 @@ async fn update_with_consent(
         resources::set_labels(&tx, place, changed.labels(place)).await?;
         name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
     }
+    if after.name != before.name || relabelled.is_some() {
+        tx.evidence().set_attributes(place, &changed);
+    }
     let about = EventSubject::for_environment(&after, &directory);
     if renamed {
         events::record(&tx, system, caller, about.clone(), Happening::EnvironmentChanged).await?;

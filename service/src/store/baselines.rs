@@ -35,7 +35,8 @@ pub(crate) async fn mark_recorded(tx: &Tx, id: OrganizationId, now: Timestamp) -
 
 /// Whether people or policies were changed without evidence after the newest baseline.
 pub(crate) async fn is_outdated(tx: &Tx, id: OrganizationId, since: Timestamp) -> Result<bool, Error> {
-    let is_baseline = || containing(E::Happening.into_expr(), r#""type":"baseline""#);
+    // Without the bracket, a label could match too.
+    let is_baseline = || containing(E::Happening.into_expr(), r#"[{"type":"baseline"}"#);
     let is_change = E::Kind.is_in(evidence::CHANGE_KINDS.iter().map(|kind| kind.key())).and(lacks_evidence());
     let newest = recent_events(id, since).expr(is_baseline()).filter(likely(is_baseline().or(is_change)));
     Ok(newest.order_by_desc(E::Sequence).into_tuple().one(&**tx).await? == Some(false))

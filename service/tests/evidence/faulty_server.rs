@@ -1,13 +1,16 @@
 //! The report must catch a faulty server, although that signs its log correctly.
 
+use super::moves::{bind_deploys, gate_with_frozen_staging, shop_in};
+use super::undo::first_binding;
 use super::{body, export, row, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
+use chrono::TimeDelta;
 use governance::audit::{Checkpoint, ExportStream, Hash, Header, Line, SealedEntry, SigningKey, Writer, link};
 use governance::ids::RequestId;
 use governance::report::{CheckResult, Report, ReportFormat, ReportStream, Selection};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
-use service::{bindings, policies};
+use service::{Caller, System, bindings, policies};
 
 /// A real log, in which tests change the events of one request.
 #[derive(Clone)]
@@ -25,7 +28,11 @@ fn report(file: &[u8]) -> Report {
 
 impl Log {
     async fn new(scene: &BreakGlassFixture, request: RequestId) -> Self {
-        let file = export(&scene.world.system, &scene.cast.di, AuditFilter::default()).await;
+        Self::read(&scene.world.system, &scene.cast.di, request).await
+    }
+
+    async fn read(system: &System, caller: &Caller, request: RequestId) -> Self {
+        let file = export(system, caller, AuditFilter::default()).await;
         let mut lines = file.split_inclusive(|byte| *byte == b'\n');
         let header = Header::read(lines.next().unwrap()).unwrap();
         let events =
@@ -58,6 +65,12 @@ impl Log {
                 edit(quorum["counted"].as_array_mut().unwrap());
             }
         }
+    }
+
+    /// Removes the evidence from these of the policy Deploys' events, as if an earlier release had written them.
+    fn make_older(&mut self, positions: &[usize]) {
+        let mut own = Vec::from_iter(self.events.iter_mut().filter(|event| event.subject == "policy Deploys"));
+        positions.iter().for_each(|at| drop(own[*at].detail.as_object_mut().unwrap().remove("evidence").unwrap()));
     }
 
     fn signed_report(mut self) -> Report {
@@ -202,8 +215,15 @@ async fn changes_of_an_older_process_fail_no_request_and_count_as_weaker() {
 
 #[tokio::test]
 async fn older_binding_is_restored_by_a_wider_one() {
-    // The policy is renamed and bound again after the upgrade, or keeps its name and is bound again before it.
-    for (name, older_events) in [("Releases", 2), ("Deploys", 3)] {
+    // The events are the creation, a binding, its removal, a new version and the wider binding.
+    let cases: [(&str, &[usize]); 5] = [
+        ("Releases", &[1, 2]),
+        ("Deploys", &[0, 2]),
+        ("Deploys", &[0, 1, 2]),
+        ("Deploys", &[0, 1, 2, 3]),
+        ("Deploys", &[0, 1, 2, 3, 4]),
+    ];
+    for (name, older) in cases {
         let scene = break_glass_fixture().await;
         let (system, di) = (&scene.world.system, &scene.cast.di);
         let policy = |name, scope| json!({ "name": name, "scope": scope, "actions": ["release.deploy"] });
@@ -216,13 +236,55 @@ async fn older_binding_is_restored_by_a_wider_one() {
         bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
 
         let mut log = Log::new(&scene, uuid::Uuid::nil().into()).await;
-        let is_own = |event: &&mut SealedEntry| event.kind.starts_with("binding.") && event.subject == "policy Deploys";
-        let older = Vec::from_iter(log.events.iter_mut().filter(is_own));
-        assert_eq!(older.len(), older_events);
-        older.into_iter().for_each(|event| _ = event.detail.as_object_mut().unwrap().remove("evidence"));
+        log.make_older(older);
         let report = log.signed_report();
         let lengths = report.weaker_periods().iter().map(|one| one.until.map(|until| (until - one.from).num_minutes()));
-        assert_eq!(Vec::from_iter(lengths), [Some(1)], "{name}");
+        assert_eq!(Vec::from_iter(lengths), [Some(1)], "{older:?}");
+    }
+}
+
+#[tokio::test]
+async fn policy_that_an_older_process_unbound_is_lifted_for_a_move() {
+    let gate = gate_with_frozen_staging().await;
+    let (world, system, di) = (&gate.world, gate.system(), &gate.cast.di);
+    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
+    let (policy, binding) = first_binding(world, &gate.cast).await;
+    bindings::unbind(system, di, binding, "").await.unwrap();
+    gate.change(shop_in("api/staging")).await.unwrap();
+    let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 2 } });
+    policies::save(system, di, policy, &body(json!({ "policy": version }))).await.unwrap();
+    world.clock.advance(TimeDelta::minutes(1));
+    bind_deploys(&gate, policy, "api/production").await;
+    // The older process writes only the unbinding, or has also created the policy.
+    for older in [&[2][..], &[0, 1, 2]] {
+        let mut log = Log::read(system, di, uuid::Uuid::nil().into()).await;
+        log.make_older(older);
+        let report = log.signed_report();
+        let [unbound, moved] = report.weaker_periods() else { panic!("{:?}", report.weaker_periods()) };
+        assert_eq!((unbound.until, moved.until), (Some(moved.from), None));
+    }
+}
+
+#[tokio::test]
+async fn version_of_an_older_process_is_a_loss_unless_it_was_a_draft() {
+    for (first_name, saves_again) in [("Deploys", false), ("Draft", false), ("Deploys", true)] {
+        let scene = break_glass_fixture().await;
+        let (system, di) = (&scene.world.system, &scene.cast.di);
+        let policy = |name, approvals| json!({ "name": name, "scope": "project", "actions": ["release.deploy"], "quorum": { "minApprovals": approvals } });
+        let id = policies::create(system, di, &body(policy(first_name, 3)), None).await.unwrap().id;
+        policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 2) }))).await.unwrap();
+        bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
+        if saves_again {
+            policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 1) }))).await.unwrap();
+        }
+        let mut log = Log::new(&scene, uuid::Uuid::nil().into()).await;
+        // The last version's rules come late, as in the next baseline.
+        let mut late = log.events.iter().rfind(|event| event.kind == "policy.changed").unwrap().clone();
+        late.detail["evidence"].as_object_mut().unwrap().retain(|name, _| name == "changes");
+        let first = usize::from(first_name == "Deploys");
+        log.make_older(&Vec::from_iter(first..first + 2 + usize::from(saves_again)));
+        log.events.push(late);
+        assert_eq!(log.signed_report().weaker_periods().len(), usize::from(saves_again), "{first_name}");
     }
 }
 

@@ -183,6 +183,9 @@ async fn upgrade_catches_up_with_an_older_process() {
         .unwrap();
     assert_eq!(count_baselines().await, 1);
 
+    let labelled = body(json!({ "project": "api", "name": "staging", "labels": { "type": "baseline" } }));
+    service::directory::environments::update(system, &cast.di, cast.staging, labelled).await.unwrap();
+
     // Only an erasure can update events, so these pose as erased.
     let tx = system.store.write().await.unwrap();
     let older = "UPDATE requests SET basis = NULL; UPDATE events SET happening = '{}', salt = NULL, erased = '' \

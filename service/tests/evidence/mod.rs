@@ -4,6 +4,7 @@ mod faulty_server;
 mod history;
 mod lists;
 mod log;
+mod moves;
 mod undo;
 
 use crate::break_glass::BreakGlassFixture;

@@ -3,7 +3,6 @@
 use super::{body, export, written};
 use crate::break_glass::break_glass_fixture;
 use crate::cluster_gates::{GateFixture, open_gate};
-use crate::resource_access;
 use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::Mode;
@@ -18,18 +17,18 @@ use service::page::PageRequest;
 use service::{actions, audit, bindings, policies, requests, schedules};
 
 /// Returns the minutes after noon at which each period began and ended.
-async fn periods(world: &World, cast: &SampleOrganization) -> Vec<(i64, Option<i64>)> {
+pub(super) async fn periods(world: &World, cast: &SampleOrganization) -> Vec<(i64, Option<i64>)> {
     let report = audit::report(&world.system, &cast.di, Default::default()).await.unwrap().report;
     let minutes = |at: governance::Timestamp| (at - noon()).num_minutes();
     report.weaker_periods().iter().map(|period| (minutes(period.from), period.until.map(minutes))).collect()
 }
 
-async fn gate_periods(changes: &[Value]) -> Vec<(i64, Option<i64>)> {
+pub(super) async fn gate_periods(changes: &[Value]) -> Vec<(i64, Option<i64>)> {
     periods_after(&open_gate().await, changes).await
 }
 
 /// Changes a gate once a minute, from minute 1.
-async fn periods_after(gate: &GateFixture, changes: &[Value]) -> Vec<(i64, Option<i64>)> {
+pub(super) async fn periods_after(gate: &GateFixture, changes: &[Value]) -> Vec<(i64, Option<i64>)> {
     for change in changes {
         gate.world.clock.advance(TimeDelta::minutes(1));
         gate.change(change.clone()).await.unwrap();
@@ -102,178 +101,6 @@ async fn exception_that_returns_with_the_mode_starts_another_period() {
 }
 
 #[tokio::test]
-async fn namespace_that_is_only_tried_in_test_mode_is_no_loss() {
-    let tried = json!({ "mode": "observe", "namespaces": { "pay": "api/production" } });
-    assert_eq!(gate_periods(&[tried, json!({ "mode": "enforce", "namespaces": {} })]).await, [(1, Some(2))]);
-}
-
-#[tokio::test]
-async fn new_mapping_is_weaker_only_if_the_namespace_loses_protection() {
-    let map = |environment: &str| json!({ "namespaces": { "shop": environment } });
-    let changes = [map("api/staging"), map("api/production"), map("api/staging")];
-    for protection in ["policy", "schedule", "freeze", "access", "none"] {
-        let gate = open_gate().await;
-        let (system, di) = (gate.system(), &gate.cast.di);
-        match protection {
-            "policy" => gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await,
-            "schedule" => drop(schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap()),
-            "freeze" => drop(requests::gated::freeze(system, di, gate.cast.production, "Incident").await.unwrap()),
-            "access" => {
-                let mut access = resource_access::restricted_to(&["security", "SRE"]);
-                access["grants"][1]["environments"] = json!(["staging"]);
-                resource_access::set(system, di, gate.cast.api, access).await;
-            }
-            _ => {}
-        }
-        let (period, rating) =
-            if protection == "none" { ((2, Some(3)), ". Possibly weaker. ") } else { ((3, None), ". Weaker. ") };
-        assert_eq!(periods_after(&gate, &changes).await, [period], "{protection}");
-        let report = audit::report(system, di, Default::default()).await.unwrap().report;
-        assert!(report.weaker_periods()[0].change.contains(rating), "{protection}");
-    }
-}
-
-fn shop_in(environment: &str) -> Value {
-    json!({ "namespaces": { "shop": environment } })
-}
-
-/// Returns a gate whose namespace is in production. Only staging is frozen, so moving there gains something.
-async fn gate_with_frozen_staging() -> GateFixture {
-    let gate = open_gate().await;
-    requests::gated::freeze(gate.system(), &gate.cast.di, gate.cast.staging, "Incident").await.unwrap();
-    gate.change(shop_in("api/production")).await.unwrap();
-    gate
-}
-
-async fn bind_deploys(gate: &GateFixture, policy: TemplateId, environment: &str) {
-    let binding = body(json!({ "policy": policy, "environment": environment }));
-    bindings::bind(gate.system(), &gate.cast.di, &binding, "", None).await.unwrap();
-}
-
-#[tokio::test]
-async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
-    for lifted in ["binding", "test mode", "environments", "labels", "schedule"] {
-        let gate = gate_with_frozen_staging().await;
-        let (world, system, di) = (&gate.world, gate.system(), &gate.cast.di);
-        gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-        let (policy, binding) = first_binding(world, &gate.cast).await;
-        if lifted == "schedule" {
-            bind_deploys(&gate, policy, "api/staging").await;
-            schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
-        }
-        let save = async |conditions: Value| {
-            let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": conditions });
-            policies::save(system, di, policy, &body(json!({ "policy": version }))).await.unwrap();
-        };
-        let set = async |is_on: bool| {
-            world.clock.advance(TimeDelta::minutes(1));
-            let mode = if is_on { Mode::Enforce } else { Mode::Observe };
-            match (lifted, is_on) {
-                ("binding", false) => drop(bindings::unbind(system, di, binding, "").await.unwrap()),
-                ("binding", true) => bind_deploys(&gate, policy, "api/production").await,
-                ("test mode", _) => drop(bindings::set_mode(system, di, binding, mode, "").await.unwrap()),
-                ("environments", false) => save(json!({ "environments": ["other"] })).await,
-                ("labels", false) => save(json!({ "labels": { "tier": "other" } })).await,
-                ("schedule", _) => {
-                    let id = schedules::list(system, di).await.unwrap()[0].id;
-                    let version = if is_on { in_production(&[(8, 18)]) } else { closing(&[(8, 18)], json!([])) };
-                    schedules::save(system, di, id, &body(version)).await.unwrap();
-                }
-                _ => save(json!({})).await,
-            }
-        };
-        set(false).await;
-        assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)], "{lifted}");
-        set(true).await;
-        assert_eq!(periods(world, &gate.cast).await, [(1, Some(3)), (2, None)], "{lifted}");
-        // The way back loses staging's freeze.
-        let found = periods_after(&gate, &[shop_in("api/production")]).await;
-        assert_eq!(found, [(1, Some(3)), (2, Some(4)), (4, None)], "{lifted}");
-    }
-}
-
-#[tokio::test]
-async fn move_is_no_loss_if_the_lifted_policy_follows_the_namespace() {
-    let gate = gate_with_frozen_staging().await;
-    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    let (policy, binding) = first_binding(&gate.world, &gate.cast).await;
-    bindings::unbind(gate.system(), &gate.cast.di, binding, "").await.unwrap();
-    assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(0, None)]);
-    bind_deploys(&gate, policy, "api/staging").await;
-    bind_deploys(&gate, policy, "api/production").await;
-    assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(1))]);
-}
-
-#[tokio::test]
-async fn unmapping_ends_in_a_stricter_environment() {
-    let gate = open_gate().await;
-    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    let unmapped = json!({ "namespaces": {} });
-    let changes = [shop_in("api/staging"), unmapped, shop_in("api/production"), shop_in("api/staging")];
-    assert_eq!(periods_after(&gate, &changes).await, [(2, Some(3)), (4, None)]);
-}
-
-#[tokio::test]
-async fn move_ends_when_nothing_is_missing_in_the_new_environment() {
-    let gate = open_gate().await;
-    let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
-    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
-    requests::gated::freeze(system, di, cast.production, "Incident").await.unwrap();
-    let mut access = resource_access::restricted_to(&["security", "SRE"]);
-    access["grants"][1]["environments"] = json!(["staging"]);
-    resource_access::set(system, di, cast.api, access).await;
-    assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(2, None)]);
-
-    bind_deploys(&gate, first_binding(world, cast).await.0, "api/staging").await;
-    let (id, wider) = (schedules::list(system, di).await.unwrap()[0].id, json!([{ "project": "api" }]));
-    schedules::save(system, di, id, &body(closing(&[(8, 18)], wider))).await.unwrap();
-    resource_access::set(system, di, cast.api, resource_access::restricted_to(&["security"])).await;
-    world.clock.advance(TimeDelta::minutes(1));
-    requests::gated::unfreeze(system, di, cast.production, "Resolved").await.unwrap();
-    assert_eq!(periods(world, cast).await, [(2, Some(3))]);
-}
-
-#[tokio::test]
-async fn possibly_weaker_move_ends_with_a_gain() {
-    for gain in ["policy", "schedule"] {
-        let gate = open_gate().await;
-        let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
-        gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-        let (policy, binding) = first_binding(world, cast).await;
-        bindings::unbind(system, di, binding, "").await.unwrap();
-        assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(0, None), (2, None)]);
-        world.clock.advance(TimeDelta::minutes(1));
-        let expected = if gain == "policy" {
-            bind_deploys(&gate, policy, "api/production").await;
-            bind_deploys(&gate, policy, "api/staging").await;
-            [(0, Some(3)), (2, Some(3))]
-        } else {
-            schedules::create(system, di, &body(closing(&[(8, 18)], at("api/staging", "enforce")))).await.unwrap();
-            [(0, None), (2, Some(3))]
-        };
-        assert_eq!(periods(world, cast).await, expected, "{gain}");
-    }
-}
-
-#[tokio::test]
-async fn way_back_starts_a_period_if_it_loses_a_policy() {
-    let gate = gate_with_frozen_staging().await;
-    gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    let changes = ["api/staging", "api/production", "api/staging"].map(shop_in);
-    assert_eq!(periods_after(&gate, &changes).await, [(1, Some(2)), (2, Some(3)), (3, None)]);
-}
-
-#[tokio::test]
-async fn move_out_of_a_schedule_lasts_until_its_end() {
-    let gate = open_gate().await;
-    schedules::create(gate.system(), &gate.cast.di, &body(in_production(&[(8, 18)]))).await.unwrap();
-    assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(2, None)]);
-    gate.world.clock.advance(TimeDelta::days(2));
-    assert_eq!(periods(&gate.world, &gate.cast).await, [(2, Some(DAY + 6 * 60))]);
-}
-
-#[tokio::test]
 async fn exceptions_of_a_gate_that_never_enforced_are_no_loss() {
     let gate = open_gate().await;
     let (system, di) = (gate.system(), &gate.cast.di);
@@ -284,36 +111,6 @@ async fn exceptions_of_a_gate_that_never_enforced_are_no_loss() {
         service::cluster_gates::change(system, di, lab.into(), &body(change), "").await.unwrap();
     }
     assert_eq!(periods(&gate.world, &gate.cast).await, [(4, None)]);
-}
-
-#[tokio::test]
-async fn schedule_that_has_passed_is_no_loss_unless_it_allowed() {
-    for (kind, expected) in [("deny", &[][..]), ("allow", &["cluster eu-1", "schedule Freeze"])] {
-        let gate = gate_with_frozen_staging().await;
-        let (system, di) = (gate.system(), &gate.cast.di);
-        let mut version = in_production(&[(8, 18)]);
-        version["schedule"]["windows"][0]["kind"] = kind.into();
-        schedules::create(system, di, &body(version)).await.unwrap();
-        gate.world.clock.advance(TimeDelta::days(2));
-        gate.change(shop_in("api/staging")).await.unwrap();
-        schedules::archive(system, di, schedules::list(system, di).await.unwrap()[0].id, "").await.unwrap();
-        let filter = audit::AuditFilter { prominent: true, ..Default::default() };
-        let events = audit::list(system, di, &filter, &PageRequest::first()).await.unwrap().items;
-        assert_eq!(Vec::from_iter(events.iter().rev().map(|event| event.subject.as_str())), expected, "{kind}");
-        assert_eq!(periods(&gate.world, &gate.cast).await.len(), expected.len(), "{kind}");
-    }
-}
-
-#[tokio::test]
-async fn first_mapping_is_weaker_if_the_cluster_counts_as_a_protected_environment() {
-    let gate = open_gate().await;
-    let (system, cast) = (gate.system(), &gate.cast);
-    gate.protect("Production", &["manifest.apply"], json!({ "conditions": { "environments": ["production"] } })).await;
-    gate.change(json!({ "namespaces": { "shop": "api/production", "test": "api/staging" } })).await.unwrap();
-    gate.world.clock.advance(TimeDelta::minutes(1));
-    let deletion = body(json!({ "action": "project.delete", "target": { "project": "api" }, "reason": "Retired" }));
-    requests::open(system, &cast.di, deletion, None).await.unwrap();
-    assert_eq!(periods(&gate.world, cast).await, [(0, Some(1))]);
 }
 
 #[tokio::test]
@@ -343,29 +140,6 @@ async fn revert_starts_a_period_only_if_it_brings_an_earlier_one_back() {
 }
 
 #[tokio::test]
-async fn unmapping_is_a_loss_although_the_mapping_came_with_an_exception() {
-    let changes = [
-        json!({ "namespaces": { "shop": "api/production" }, "trustedUsers": ["ci"] }),
-        json!({ "namespaces": {} }),
-        json!({ "trustedUsers": [] }),
-    ];
-    assert_eq!(gate_periods(&changes).await, [(1, Some(3)), (2, None)]);
-}
-
-#[tokio::test]
-async fn namespaces_of_a_deleted_project_are_no_loss() {
-    let gate = open_gate().await;
-    let (world, cast) = (&gate.world, &gate.cast);
-    gate.change(json!({ "namespaces": { "shop": "api/production", "test": "api/staging" } })).await.unwrap();
-    gate.change(json!({ "namespaces": { "test": "api/staging" } })).await.unwrap();
-    world.clock.advance(TimeDelta::minutes(1));
-    let deletion = body(json!({ "action": "project.delete", "target": { "project": "api" }, "reason": "Retired" }));
-    requests::open(&world.system, &cast.di, deletion, None).await.unwrap();
-    gate.change(json!({ "namespaces": {} })).await.unwrap();
-    assert_eq!(periods(world, cast).await, [(0, Some(1))]);
-}
-
-#[tokio::test]
 async fn policy_binding_is_restored_by_a_wider_one() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
@@ -379,14 +153,6 @@ async fn policy_binding_is_restored_by_a_wider_one() {
     world.clock.advance(TimeDelta::minutes(1));
     bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
     assert_eq!(periods(&world, &cast).await, [(0, Some(1))]);
-}
-
-#[tokio::test]
-async fn original_mapping_ends_the_periods_of_all_later_ones() {
-    let map = |environment: &str| json!({ "namespaces": { "shop": environment } });
-    let (production, staging) = (map("api/production"), map("api/staging"));
-    let changes = [production.clone(), staging.clone(), json!({ "namespaces": {} }), production, staging];
-    assert_eq!(gate_periods(&changes).await, [(2, Some(4)), (3, Some(4)), (5, None)]);
 }
 
 #[tokio::test]
@@ -424,22 +190,9 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
     assert_eq!(subjects, ["policy All", "schedule All", "policy All", "schedule Named"]);
 }
 
-async fn rename_api(world: &World, cast: &SampleOrganization) {
+pub(super) async fn rename_api(world: &World, cast: &SampleOrganization) {
     let renamed = body(json!({ "slug": "core", "name": "Core" }));
     projects::update(&world.system, &cast.di, cast.api, renamed).await.unwrap();
-}
-
-#[tokio::test]
-async fn namespace_is_restored_although_its_project_was_renamed() {
-    let gate = open_gate().await;
-    gate.change(json!({ "namespaces": { "shop": "api/production" } })).await.unwrap();
-    gate.change(json!({ "namespaces": {} })).await.unwrap();
-    rename_api(&gate.world, &gate.cast).await;
-    for environment in ["core/staging", "core/production"] {
-        gate.world.clock.advance(TimeDelta::minutes(1));
-        gate.change(json!({ "namespaces": { "shop": environment } })).await.unwrap();
-    }
-    assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(2))]);
 }
 
 #[tokio::test]
@@ -452,7 +205,9 @@ async fn erasure_removes_an_address_and_ends_only_the_period_of_its_mapping() {
     };
     let labelled = json!({ "project": "api", "name": "canary", "labels": { "owner": "cy@example.com" } });
     environments::create(&world.system, &cast.di, body(labelled), None).await.unwrap();
-    gate.change(shop_in("api/canary")).await.unwrap();
+    let owner = body(json!({ "slug": "eu-1", "name": "EU", "labels": { "contact": "cy@example.com" } }));
+    clusters::update(&world.system, &cast.di, cast.eu_1, owner).await.unwrap();
+    gate.change(json!({ "namespaces": { "shop": "api/canary" } })).await.unwrap();
     change(json!({ "users": { "sso:cy@example.com": "cy@example.com" } })).await;
     change(json!({ "trustedUsers": ["cy@example.com"] })).await;
     world.clock.advance(TimeDelta::minutes(1));
@@ -488,7 +243,7 @@ async fn deleting_a_resource_ends_the_periods_of_its_binding_and_its_gate() {
     assert_eq!(periods(world, cast).await, [(0, Some(1)), (0, Some(1)), (0, Some(2))]);
 }
 
-async fn first_binding(world: &World, cast: &SampleOrganization) -> (TemplateId, BindingId) {
+pub(super) async fn first_binding(world: &World, cast: &SampleOrganization) -> (TemplateId, BindingId) {
     let id = policies::list(&world.system, &cast.di, false, &PageRequest::first()).await.unwrap().items[0].id;
     (id, policies::show(&world.system, &cast.di, id).await.unwrap().bindings[0].id)
 }
@@ -544,21 +299,21 @@ struct Freeze {
     id: ScheduleId,
 }
 
-const DAY: i64 = 24 * 60;
+pub(super) const DAY: i64 = 24 * 60;
 
 /// Returns a schedule that closes these hours of the day after the tests' noon, and its bindings.
-fn closing(hours: &[(u32, u32)], bindings: Value) -> Value {
+pub(super) fn closing(hours: &[(u32, u32)], bindings: Value) -> Value {
     let time = |hour| format!("{}T{hour:02}:00", (noon() + TimeDelta::days(1)).date_naive());
     let windows = hours.iter().map(|(start, end)| json!({ "kind": "deny", "start": time(start), "end": time(end) }));
     let schedule = json!({ "name": "Freeze", "timezone": "UTC", "windows": Vec::from_iter(windows) });
     json!({ "schedule": schedule, "bindings": bindings })
 }
 
-fn at(environment: &str, mode: &str) -> Value {
+pub(super) fn at(environment: &str, mode: &str) -> Value {
     json!([{ "environment": environment, "mode": mode }])
 }
 
-fn in_production(hours: &[(u32, u32)]) -> Value {
+pub(super) fn in_production(hours: &[(u32, u32)]) -> Value {
     closing(hours, at("api/production", "enforce"))
 }
 

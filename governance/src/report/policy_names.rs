@@ -1,0 +1,73 @@
+//! Identifies policies in the events of releases before 0.4.0, which have only a policy's name.
+
+use super::history::History;
+use crate::audit::SealedEntry;
+use crate::event::Happening;
+use crate::evidence::{StateChange, parse_definition};
+use crate::ids::TemplateId;
+use crate::policy::{Binding, Mode};
+use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
+
+#[derive(Debug, Default)]
+pub(super) struct PolicyNames {
+    /// The unarchived policies.
+    ids: BTreeMap<String, TemplateId>,
+    /// Placeholder IDs, used until evidence has the real ones.
+    provisional: BTreeSet<TemplateId>,
+}
+
+impl PolicyNames {
+    /// Returns the policy that an event without evidence is about.
+    pub fn identify(&mut self, entry: &SealedEntry) -> Option<TemplateId> {
+        let id = self.ids.entry(policy_name(entry)?.to_owned()).or_insert_with(|| {
+            let id = Uuid::from_u128(entry.sequence.into()).into();
+            self.provisional.insert(id);
+            id
+        });
+        Some(*id)
+    }
+
+    /// Reads a change. Returns a provisional ID and the real one, if the change reveals it.
+    pub fn read(&mut self, entry: &SealedEntry, change: &StateChange) -> Option<(TemplateId, TemplateId)> {
+        let (name, id) = match change {
+            StateChange::Policy { id, definition, .. } => (parse_definition(definition)?.name, *id),
+            StateChange::Binding(Binding { policy: id, .. })
+            | StateChange::BindingRemoved(Binding { policy: id, .. })
+            | StateChange::PolicyArchived { id } => (policy_name(entry)?.to_owned(), *id),
+            _ => return None,
+        };
+        let known = self.ids.remove(&name);
+        self.ids.retain(|_, named| *named != id);
+        if !matches!(change, StateChange::PolicyArchived { .. }) {
+            self.ids.insert(name, id);
+        }
+        known.filter(|known| *known != id && self.provisional.remove(known)).map(|provisional| (provisional, id))
+    }
+}
+
+/// Returns the changes of bindings that an event without evidence made to a policy.
+pub(super) fn older_changes(
+    policy: TemplateId,
+    entry: &SealedEntry,
+    happening: &Happening,
+    history: &History,
+) -> Vec<StateChange> {
+    let binding = |place, mode| Binding { id: Uuid::nil().into(), policy, place, mode };
+    let removal = |place| StateChange::BindingRemoved(binding(place, Mode::Enforce));
+    let place = entry.target.unwrap_or_default().narrowest_place();
+    match happening {
+        Happening::BindingCreated { mode, .. } | Happening::BindingChanged { mode, .. } => {
+            vec![StateChange::Binding(binding(place, *mode))]
+        }
+        Happening::BindingRemoved { .. } => vec![removal(place)],
+        Happening::PolicyArchived => {
+            history.enforced_places(policy).map(removal).chain([StateChange::PolicyArchived { id: policy }]).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn policy_name(entry: &SealedEntry) -> Option<&str> {
+    entry.subject.strip_prefix("policy ")
+}

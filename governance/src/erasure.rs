@@ -18,6 +18,8 @@ use std::collections::BTreeSet;
 /// The replacement for text that the erased person wrote.
 pub const ERASED_TEXT: &str = "Erased";
 
+pub(crate) const ALIAS_PREFIX: &str = "Erased person ";
+
 /// The email domain of erased people. It can't exist (RFC 2606), so no email is ever delivered to it.
 const ERASED_EMAIL_DOMAIN: &str = "@erased.invalid";
 
@@ -77,7 +79,7 @@ pub struct Person {
 impl Person {
     /// Returns the replacement name, such as "Erased person 17".
     pub fn alias(&self) -> String {
-        format!("Erased person {}", self.number)
+        format!("{ALIAS_PREFIX}{}", self.number)
     }
 
     /// Returns the replacement email address.

@@ -37,23 +37,28 @@ impl GateLoss {
             loosened.retain(|setting| lost.contains(setting) || lowered.already_loosened.contains(setting));
         }
         let already_loosened = open.iter().flat_map(|loss| &loss.loosened).cloned().collect();
+        let earlier_moves = open.iter().flat_map(|loss| &loss.moves);
+        let uncertain = earlier_moves.filter(|(_, one)| one.is_uncertain).map(|(name, _)| name.clone()).collect();
         let mut reverted = BTreeSet::new();
         for loss in open {
-            loss.remove_reverted(&reverted);
+            loss.remove_reverted(&reverted, &uncertain);
             reverted.extend(loss.follow(change));
         }
         moves.retain(|name, _| loosened.contains(&Loosening::Namespace(name.clone())));
         let mut loss = Self { cluster, before, current: after, loosened, already_loosened, moves };
-        loss.remove_reverted(&reverted);
+        loss.remove_reverted(&reverted, &uncertain);
         (!loss.is_final()).then_some(loss)
     }
 
     /// A setting that is back at its value from before an earlier loss is no loss for later ones. A namespace's return
-    /// still counts if it loses a safeguard.
-    fn remove_reverted(&mut self, reverted: &BTreeSet<Loosening>) {
+    /// still counts if it loses a safeguard, or if the earlier loss is uncertain.
+    fn remove_reverted(&mut self, reverted: &BTreeSet<Loosening>, uncertain: &BTreeSet<String>) {
         self.loosened.retain(|setting| !reverted.contains(setting));
         for (name, one) in &mut self.moves {
-            one.is_suspect &= !reverted.contains(&Loosening::Namespace(name.clone()));
+            if one.is_suspect && reverted.contains(&Loosening::Namespace(name.clone())) {
+                one.is_suspect = uncertain.contains(name);
+                one.is_uncertain |= one.is_suspect;
+            }
         }
     }
 
@@ -97,6 +102,10 @@ impl GateLoss {
         if self.is_undone() {
             self.moves.retain(|_, one| one.end_period());
         }
+    }
+
+    pub fn is_uncertain(&self) -> bool {
+        self.moves.values().any(|one| one.is_uncertain)
     }
 
     pub fn is_undone(&self) -> bool {
@@ -158,7 +167,7 @@ mod tests {
             for after in saves {
                 strictest.require_token |= after.require_token && after.mode == GateMode::Enforce;
                 let change = GateChange { cluster: EU_1, before, after, targets: targets(), schedule_ends: BTreeMap::new() };
-                let moves = known.read_moves(&change, |_| BTreeMap::new());
+                let moves = known.read_moves(&change, |_| Default::default());
                 let loss = GateLoss::read(&change, moves, open.iter_mut().collect());
                 open.extend(loss);
                 open.iter_mut().for_each(|loss| loss.update_moves(&known, noon()));

@@ -7,11 +7,13 @@ use crate::analysis::Change;
 use crate::audit::SealedEntry;
 use crate::changes::cluster_gate::changed_keys;
 use crate::changes::safeguards::{ProtectedTarget, Safeguard};
+use crate::erasure::ALIAS_PREFIX;
 use crate::event::Happening;
 use crate::evidence::{Evidence, GateChange, StateChange};
 use crate::grants::Resource;
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::labels::EffectiveLabels;
+use crate::names;
 use crate::policy::Template;
 use crate::resources::{GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +22,8 @@ use std::mem::discriminant;
 #[derive(Debug, Default)]
 pub(super) struct NamespaceTargets {
     targets: BTreeMap<(Option<ClusterId>, Option<EnvironmentId>), ProtectedTarget>,
+    /// The policies that a target has only if an erased label matches.
+    uncertain: BTreeMap<Target, BTreeSet<Safeguard>>,
     /// The policies whose changes `targets` doesn't have yet.
     changed_policies: BTreeSet<TemplateId>,
     /// Whether names or labels have changed, so that `targets` must be compared with every policy again.
@@ -46,6 +50,8 @@ pub(super) struct Move {
     from: ProtectedTarget,
     /// Whether the move was possibly weaker, and the namespace has gained nothing since.
     pub is_suspect: bool,
+    /// Whether the loss can depend on an erased label.
+    pub is_uncertain: bool,
 }
 
 impl NamespaceTargets {
@@ -105,9 +111,13 @@ impl NamespaceTargets {
         }
         for policy in changed.into_iter().filter_map(|id| history.current_policy(id)) {
             let places = Vec::from_iter(history.enforced_places(policy.id));
-            self.set(&Safeguard::Policy(policy.id), |one| {
-                places.iter().any(|place| one.target.is_within(*place)) && matches_conditions(one, &policy.template)
-            });
+            let safeguard = Safeguard::Policy(policy.id);
+            for one in self.targets.values_mut() {
+                let is_bound = places.iter().any(|place| one.target.is_within(*place));
+                let holds = if is_bound { matches_conditions(one, &policy.template) } else { Some(false) };
+                include(&mut one.safeguards, &safeguard, holds == Some(true));
+                include(self.uncertain.entry(one.target).or_default(), &safeguard, holds.is_none());
+            }
         }
     }
 
@@ -127,26 +137,29 @@ impl NamespaceTargets {
 
     fn set(&mut self, safeguard: &Safeguard, holds: impl Fn(&ProtectedTarget) -> bool) {
         for one in self.targets.values_mut() {
-            _ = if holds(one) { one.safeguards.insert(safeguard.clone()) } else { one.safeguards.remove(safeguard) };
+            let is_included = holds(one);
+            include(&mut one.safeguards, safeguard, is_included);
         }
     }
 
-    /// Reads the targets of a gate's change, and returns its moves by namespace.
+    /// Reads the targets of a gate's change, and returns its moves by namespace. `lifted_at` also returns whether its
+    /// result is uncertain.
     pub fn read_moves(
         &mut self,
         change: &GateChange,
-        lifted_at: impl Fn(&ProtectedTarget) -> SafeguardEnds,
+        lifted_at: impl Fn(&ProtectedTarget) -> (SafeguardEnds, bool),
     ) -> BTreeMap<String, Move> {
         let GateChange { cluster, before, after, targets, schedule_ends } = change;
         self.schedule_ends.extend(schedule_ends);
         self.pending_ends.extend(schedule_ends.values());
         self.targets.extend(targets.iter().map(|one| ((one.target.cluster, one.target.environment), one.clone())));
+        targets.iter().for_each(|one| _ = self.uncertain.remove(&one.target));
         let read = |name: &String| {
             let (from, to) = self.sides(*cluster, name, before, after)?;
             let is_suspect = from.rate_move(to) == Some(Change::Undecided);
             let lost = from.safeguards.iter().filter(|one| !to.has(one)).map(|one| (one.clone(), self.end(one)));
-            let (lost, lifted, regained) = (lost.collect(), lifted_at(from), BTreeSet::new());
-            Some((name.clone(), Move { lost, regained, lifted, from: from.clone(), is_suspect }))
+            let (lost, regained, (lifted, is_uncertain)) = (lost.collect(), BTreeSet::new(), lifted_at(from));
+            Some((name.clone(), Move { lost, regained, lifted, from: from.clone(), is_suspect, is_uncertain }))
         };
         changed_keys(&before.namespaces, &after.namespaces).filter_map(read).collect()
     }
@@ -180,7 +193,9 @@ impl Move {
         now: Timestamp,
     ) -> bool {
         self.lifted.retain(|one, end| now < *end && !current.has(one));
-        for one in &former.safeguards {
+        // If it's uncertain, assume that the former target has a policy and the current one lacks it.
+        let uncertain = |at: &ProtectedTarget| targets.uncertain.get(&at.target).into_iter().flatten();
+        for one in former.safeguards.iter().chain(uncertain(former)) {
             if self.lost.contains_key(one) || self.lifted.contains_key(one) {
                 // A schedule that is shortened or archived stays lost until its former end.
                 let end = self.lost.entry(one.clone()).or_insert(now);
@@ -195,11 +210,15 @@ impl Move {
         self.is_suspect &= self.from.has_all_of(current);
         let is_needed = |one: &Safeguard| {
             if has_id(one) {
-                former.has(one) || !self.regained.contains(one)
+                former.has(one) || uncertain(former).any(|own| own == one) || !self.regained.contains(one)
             } else {
                 of_kind(one).is_some_and(|own| !current.has(own))
             }
         };
+        let needs_former = |one: &&Safeguard| self.regained.contains(one) || self.lifted.contains_key(one);
+        let mut deciding = uncertain(former).filter(needs_former).chain(uncertain(current));
+        self.is_uncertain |= (self.is_suspect && uncertain(current).next().is_some())
+            || deciding.any(|one| self.lost.contains_key(one) && !current.has(one));
         self.is_suspect || self.lost.keys().any(|one| !current.has(one) && is_needed(one))
     }
 
@@ -216,7 +235,22 @@ impl Move {
     }
 }
 
-pub(super) fn matches_conditions(target: &ProtectedTarget, template: &Template) -> bool {
-    let labels = || EffectiveLabels::merged([&target.cluster_labels, &target.labels]);
-    template.conditions.matches_attributes(target.environment_name.as_deref(), labels)
+fn include(safeguards: &mut BTreeSet<Safeguard>, one: &Safeguard, is_included: bool) {
+    _ = if is_included { safeguards.insert(one.clone()) } else { safeguards.remove(one) };
+}
+
+/// Returns `None` if the result depends on a label in which an erasure has replaced a name.
+pub(super) fn matches_conditions(target: &ProtectedTarget, template: &Template) -> Option<bool> {
+    let (conditions, name) = (&template.conditions, target.environment_name.as_deref());
+    let labels = EffectiveLabels::merged([&target.cluster_labels, &target.labels]);
+    if conditions.matches_attributes(name, || &labels) {
+        return Some(true);
+    }
+    let has_erased_key = target.labels.keys().chain(target.cluster_labels.keys()).any(|key| key.contains(ALIAS_PREFIX));
+    let can_match = |(key, accepted): (&str, &BTreeSet<String>)| {
+        labels.value(key).map_or(has_erased_key, |value| {
+            value.contains(ALIAS_PREFIX) || accepted.iter().any(|one| names::same(one, value))
+        })
+    };
+    (!conditions.matches_environment(name) || !conditions.labels.iter().all(can_match)).then_some(false)
 }

@@ -17,6 +17,7 @@ use crate::evidence::{Evidence, GateChange, ScheduleChange, StateChange, parse_d
 use crate::facts::Facts;
 use crate::ids::{MemberId, TemplateId};
 use crate::policy::{Binding, Mode, Place, Template};
+use crate::policy_file::Planned;
 use crate::resources::{Directory, Target};
 use serde::Serialize;
 use std::cell::LazyCell;
@@ -56,6 +57,10 @@ struct TrackedPeriod {
     loss: Loss,
     /// `false` for a gate's change that hasn't been a loss so far.
     is_listed: bool,
+    /// Whether the period's start or end can depend on an erased label.
+    is_uncertain: bool,
+    /// A gate's change in words, without the rating that it had at the time.
+    unrated_change: Option<String>,
 }
 
 /// The protection that must come back to end a period.
@@ -75,7 +80,9 @@ impl Loss {
         let is_here = |place| at.target.is_within(place);
         match self {
             Self::Binding(id, place) if is_here(*place) => Some((Safeguard::Policy(*id), ENDLESS)),
-            Self::Rules(id, lost) if matches_conditions(at, lost) && history.enforced_places(*id).any(is_here) => {
+            Self::Rules(id, lost)
+                if matches_conditions(at, lost) != Some(false) && history.enforced_places(*id).any(is_here) =>
+            {
                 Some((Safeguard::Policy(*id), ENDLESS))
             }
             Self::Schedule(loss) => Some((Safeguard::Schedule(loss.id()), loss.lifted_until(&at.target, now)?)),
@@ -125,8 +132,17 @@ impl Protection {
                 change,
                 by: happening.system_actor_name(),
             };
-            let is_listed = !matches!(loss, Loss::Gate(_));
-            self.periods.push(TrackedPeriod { period, actor: entry.actor, target: entry.target, loss, is_listed });
+            let is_gate = matches!(loss, Loss::Gate(_));
+            let unrated = |summary: &Planned| Planned { effect: None, ..summary.clone() }.line();
+            self.periods.push(TrackedPeriod {
+                period,
+                actor: entry.actor,
+                target: entry.target,
+                loss,
+                is_listed: !is_gate,
+                is_uncertain: false,
+                unrated_change: evidence.summary.as_ref().filter(|_| is_gate).map(unrated),
+            });
         }
     }
 
@@ -137,7 +153,10 @@ impl Protection {
             for (safeguard, end) in open.clone().filter_map(|one| one.loss.lifted_at(target, history, entry.at)) {
                 lifted.entry(safeguard).and_modify(|latest| *latest = end.max(*latest)).or_insert(end);
             }
-            lifted
+            let is_uncertain = |one: &TrackedPeriod| {
+                matches!(&one.loss, Loss::Rules(_, lost) if matches_conditions(target, lost).is_none())
+            };
+            (lifted, open.clone().any(is_uncertain))
         });
         let open = self.gate_losses().filter(|loss| loss.cluster == change.cluster);
         GateLoss::read(change, moves, open.collect()).map(|loss| Loss::Gate(Box::new(loss)))
@@ -170,12 +189,18 @@ impl Protection {
                 }
                 continue;
             }
+            let is_uncertain = loss.is_uncertain();
             // A lifted safeguard has returned without the namespace, which starts a period of its own.
             if tracked.period.until.is_some() {
-                ended.push(TrackedPeriod { period: tracked.period.clone(), loss: Loss::Final, ..*tracked });
-                (tracked.period.from, tracked.period.until) = (at, None);
+                let change = tracked.unrated_change.as_ref().unwrap_or(&tracked.period.change);
+                let change = t!(report.weaker_later, change);
+                let next = WeakerPeriod { from: at, until: None, change, ..tracked.period.clone() };
+                let period = std::mem::replace(&mut tracked.period, next);
+                ended.push(TrackedPeriod { period, loss: Loss::Final, unrated_change: None, ..*tracked });
+                tracked.is_uncertain = false;
             }
             tracked.is_listed = true;
+            tracked.is_uncertain |= is_uncertain;
         }
         self.periods.extend(ended);
     }
@@ -343,10 +368,11 @@ impl Protection {
         self.schedule_losses().for_each(|(period, loss)| period.until = loss.end(now));
         self.end_schedules(now);
         self.periods.sort_by_key(|one| (one.period.from, one.period.event));
-        let named =
-            self.periods.into_iter().filter(|one| one.is_listed).map(|TrackedPeriod { period, actor, .. }| {
-                WeakerPeriod { by: actor.map_or(period.by, |id| history.name(id)), ..period }
-            });
+        let named = self.periods.into_iter().filter(|one| one.is_listed).map(|one| {
+            let WeakerPeriod { change, by, .. } = one.period;
+            let change = if one.is_uncertain { t!(report.weaker_uncertain, change) } else { change };
+            WeakerPeriod { change, by: one.actor.map_or(by, |id| history.name(id)), ..one.period }
+        });
         named.filter(overlaps).collect()
     }
 }

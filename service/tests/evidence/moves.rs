@@ -8,7 +8,7 @@ use chrono::TimeDelta;
 use governance::Mode;
 use governance::ids::TemplateId;
 use serde_json::{Value, json};
-use service::directory::{clusters, environments};
+use service::directory::{clusters, environments, erasure};
 use service::page::PageRequest;
 use service::{audit, bindings, policies, requests, schedules};
 
@@ -258,6 +258,11 @@ async fn namespace_is_restored_although_its_project_was_renamed() {
     assert_eq!(periods(&gate.world, &gate.cast).await, [(0, Some(2))]);
 }
 
+async fn period_changes(gate: &GateFixture) -> Vec<String> {
+    let report = audit::report(gate.system(), &gate.cast.di, Default::default()).await.unwrap().report;
+    report.weaker_periods().iter().map(|period| period.change.clone()).collect()
+}
+
 async fn update_staging(gate: &GateFixture, name: &str, labels: Value) {
     gate.world.clock.advance(TimeDelta::minutes(1));
     let staging = body(json!({ "project": "api", "name": name, "labels": labels }));
@@ -365,6 +370,9 @@ async fn return_of_a_lifted_policy_leaves_an_ended_period_as_it_was() {
         bind_deploys(&gate, policy, environment).await;
     }
     assert_eq!(periods(world, cast).await, [(0, Some(5)), (2, Some(3)), (5, Some(7))]);
+    let changes = period_changes(&gate).await;
+    assert!(changes[1].contains("Possibly weaker") && !changes[1].contains("Became weaker"), "{changes:?}");
+    assert!(changes[2].contains("Became weaker") && !changes[2].contains("Possibly weaker"), "{changes:?}");
 }
 
 #[tokio::test]
@@ -380,4 +388,63 @@ async fn regained_schedule_that_is_archived_prolongs_no_move() {
     world.clock.advance(TimeDelta::minutes(1));
     bind_deploys(&gate, first_binding(world, cast).await.0, "api/staging").await;
     assert_eq!(periods(world, cast).await, [(1, Some(2)), (1, None)]);
+}
+
+async fn erase_cy(gate: &GateFixture) {
+    let (di, cy) = (&gate.cast.di, gate.cast.cy.member);
+    gate.world.deactivate(di, cy).await;
+    erasure::erase(gate.system(), di, cy, &body(json!({ "memberName": "Cy", "reason": "Left" }))).await.unwrap();
+}
+
+#[tokio::test]
+async fn erased_label_hides_no_period_and_marks_it_as_uncertain() {
+    for (key, value, is_uncertain) in [("owner", "cy@example.com", true), ("tier", "critical", false)] {
+        let gate = gate_with_frozen_staging().await;
+        let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
+        update_cluster(&gate, "production", json!({ "owner": "cy@example.com", "tier": "critical" })).await;
+        let policy = json!({ "scope": "environment", "conditions": { "labels": { key: value } } });
+        gate.protect("Deploys", &["manifest.apply"], policy).await;
+        let (policy, binding) = first_binding(world, cast).await;
+        bindings::unbind(system, di, binding, "").await.unwrap();
+        assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);
+        bind_deploys(&gate, policy, "api/production").await;
+        erase_cy(&gate).await;
+        assert_eq!(periods(world, cast).await, [(1, Some(2)), (2, None)], "{key}");
+        assert_eq!(period_changes(&gate).await[1].contains("Uncertain"), is_uncertain, "{key}");
+    }
+}
+
+fn owned_by(address: &str) -> Value {
+    json!({ "scope": "environment", "conditions": { "labels": { "owner": address } } })
+}
+
+#[tokio::test]
+async fn way_back_from_an_uncertain_move_stays_listed() {
+    let gate = open_gate().await;
+    update_cluster(&gate, "production", json!({ "owner": "cy@example.com" })).await;
+    gate.protect("Deploys", &["manifest.apply"], owned_by("cy@example.com")).await;
+    assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(3, None)]);
+    bind_deploys(&gate, first_binding(&gate.world, &gate.cast).await.0, "api/staging").await;
+    assert_eq!(periods_after(&gate, &[shop_in("api/production")]).await, [(3, Some(3)), (4, None)]);
+    erase_cy(&gate).await;
+    assert_eq!(periods(&gate.world, &gate.cast).await, [(3, Some(4)), (4, None)]);
+    assert!(period_changes(&gate).await.iter().all(|change| change.contains("Uncertain")));
+}
+
+#[tokio::test]
+async fn policy_that_an_erased_label_makes_look_lifted_is_uncertain() {
+    let gate = gate_with_frozen_staging().await;
+    update_cluster(&gate, "production", json!({ "owner": "cy@example.com" })).await;
+    gate.protect("Deploys", &["manifest.apply"], owned_by("bo@example.com")).await;
+    let policy = first_binding(&gate.world, &gate.cast).await.0;
+    let save = async |labels: Value| {
+        let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": { "labels": labels } });
+        policies::save(gate.system(), &gate.cast.di, policy, &body(json!({ "policy": version }))).await.unwrap();
+    };
+    save(json!({ "owner": "bo@example.com", "tier": "critical" })).await;
+    assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);
+    save(json!({})).await;
+    assert_eq!(period_changes(&gate).await.len(), 1);
+    erase_cy(&gate).await;
+    assert!(period_changes(&gate).await[1].contains("Uncertain"));
 }

@@ -37,12 +37,14 @@ impl Report {
         let sessions = || self.requests.iter().filter_map(|request| self.history.sessions.get(&request.session?));
         let [unjustified, unreviewed] =
             [Some(false), None].map(|review| sessions().filter(|session| session.justified == review).count());
-        let lasting = self.weaker.iter().filter(|period| period.until.is_none()).count();
+        let lasting = self.weaker.iter().filter(|period| period.until.is_none() && !period.uncertain).count();
+        let uncertain = self.weaker.iter().filter(|period| period.uncertain).count();
         let sentences = [
             Some(self.check_summary()),
             (unjustified > 0).then(|| t!(report.verdict_unjustified, count = unjustified)),
             (unreviewed > 0).then(|| t!(report.verdict_unreviewed, count = unreviewed)),
             (lasting > 0).then(|| t!(report.verdict_weaker, count = lasting)),
+            (uncertain > 0).then(|| t!(report.verdict_uncertain, count = uncertain)),
         ];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
@@ -200,7 +202,8 @@ impl Report {
 
     fn weaker_section(&self) -> Section<'_> {
         let cells = |period: &WeakerPeriod| {
-            let until = period.until.map_or_else(|| t!(report.not_ended).to_owned(), |at| self.time(at));
+            let open = if period.uncertain { t!(report.end_unknown) } else { t!(report.not_ended) };
+            let until = period.until.map_or_else(|| open.to_owned(), |at| self.time(at));
             (vec![capital(&period.change), self.time(period.from), until, period.by.clone()], None)
         };
         Section {

@@ -36,6 +36,8 @@ pub struct WeakerPeriod {
     pub until: Option<Timestamp>,
     pub change: String,
     pub by: String,
+    /// Whether the period's start or end can depend on an erased label.
+    pub uncertain: bool,
 }
 
 #[derive(Debug, Default)]
@@ -57,8 +59,6 @@ struct TrackedPeriod {
     loss: Loss,
     /// `false` for a gate's change that hasn't been a loss so far.
     is_listed: bool,
-    /// Whether the period's start or end can depend on an erased label.
-    is_uncertain: bool,
     /// A gate's change in words, without the rating that it had at the time.
     unrated_change: Option<String>,
 }
@@ -131,6 +131,7 @@ impl Protection {
                 until: None,
                 change,
                 by: happening.system_actor_name(),
+                uncertain: false,
             };
             let is_gate = matches!(loss, Loss::Gate(_));
             let unrated = |summary: &Planned| Planned { effect: None, ..summary.clone() }.line();
@@ -140,7 +141,6 @@ impl Protection {
                 target: entry.target,
                 loss,
                 is_listed: !is_gate,
-                is_uncertain: false,
                 unrated_change: evidence.summary.as_ref().filter(|_| is_gate).map(unrated),
             });
         }
@@ -194,13 +194,12 @@ impl Protection {
             if tracked.period.until.is_some() {
                 let change = tracked.unrated_change.as_ref().unwrap_or(&tracked.period.change);
                 let change = t!(report.weaker_later, change);
-                let next = WeakerPeriod { from: at, until: None, change, ..tracked.period.clone() };
+                let next = WeakerPeriod { from: at, until: None, change, uncertain: false, ..tracked.period.clone() };
                 let period = std::mem::replace(&mut tracked.period, next);
                 ended.push(TrackedPeriod { period, loss: Loss::Final, unrated_change: None, ..*tracked });
-                tracked.is_uncertain = false;
             }
             tracked.is_listed = true;
-            tracked.is_uncertain |= is_uncertain;
+            tracked.period.uncertain |= is_uncertain;
         }
         self.periods.extend(ended);
     }
@@ -370,7 +369,7 @@ impl Protection {
         self.periods.sort_by_key(|one| (one.period.from, one.period.event));
         let named = self.periods.into_iter().filter(|one| one.is_listed).map(|one| {
             let WeakerPeriod { change, by, .. } = one.period;
-            let change = if one.is_uncertain { t!(report.weaker_uncertain, change) } else { change };
+            let change = if one.period.uncertain { t!(report.weaker_uncertain, change) } else { change };
             WeakerPeriod { change, by: one.actor.map_or(by, |id| history.name(id)), ..one.period }
         });
         named.filter(overlaps).collect()

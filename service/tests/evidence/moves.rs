@@ -1,12 +1,13 @@
 //! The periods in which a moved namespace lacked protection.
 
-use super::body;
 use super::undo::{DAY, at, closing, first_binding, gate_periods, in_production, periods, periods_after, rename_api};
+use super::{body, written};
 use crate::cluster_gates::{GateFixture, open_gate};
 use crate::resource_access;
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::ids::TemplateId;
+use governance::report::ReportFormat;
 use serde_json::{Value, json};
 use service::directory::{clusters, environments, erasure};
 use service::page::PageRequest;
@@ -428,7 +429,11 @@ async fn way_back_from_an_uncertain_move_stays_listed() {
     assert_eq!(periods_after(&gate, &[shop_in("api/production")]).await, [(3, Some(3)), (4, None)]);
     erase_cy(&gate).await;
     assert_eq!(periods(&gate.world, &gate.cast).await, [(3, Some(4)), (4, None)]);
-    assert!(period_changes(&gate).await.iter().all(|change| change.contains("Uncertain")));
+    let report = audit::report(gate.system(), &gate.cast.di, Default::default()).await.unwrap().report;
+    assert!(report.weaker_periods().iter().all(|period| period.uncertain));
+    let (verdict, page) = (report.verdict(), written(&report, ReportFormat::Html));
+    assert!(verdict.contains("make 2 periods") && !verdict.contains("gate weaker"), "{verdict}");
+    assert!(page.contains("Unknown") && !page.contains("Not ended"));
 }
 
 #[tokio::test]

@@ -109,7 +109,7 @@ fn has_accepted_value(labels: &EffectiveLabels<'_>, key: &str, values: &BTreeSet
     labels.value(key).is_some_and(|value| accepts(values, value))
 }
 
-fn accepts(values: &BTreeSet<String>, value: &str) -> bool {
+pub(crate) fn accepts(values: &BTreeSet<String>, value: &str) -> bool {
     values.iter().any(|accepted| names::same(accepted, value))
 }
 

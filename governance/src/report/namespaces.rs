@@ -13,8 +13,8 @@ use crate::evidence::{Evidence, GateChange, StateChange};
 use crate::grants::Resource;
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::labels::EffectiveLabels;
-use crate::names;
 use crate::policy::Template;
+use crate::policy::labels::accepts;
 use crate::resources::{GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
@@ -248,9 +248,7 @@ pub(super) fn matches_conditions(target: &ProtectedTarget, template: &Template) 
     }
     let has_erased_key = target.labels.keys().chain(target.cluster_labels.keys()).any(|key| key.contains(ALIAS_PREFIX));
     let can_match = |(key, accepted): (&str, &BTreeSet<String>)| {
-        labels.value(key).map_or(has_erased_key, |value| {
-            value.contains(ALIAS_PREFIX) || accepted.iter().any(|one| names::same(one, value))
-        })
+        labels.value(key).map_or(has_erased_key, |value| value.contains(ALIAS_PREFIX) || accepts(accepted, value))
     };
     (!conditions.matches_environment(name) || !conditions.labels.iter().all(can_match)).then_some(false)
 }

@@ -90,7 +90,8 @@ impl ReportStream {
 
     pub fn finish(mut self) -> Result<Report, UnreadableExport> {
         let (header, verified) = self.export.finish_with(&mut |entry| self.log.read(entry))?;
-        let LogState { selection, history, requests, protection, events, malformed, .. } = self.log;
+        let LogState { selection, history, requests, policy_names, mut protection, events, malformed } = self.log;
+        protection.mark_renamed(&policy_names.possibly_renamed);
         let problem = match &verified {
             Err(fault) => Some(t!(report.broken, fault = fault.says)),
             Ok(summary) if summary.shown < summary.last => {
@@ -121,8 +122,11 @@ impl ReportStream {
 impl LogState {
     /// Gives an event without evidence its changes of bindings, and replaces provisional IDs once they're known.
     fn identify_policies(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &mut Evidence) {
+        if matches!(happening, Happening::PolicyCreated { .. }) {
+            self.policy_names.release(entry);
+        }
         if entry.detail.get(evidence::FIELD).is_none()
-            && let Some(policy) = self.policy_names.identify(entry)
+            && let Some(policy) = self.policy_names.identify(entry, happening)
         {
             evidence.changes = older_changes(policy, entry, happening, &self.history);
             if matches!(happening, Happening::PolicyChanged { .. }) {

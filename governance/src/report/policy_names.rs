@@ -15,16 +15,30 @@ pub(super) struct PolicyNames {
     ids: BTreeMap<String, TemplateId>,
     /// Placeholder IDs, used until evidence has the real ones.
     provisional: BTreeSet<TemplateId>,
+    /// The provisional IDs that no event has named since a rename. A rename's event has only the new name.
+    pub possibly_renamed: BTreeSet<TemplateId>,
 }
 
 impl PolicyNames {
+    /// Reads a policy's creation. An earlier policy with that name must have been renamed.
+    pub fn release(&mut self, entry: &SealedEntry) {
+        if let Some(name) = policy_name(entry) {
+            self.ids.remove(name);
+        }
+    }
+
     /// Returns the policy that an event without evidence is about.
-    pub fn identify(&mut self, entry: &SealedEntry) -> Option<TemplateId> {
-        let id = self.ids.entry(policy_name(entry)?.to_owned()).or_insert_with(|| {
+    pub fn identify(&mut self, entry: &SealedEntry, happening: &Happening) -> Option<TemplateId> {
+        let name = policy_name(entry)?;
+        if matches!(happening, Happening::PolicyChanged { .. }) && !self.ids.contains_key(name) {
+            self.possibly_renamed.extend(self.ids.values().filter(|id| self.provisional.contains(id)));
+        }
+        let id = self.ids.entry(name.to_owned()).or_insert_with(|| {
             let id = Uuid::from_u128(entry.sequence.into()).into();
             self.provisional.insert(id);
             id
         });
+        self.possibly_renamed.remove(id);
         Some(*id)
     }
 

@@ -21,7 +21,7 @@ use crate::policy_file::Planned;
 use crate::resources::{Directory, Target};
 use serde::Serialize;
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The limit on each comparison of two policy versions. Beyond it, the server's recorded verdict decides.
 const MAX_COMPARISON_STEPS: usize = 200_000;
@@ -36,7 +36,7 @@ pub struct WeakerPeriod {
     pub until: Option<Timestamp>,
     pub change: String,
     pub by: String,
-    /// Whether the period's start or end can depend on an erased label.
+    /// Whether the period's start or end can depend on an erased label, or on a rename before 0.4.0.
     pub uncertain: bool,
 }
 
@@ -341,6 +341,13 @@ impl Protection {
         }
     }
 
+    /// Marks the open periods of policies that can have been bound again under another name.
+    pub fn mark_renamed(&mut self, policies: &BTreeSet<TemplateId>) {
+        for TrackedPeriod { period, loss, .. } in self.periods.iter_mut().filter(|one| one.period.until.is_none()) {
+            period.uncertain |= matches!(loss, Loss::Binding(policy, _) if policies.contains(policy));
+        }
+    }
+
     /// Ends the periods of a policy's bindings at or within the place of an enforced one.
     fn restore_bindings(&mut self, entry: &SealedEntry, binding: &Binding) {
         for TrackedPeriod { period, target, loss, .. } in &mut self.periods {
@@ -369,7 +376,11 @@ impl Protection {
         self.periods.sort_by_key(|one| (one.period.from, one.period.event));
         let named = self.periods.into_iter().filter(|one| one.is_listed).map(|one| {
             let WeakerPeriod { change, by, .. } = one.period;
-            let change = if one.period.uncertain { t!(report.weaker_uncertain, change) } else { change };
+            let change = match one.loss {
+                _ if !one.period.uncertain => change,
+                Loss::Binding(..) => t!(report.weaker_renamed, change),
+                _ => t!(report.weaker_uncertain, change),
+            };
             WeakerPeriod { change, by: one.actor.map_or(by, |id| history.name(id)), ..one.period }
         });
         named.filter(overlaps).collect()

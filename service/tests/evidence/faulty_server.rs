@@ -244,6 +244,34 @@ async fn older_binding_is_restored_by_a_wider_one() {
 }
 
 #[tokio::test]
+async fn period_of_a_policy_that_an_older_release_renamed_is_uncertain() {
+    for (name, reuses_name) in [("Deploys", false), ("Releases", false), ("Releases", true)] {
+        let scene = break_glass_fixture().await;
+        let (system, di) = (&scene.world.system, &scene.cast.di);
+        let policy = |name, action| json!({ "name": name, "scope": "project", "actions": [action] });
+        let create = async || {
+            let id = policies::create(system, di, &body(policy("Deploys", "release.deploy")), None).await.unwrap().id;
+            bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
+            id
+        };
+        let id = create().await;
+        bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "").await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(name, "manifest.apply") }))).await.unwrap();
+        if reuses_name {
+            create().await;
+        }
+        let mut log = Log::new(&scene, uuid::Uuid::nil().into()).await;
+        log.make_older(&[0, 1, 2]);
+        let saved = log.events.iter_mut().rfind(|event| event.kind == "policy.changed").unwrap();
+        saved.detail.as_object_mut().unwrap().remove("evidence");
+        let report = log.signed_report();
+        let [period] = report.weaker_periods() else { panic!("{:?}", report.weaker_periods()) };
+        let is_renamed = name != "Deploys";
+        assert_eq!((period.until, period.uncertain, period.change.contains("renamed")), (None, is_renamed, is_renamed));
+    }
+}
+
+#[tokio::test]
 async fn policy_that_an_older_process_unbound_is_lifted_for_a_move() {
     let gate = gate_with_frozen_staging().await;
     let (world, system, di) = (&gate.world, gate.system(), &gate.cast.di);

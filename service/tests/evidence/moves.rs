@@ -432,7 +432,10 @@ async fn way_back_from_an_uncertain_move_stays_listed() {
     let report = audit::report(gate.system(), &gate.cast.di, Default::default()).await.unwrap().report;
     assert!(report.weaker_periods().iter().all(|period| period.uncertain));
     let (verdict, page) = (report.verdict(), written(&report, ReportFormat::Html));
-    assert!(verdict.contains("make 2 periods") && !verdict.contains("gate weaker"), "{verdict}");
+    assert!(
+        verdict.contains("2 periods of weaker protection are uncertain") && !verdict.contains("gate weaker"),
+        "{verdict}"
+    );
     assert!(page.contains("Unknown") && !page.contains("Not ended"));
 }
 

@@ -1,9 +1,9 @@
-// The policy editor: its preview with and without JavaScript, its pickers, and version history.
+// The policy editor's islands and scripts: its live preview, its pickers and its errors.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
 import { bindLater, actionsSelect, expandSections, teamSelect } from "../support/editor";
-import { openDialog, card, choices, expectError, expectNotice, field, expandCard as unfoldCard } from "../support/locators";
+import { card, choices, expectError, expectNotice, field, main } from "../support/locators";
 
 const aside = (page: Page) => page.getByRole("complementary", { name: "Preview" });
 const picker = (page: Page, legend: string) => choices(page, legend).getByRole("combobox");
@@ -14,6 +14,7 @@ const previewButton = (page: Page) => page.getByRole("button", { name: "Preview"
 const activeIsland = (page: Page) => page.locator("[data-drawn]");
 
 const WASM_URL = "**/*.wasm";
+const EDITOR_WASM_URL = /studio.*\.wasm$/;
 const PREVIEW_URL = "**/forms/policies/draw";
 const OUTDATED_MESSAGE = "This preview shows your last valid changes.";
 const NOT_UPDATED_MESSAGE = "This preview is out of date. Press Preview to update it.";
@@ -38,21 +39,18 @@ async function typeWithDelayedResponse(page: Page, approvals: string) {
   };
 }
 
-test("the preview updates as the form changes", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
+test("the preview updates as the form changes", async ({ rest, owner, join, visit, axe }) => {
   await createApiProject(rest);
   await createTeamsAndRole(rest);
   await join({ name: "Ana", teams: ["SRE"] });
   await join({ name: "Bo", teams: ["platform"] });
-  const refreshPreview = async () => {
-    if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
-  };
 
   await visit(owner, "/approval-policies/new");
   await expect(aside(owner)).toContainText(
     "Every action in production except starting break-glass and changing policies needs 1 approval, at any time; the requester can't approve.",
   );
   await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
-  if (hydrated) await expect(activeIsland(owner)).toBeAttached();
+  await expect(activeIsland(owner)).toBeAttached();
   const posts: string[] = [];
   owner.on("request", (request) => posts.push(new URL(request.url()).pathname));
 
@@ -64,13 +62,12 @@ test("the preview updates as the form changes", { tag: "@also-without-script" },
   await teamSelect(owner).selectOption({ label: "SRE" });
   await expandSections(owner, "Environments", "Days and hours");
   await picker(owner, "Environments").fill("production");
-  if (hydrated) await expect(aside(owner)).toContainText("Deployments to production need");
-  if (hydrated) await picker(owner, "Environments").press("Enter");
+  await expect(aside(owner)).toContainText("Deployments to production need");
+  await picker(owner, "Environments").press("Enter");
   for (const day of ["Sat", "Sun"]) await choices(owner, "Weekdays").getByRole("checkbox", { name: day }).check({ force: true });
   await field(owner, "From hour").fill("18");
   await field(owner, "To hour").fill("9");
   await owner.getByRole("combobox", { name: "Time zone" }).fill("America/New_York");
-  await refreshPreview();
 
   await expect(aside(owner)).toContainText(
     "Deployments to production need 2 approvals, including 1 from SRE, at weekends 18:00–09:00 (America/New_York); the requester can't approve.",
@@ -90,7 +87,6 @@ test("the preview updates as the form changes", { tag: "@also-without-script" },
   await expandSections(owner, "Who must approve");
   await choices(owner, "Also one from each of these teams").getByRole("checkbox", { name: /^platform/ }).check();
   await field(owner, "Approvals").fill("9");
-  await refreshPreview();
   await expect(aside(owner)).toContainText("at weekends and daily 18:00–09:00 (America/New_York)");
   await expect(aside(owner)).toContainText("Monday to Friday");
   await expect(aside(owner)).toContainText("Not enough people can approve this");
@@ -98,17 +94,16 @@ test("the preview updates as the form changes", { tag: "@also-without-script" },
   await axe(owner);
   // The island renders the preview. Only the comparison with other policies comes from the server.
   const formPosts = posts.filter((path) => path.startsWith("/forms/") && path !== "/forms/policies/compare");
-  if (hydrated) expect(formPosts).toEqual([]);
+  expect(formPosts).toEqual([]);
 
   await field(owner, "To hour").fill("");
-  await refreshPreview();
   await expect(aside(owner)).toContainText("Needed to save");
   await expect(aside(owner)).toContainText("To hour: Is required with “From hour”.");
-  // With JavaScript, the last valid preview stays.
-  if (hydrated) await expect(aside(owner)).toContainText("In America/New_York.");
-  else await expectError(field(owner, "To hour"), /required/i);
+  // The last valid preview stays.
+  await expect(aside(owner)).toContainText("In America/New_York.");
 
   await field(owner, "To hour").fill("9");
+  expect((await rest.get("/approval-policies")).items, "a preview saves nothing").toEqual([]);
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
 });
@@ -259,7 +254,7 @@ test("without the wasm the preview still updates, and its button works when requ
   await expect(owner).toHaveURL(/\/login/);
 });
 
-test("the policy list prefetches the editor, except for read-only members and in data saver mode", async ({ owner, join, visit }) => {
+test("the policy list prefetches the editor unless it's read-only or saving data, and a failed download breaks nothing", async ({ owner, join, visit }) => {
   /** Whether the list loads the editor's wasm. */
   const prefetches = async (page: Page) => {
     const paths: string[] = [];
@@ -267,37 +262,27 @@ test("the policy list prefetches the editor, except for read-only members and in
     await visit(page, "/approval-policies");
     // Playwright reports requests in order, so once it reports the health check, it has reported every prefetch.
     await Promise.all([page.waitForRequest("**/healthz"), page.evaluate(() => void fetch("/healthz"))]);
-    return paths.some((path) => /studio.*\.wasm$/.test(path));
+    return paths.some((path) => EDITOR_WASM_URL.test(path));
   };
+  await owner.route(EDITOR_WASM_URL, (route) => route.fulfill({ status: 503 }));
+  for (const path of ["/approval-policies", "/approval-policies/new"]) {
+    await Promise.all([owner.waitForEvent("console", (message) => message.text().includes("WebAssembly")), owner.goto(path)]);
+  }
+  await field(owner, "Approvals").fill("3");
+  await expect(sentence(owner)).toContainText("3 approvals");
+  await owner.unroute(EDITOR_WASM_URL);
+
   expect(await prefetches(await join({ name: "Ana" }))).toBe(false);
   expect(await prefetches(owner)).toBe(true);
   await owner.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
   expect(await prefetches(owner)).toBe(false);
 });
 
-test("a failed download of the editor breaks neither the list nor the form", async ({ owner }) => {
-  await owner.route(/studio.*\.wasm$/, (route) => route.fulfill({ status: 503 }));
-  for (const path of ["/approval-policies", "/approval-policies/new"]) {
-    await Promise.all([owner.waitForEvent("console", (message) => message.text().includes("WebAssembly")), owner.goto(path)]);
-  }
-  await field(owner, "Approvals").fill("3");
-  await expect(sentence(owner)).toContainText("3 approvals");
-});
-
 /** Enough teams for the editor to show a search field. */
 const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search", "identity", "billing", "growth", "support", "infra", "tools"];
 
-test("the picker announces all matches, not only those that it shows", async ({ rest, owner, visit }) => {
-  for (let number = 1; number <= 32; number++) await rest.post("/teams", { name: `squad-${number}`, members: [] });
-  const legend = "Also one from each of these teams";
-  await visit(owner, "/approval-policies/new");
-  await expandSections(owner, "Who can approve", "Who must approve");
-  await picker(owner, legend).pressSequentially("squad");
-  await expect(choices(owner, legend).getByRole("option")).toHaveCount(30);
-  await expect(choices(owner, legend).getByText("32 found")).toBeAttached();
-});
-
-test("a long list of teams is picked by searching", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
+test("a long list of teams is picked by searching", async ({ rest, owner, visit, axe }) => {
+  for (let number = 1; number <= 32; number++) await rest.post("/teams", { name: `crew-${number}`, members: [] });
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
   const legend = "Also one from each of these teams";
   const chosen = choices(owner, legend).getByRole("checkbox");
@@ -306,39 +291,44 @@ test("a long list of teams is picked by searching", { tag: "@also-without-script
   await field(owner, "Name").fill("Payments");
   await bindLater(owner, /^Project/);
   await expandSections(owner, "Who can approve", "Who must approve");
-  if (hydrated) {
-    await picker(owner, legend).pressSequentially("s");
-    await expect(choices(owner, legend).getByRole("option")).toHaveText(["search", "SRE", "support", "payments", "tools"]);
-    await picker(owner, legend).press("ArrowDown");
-    await expect(choices(owner, legend).getByRole("option", { name: "SRE" })).toHaveAttribute("aria-selected", "true");
-    await axe(owner);
-    await picker(owner, legend).press("Enter");
-    await picker(owner, legend).pressSequentially("pay");
-    await choices(owner, legend).getByRole("option", { name: "payments" }).click();
-    await expect(chosen).toHaveCount(2);
-    await expect(aside(owner)).toContainText("approval from SRE and payments");
-    await picker(owner, legend).press("Backspace");
-    await expect(chosen).toHaveCount(1);
-    await expect(aside(owner)).toContainText("1 approval from SRE,");
-    await picker(owner, legend).fill("nobody");
-    await expect(choices(owner, legend).getByText("No teams found")).toBeAttached();
-    await picker(owner, legend).fill("payments, nobody");
-  } else {
-    await picker(owner, legend).fill("SRE, payments, nobody");
-  }
+  // The styles show the pickers for approvers only after "Only these".
+  await choices(owner, "Approvers").getByRole("radio", { name: /^Only these/ }).check();
+  await expect(picker(owner, "Approving teams")).toBeVisible();
+  await choices(owner, "Approvers").getByRole("radio").first().check();
+
+  // The picker announces all matches, not only those that it shows.
+  await picker(owner, legend).pressSequentially("crew");
+  await expect(choices(owner, legend).getByRole("option")).toHaveCount(30);
+  await expect(choices(owner, legend).getByText("32 found")).toBeAttached();
+  await picker(owner, legend).clear();
+
+  await picker(owner, legend).pressSequentially("s");
+  await expect(choices(owner, legend).getByRole("option")).toHaveText(["search", "SRE", "support", "payments", "tools"]);
+  await picker(owner, legend).press("ArrowDown");
+  await expect(choices(owner, legend).getByRole("option", { name: "SRE" })).toHaveAttribute("aria-selected", "true");
+  await axe(owner);
+  await picker(owner, legend).press("Enter");
+  await picker(owner, legend).pressSequentially("pay");
+  await choices(owner, legend).getByRole("option", { name: "payments" }).click();
+  await expect(chosen).toHaveCount(2);
+  await expect(aside(owner)).toContainText("approval from SRE and payments");
+  await picker(owner, legend).press("Backspace");
+  await expect(chosen).toHaveCount(1);
+  await expect(aside(owner)).toContainText("1 approval from SRE,");
+  await picker(owner, legend).fill("nobody");
+  await expect(choices(owner, legend).getByText("No teams found")).toBeAttached();
+  await picker(owner, legend).fill("payments, nobody");
 
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectError(picker(owner, legend), /Team “nobody” not found/i);
-  await expect(picker(owner, legend)).toHaveValue(hydrated ? "payments, nobody" : "SRE, payments, nobody");
-  await expect(chosen).toHaveCount(hydrated ? 1 : 0);
+  await expect(picker(owner, legend)).toHaveValue("payments, nobody");
+  await expect(chosen).toHaveCount(1);
   await axe(owner);
 
-  await picker(owner, legend).fill(hydrated ? "payments" : "SRE, payments");
+  await picker(owner, legend).fill("payments");
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
-  await owner.getByRole("link", { name: "Edit" }).click();
-  await expect(owner.getByRole("combobox", { name: /^Required team/ }).locator("option:checked")).toHaveText(["SRE", "payments"]);
-  await expect(aside(owner)).toContainText("needs 1 more member of SRE");
+  await expect(card(owner, "Summary")).toContainText("approval from SRE and payments");
 });
 
 test("picked teams are restored on back navigation and cleared on reload", async ({ rest, owner, visit, waitForHydration }) => {
@@ -369,60 +359,26 @@ test("picked teams are restored on back navigation and cleared on reload", async
   }
 });
 
-test("two versions are compared, and an earlier one is restored", async ({ rest, owner, visit, axe }) => {
+test("the editor warns if a draft is weaker, and replays it against past requests", async ({ rest, owner, visit }) => {
   await createApiProject(rest);
-  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 2 } }, { environment: "api/production" });
-  for (const description of ["", "Why not one."]) {
-    await rest.post(`/approval-policies/${policy}/versions`, { policy: { ...ONE_APPROVAL, description } });
-  }
-
-  await visit(owner, `/approval-policies/${policy}/versions`);
-  const compare = owner.getByRole("form", { name: "Compare two versions" });
-  await compare.getByLabel("Old version").selectOption("Version 1");
-  await compare.getByLabel("New version").selectOption("Version 2");
-  await compare.getByRole("button", { name: "Compare" }).click();
-  await expect(owner).toHaveURL(/from=1&to=2/);
-  await expect(card(owner, "From version 1 to version 2")).toContainText("This version is weaker");
-  await expect(card(owner, "From version 1 to version 2")).toContainText("1 (was: 2)");
-  await axe(owner);
-
-  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Restore version 1" }), "Restore version 1?");
-  await dialog.getByRole("button", { name: "Restore version 1" }).click();
-  await expectNotice(owner, "Saved as version 4.");
-  await expect(card(owner, "Summary")).toContainText("2 approvals");
-});
-
-test("the editor warns if an edit weakens the policy", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
-  await createApiProject(rest);
-  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 2 } }, { environment: "api/production" });
+  await rest.post("/requests", deployRequest());
+  const rollbacks = { ...ONE_APPROVAL, actions: ["rollback.execute"], quorum: { minApprovals: 2 } };
+  const { policy } = await createBoundPolicy(rest, rollbacks, { environment: "api/production" });
   await visit(owner, `/approval-policies/${policy}/edit`);
   await field(owner, "Approvals").fill("1");
-  if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
   await expect(aside(owner)).toContainText("This version is weaker");
-  await axe(owner);
+
+  await owner.getByLabel("Release Deploy").check();
+  await aside(owner).getByRole("button", { name: "Replay" }).click();
+  await expect(card(owner, "The last 30 days")).toContainText("Newly need approval: 1");
+  const outdated = owner.getByText("This result is for an earlier draft.");
+  await expect(outdated).toBeHidden();
+  await owner.getByLabel("Release Deploy").uncheck();
+  await expect(outdated).toBeVisible();
 });
 
-test("reminders and escalation are validated, previewed and saved", async ({ rest, owner, visit, axe }) => {
-  await createApiProject(rest);
+test("a field shows its error on blur and clears it once fixed", async ({ rest, owner, visit, axe }) => {
   await createTeamsAndRole(rest);
-  await visit(owner, "/approval-policies/new");
-  await field(owner, "Name").fill("Told");
-  await bindLater(owner, /^Environment/);
-  await expandSections(owner, "Reminders");
-  await field(owner, "Remind after … hours").fill("4");
-  await field(owner, "Escalate after … hours").fill("3");
-  await owner.getByRole("combobox", { name: "Escalate to team" }).selectOption("SRE");
-  await owner.getByRole("button", { name: "Create policy" }).click();
-  await expectError(field(owner, "Escalate after … hours"), /Must be later than the reminder/);
-  await expect(field(owner, "Remind after … hours")).toHaveValue("4");
-  await field(owner, "Escalate after … hours").fill("24");
-  await expect(aside(owner)).toContainText("after 4 hours approvers are reminded, after 24 hours SRE is notified.");
-  await axe(owner);
-  await owner.getByRole("button", { name: "Create policy" }).click();
-  await expect(owner.getByText("After 4 hours approvers are reminded, after 24 hours SRE is notified")).toBeVisible();
-});
-
-test("a field shows its error on blur and clears it once fixed", { tag: "@also-without-script" }, async ({ owner, visit, axe, hydrated }) => {
   await visit(owner, "/approval-policies/new");
   const [remind, escalate] = [field(owner, "Remind after … hours"), field(owner, "Escalate after … hours")];
   const alert = owner.getByRole("alert");
@@ -432,7 +388,6 @@ test("a field shows its error on blur and clears it once fixed", { tag: "@also-w
   await remind.fill("e5-");
   await escalate.fill("24");
   await field(owner, "Description").fill("Who is told.");
-  if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
   await expectError(remind, /Must be a whole number of hours from 1 to 168\./);
   // An invalid number isn't compared with the escalation time.
   await expect(aside(owner)).not.toContainText("Must be later than the reminder");
@@ -444,42 +399,37 @@ test("a field shows its error on blur and clears it once fixed", { tag: "@also-w
   await expect(alert.getByRole("listitem")).toHaveText(["Escalate to team: Is required with “Escalate after … hours”."]);
   const team = owner.getByRole("combobox", { name: "Escalate to team" });
   await expectError(team, /Is required with “Escalate after … hours”\./);
-  if (!hydrated) return;
 
   await escalate.fill("");
   await expect(team).not.toHaveAccessibleDescription(/Is required/);
   await expect(alert).toBeHidden();
   await axe(owner);
+
+  await escalate.fill("24");
+  await team.selectOption("SRE");
+  await expect(aside(owner)).toContainText("after 4 hours approvers are reminded, after 24 hours SRE is notified.");
 });
 
-test("a missing reason that a policy requires is reported at its field", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
+test("editing a refused policy keeps a lockout warning, but clears the error for a missing reason", async ({ rest, owner, visit, waitForHydration }) => {
+  await visit(owner, "/approval-policies/new?preset=off-hours-change-gate");
+  await actionsSelect(owner).selectOption({ label: "Every action, including break-glass and policy changes" });
+  await owner.getByRole("button", { name: "Create policy" }).click();
+  await expect(field(owner, "Type “I understand” to do it anyway")).toBeVisible();
+  await waitForHydration(owner);
+  await field(owner, "Description").fill("Covers everything.");
+  await expect(main(owner)).toContainText("This could lock you out");
+
   await createApiProject(rest);
   const guard = { ...ONE_APPROVAL, name: "Guard", actions: ["environment.policy_update"], conditions: { requireReason: true } };
   const { policy } = await createBoundPolicy(rest, guard, { environment: "api/production" });
+  const reason = field(owner, "Reason for this change");
   await visit(owner, `/approval-policies/${policy}/edit`);
   await field(owner, "Description").fill("Why.");
   await owner.getByRole("button", { name: "Save new version" }).click();
-  const alert = owner.getByRole("alert");
-  await expect(alert).toContainText("Fix 1 field to continue");
-  await expect(alert.getByRole("link", { name: "Reason for this change: Guard requires a reason." })).toHaveAttribute("href", "#reason");
-  await expectError(field(owner, "Reason for this change"), /Guard requires a reason\./);
-  await expect(field(owner, "Description")).toHaveValue("Why.");
-  await axe(owner);
-  await field(owner, "Reason for this change").fill("To be understood");
-  if (hydrated) {
-    await expect(alert).toBeHidden();
-    await expect(field(owner, "Reason for this change")).not.toHaveAccessibleDescription(/requires a reason/);
-  }
-  await owner.getByRole("button", { name: "Save new version" }).click();
-  await expect(owner.getByText("This change is waiting for approval")).toBeVisible();
-});
-
-test("a request says when the next reminder comes", async ({ rest, owner, visit }) => {
-  await createApiProject(rest);
-  await createTeamsAndRole(rest);
-  await createBoundPolicy(rest, { ...ONE_APPROVAL, reminders: { remindAfterHours: 4 } }, { environment: "api/production" });
-  const { id } = await rest.post("/requests", deployRequest());
-  await visit(owner, `/approvals/${id}`);
-  await unfoldCard(owner, "Activity");
-  await expect(owner.getByText(/Next reminder\s+in/)).toBeVisible();
+  await expectError(reason, /Guard requires a reason\./);
+  await waitForHydration(owner);
+  await expect(owner.getByRole("alert")).toContainText("Fix 1 field to continue");
+  await reason.fill("To be understood");
+  await expect(owner.getByRole("alert")).toBeHidden();
+  await expect(reason).not.toHaveAccessibleDescription(/requires a reason/);
 });

@@ -4,11 +4,10 @@ import { expect, test } from "../fixtures";
 import { expandSections } from "../support/editor";
 import { expectError, field } from "../support/locators";
 
-test("the policy preview uses current time zone rules", { tag: "@also-without-script" }, async ({ owner, visit, hydrated }) => {
+test("the policy preview uses current time zone rules", async ({ owner, visit }) => {
   const loaded: Response[] = [];
   owner.on("response", (response) => {
-    // Collect responses only with JavaScript. Without it, the next navigation discards their bodies.
-    if (hydrated && new URL(response.url()).pathname.endsWith(".wasm")) loaded.push(response);
+    if (new URL(response.url()).pathname.endsWith(".wasm")) loaded.push(response);
   });
   await visit(owner, "/approval-policies/new");
   const preview = owner.getByRole("complementary", { name: "Preview" });
@@ -19,15 +18,13 @@ test("the policy preview uses current time zone rules", { tag: "@also-without-sc
   // Both zones stopped changing their clocks in 2026.
   for (const [name, offset] of [["america/vancouver", "(UTC-7)"], ["Africa/Casablanca", "(UTC)"]] as const) {
     await zone.fill(name);
-    if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
     await expect(preview).toContainText(offset);
   }
   await zone.fill("Europe/Instanbul");
-  if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
-  else await zone.blur();
+  await zone.blur();
   await expectError(zone, /Did you mean Europe\/Istanbul\?/);
 
   // The wasm must not contain "TZif", the magic bytes that start every file of the zone database.
   for (const response of loaded) expect((await response.body()).includes("TZif"), response.url()).toBe(false);
-  if (hydrated) expect(loaded).not.toEqual([]);
+  expect(loaded).not.toEqual([]);
 });

@@ -1,0 +1,224 @@
+//! The policy editor: its preview, its pickers and its errors.
+
+use serde_json::json;
+
+use super::acme::{acme, deployment, merged, one_approval};
+use super::steps::open_request;
+use crate::driver::Page;
+
+const FURTHER_TEAMS: &str = "Also one from each of these teams";
+const REMIND: &str = "Remind after … hours";
+const ESCALATE: &str = "Escalate after … hours";
+
+pub fn preview(page: &Page) -> Page {
+    page.find("aside").named("Preview")
+}
+
+/// Leaves a new policy unbound, and picks its scope.
+pub fn bind_later(page: &Page, scope: &str) {
+    page.select("Where it applies", "nothing yet");
+    page.group("Scope").check(scope);
+}
+
+/// Protects only these actions.
+pub fn choose_actions(page: &Page, actions: &[&str]) {
+    page.select("What it protects", "Chosen actions");
+    for action in actions {
+        page.group("Actions").check(action);
+    }
+}
+
+#[tokio::test]
+async fn preview_updates_as_the_form_changes() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    acme.create_teams_and_role().await;
+    acme.join_as("Ana", &["member"], &["SRE"]).await;
+    acme.join_as("Bo", &["member"], &["platform"]).await;
+    let owner = acme.owner().await;
+    let preview = preview(&owner);
+
+    owner.open("/approval-policies/new").await;
+    preview.assert_contains(
+        "Every action in production except starting break-glass and changing policies needs 1 approval, at any time; \
+         the requester can't approve.",
+    );
+    assert_eq!(preview.link("Name").attribute("href"), "#name");
+
+    owner.fill("Name", "Production nights");
+    bind_later(&owner, "Environment");
+    choose_actions(&owner, &["Release Deploy"]);
+    owner.fill("Approvals", "2");
+    owner.select("Required team", "SRE");
+    owner.expand("Environments");
+    owner.fill("Add environments", "production");
+    owner.expand("Days and hours");
+    owner.group("Weekdays").check("Sat");
+    owner.group("Weekdays").check("Sun");
+    owner.fill("From hour", "18");
+    owner.fill("To hour", "9");
+    owner.fill("Time zone", "America/New_York");
+    owner.press("Preview").await;
+    preview.assert_contains(
+        "Deployments to production need 2 approvals, including 1 from SRE, at weekends 18:00–09:00 (America/New_York); \
+         the requester can't approve.",
+    );
+    preview.assert_contains("In America/New_York.");
+    preview.assert_contains("Saturday, Sunday");
+    preview.assert_contains("00:00 to 09:00 and 18:00 to 24:00");
+    preview.assert_contains("would also apply there if either days or hours were enough");
+    preview.assert_contains("3 people can approve, 1 of them in SRE.");
+    preview.assert_contains("Some requests can't be approved");
+    preview.assert_contains("Requests from Ana can't be approved");
+    preview.assert_contains("Member of SRE");
+    preview.assert_lacks("Needed to save");
+
+    owner.group("Day and hours").check("Either");
+    owner.expand("Who must approve");
+    owner.group(FURTHER_TEAMS).check("platform");
+    owner.fill("Approvals", "9");
+    owner.press("Preview").await;
+    preview.assert_contains("at weekends and daily 18:00–09:00 (America/New_York)");
+    preview.assert_contains("Monday to Friday");
+    preview.assert_contains("Not enough people can approve this");
+    preview.assert_contains("needs 9 approvers, but only 3 can approve");
+
+    owner.fill("To hour", "");
+    owner.press("Preview").await;
+    preview.assert_contains("Needed to save");
+    preview.assert_contains("To hour: Is required with “From hour”.");
+    owner.field("To hour").assert_described("required");
+
+    owner.fill("To hour", "9");
+    owner.press("Create policy").await;
+    owner.assert_notice("Policy created.");
+}
+
+#[tokio::test]
+async fn preview_saves_nothing_and_keeps_what_was_typed() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+
+    owner.open("/approval-policies/new?preset=nothing-like-it").await;
+    owner.fill("Name", "Gate");
+    owner.select("Where it applies", "the whole organization");
+    owner.fill("Approvals", "4");
+    owner.press("Preview").await;
+    owner.assert_shows("Nothing is saved yet.");
+    assert_eq!(owner.field("Name").value(), "Gate");
+    assert_eq!(owner.field("Approvals").value(), "4");
+
+    owner.open("/approval-policies").await;
+    owner.assert_shows("Nothing needs approval yet");
+}
+
+#[tokio::test]
+async fn preview_uses_current_time_zone_rules() {
+    let acme = acme().await;
+    acme.site.clock.advance(chrono::TimeDelta::days(350));
+    let owner = acme.owner().await;
+
+    owner.open("/approval-policies/new").await;
+    owner.expand("Days and hours");
+    owner.fill("From hour", "9");
+    owner.fill("To hour", "17");
+    // It's December 2026. Both zones stopped changing their clocks earlier that year.
+    for (zone, offset) in [("america/vancouver", "(UTC-7)"), ("Africa/Casablanca", "(UTC)")] {
+        owner.fill("Time zone", zone);
+        owner.press("Preview").await;
+        preview(&owner).assert_contains(offset);
+    }
+
+    owner.fill("Time zone", "Europe/Instanbul");
+    owner.press("Preview").await;
+    owner.field("Time zone").assert_described("Did you mean Europe/Istanbul?");
+}
+
+#[tokio::test]
+async fn teams_of_a_long_list_are_picked_by_name() {
+    let acme = acme().await;
+    let crews = (1..=11).map(|number| format!("crew-{number}"));
+    for name in crews.chain(["SRE".into(), "payments".into()]) {
+        acme.create("/teams", json!({ "name": name, "members": [] })).await;
+    }
+    let owner = acme.owner().await;
+    let teams = owner.group(FURTHER_TEAMS);
+
+    owner.open("/approval-policies/new").await;
+    owner.fill("Name", "Payments");
+    bind_later(&owner, "Project");
+    owner.expand("Who must approve");
+    teams.fill("Add teams", "SRE, payments, nobody");
+    owner.press("Create policy").await;
+    teams.field("Add teams").assert_described("Team “nobody” not found");
+    assert_eq!(teams.field("Add teams").value(), "SRE, payments, nobody");
+    teams.find("[type=checkbox]").assert_absent();
+
+    teams.fill("Add teams", "SRE, payments");
+    owner.press("Create policy").await;
+    owner.assert_notice("Policy created.");
+    owner.follow("Edit").await;
+    assert_eq!(owner.find("select[aria-label^='Required team'] [selected]").texts(), ["SRE", "payments"]);
+    preview(&owner).assert_contains("needs 1 more member of SRE");
+}
+
+#[tokio::test]
+async fn reminders_and_escalation_are_validated_previewed_and_saved() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    acme.create_teams_and_role().await;
+    let owner = acme.owner().await;
+
+    owner.open("/approval-policies/new").await;
+    owner.fill("Name", "Reminded");
+    bind_later(&owner, "Environment");
+    owner.expand("Reminders");
+    owner.fill(REMIND, "4");
+    owner.fill(ESCALATE, "3");
+    owner.select("Escalate to team", "SRE");
+    owner.press("Create policy").await;
+    owner.field(ESCALATE).assert_described("Must be later than the reminder");
+    assert_eq!(owner.field(REMIND).value(), "4");
+
+    owner.fill(ESCALATE, "24");
+    owner.press("Preview").await;
+    preview(&owner).assert_contains("after 4 hours approvers are reminded, after 24 hours SRE is notified.");
+    owner.save_for_axe();
+    owner.press("Create policy").await;
+    owner.assert_shows("After 4 hours approvers are reminded, after 24 hours SRE is notified");
+}
+
+#[tokio::test]
+async fn field_shows_its_error_until_it_is_fixed() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+
+    owner.open("/approval-policies/new").await;
+    owner.fill("Name", "Reminded");
+    bind_later(&owner, "Environment");
+    owner.expand("Reminders");
+    owner.fill(REMIND, "e5-");
+    owner.fill(ESCALATE, "24");
+    owner.press("Preview").await;
+    owner.field(REMIND).assert_described("Must be a whole number of hours from 1 to 168.");
+    // An invalid number isn't compared with the escalation time.
+    preview(&owner).assert_lacks("Must be later than the reminder");
+
+    owner.fill(REMIND, "4");
+    owner.press("Create policy").await;
+    owner.find(".field").containing(REMIND).assert_lacks("Must be");
+    assert_eq!(owner.find("[role=alert] li").texts(), ["Escalate to team: Is required with “Escalate after … hours”."]);
+    owner.field("Escalate to team").assert_described("Is required with “Escalate after … hours”.");
+}
+
+#[tokio::test]
+async fn request_says_when_the_next_reminder_comes() {
+    let acme = acme().await;
+    acme.protect_production(merged(one_approval(), json!({ "reminders": { "remindAfterHours": 4 } }))).await;
+    let request = open_request(&acme.rest, deployment()).await;
+    let owner = acme.owner().await;
+
+    owner.open(&request.page).await;
+    owner.expand("Activity");
+    owner.assert_shows("Next reminder in");
+}

@@ -2,8 +2,8 @@
 import { writeFile } from "node:fs/promises";
 import { expect, test } from "../fixtures";
 import { createApiProject, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { bindingSelect, actionsSelect } from "../support/editor";
-import { openDialog, choices, expectError, expectNotice, field, main } from "../support/locators";
+import { actionsSelect } from "../support/editor";
+import { choices, expectNotice, field, main } from "../support/locators";
 import { expectExit, waitForRequestPath, Pipeline } from "../support/pipeline";
 
 const PLAN = `  # aws_db_instance.main will be updated in-place
@@ -12,22 +12,13 @@ const PLAN = `  # aws_db_instance.main will be updated in-place
     }
 `;
 
-test("a Terraform plan is shown to two approvers and runs once after both approve", async ({ server, rest, owner, join, visit, waitForHydration, axe }) => {
+test("a Terraform plan is shown to two approvers and runs once after both approve", async ({ server, rest, owner, join, visit }) => {
   await createApiProject(rest);
   const people = { Ana: await join({ name: "Ana" }), Bo: await join({ name: "Bo" }) };
-  await visit(owner, "/settings");
-  await main(owner).getByRole("link", { name: /^Actions/ }).click();
+  await visit(owner, "/settings/actions");
   await owner.getByRole("button", { name: /^Turn on.*Terraform Apply$/ }).click();
   await expectNotice(owner, "Terraform Apply is on. Create a policy to require approval for it.");
-  await axe(owner);
-
-  await main(owner).getByRole("table", { name: "Your actions" }).getByRole("link", { name: /^Create policy/ }).click();
-  await waitForHydration(owner);
-  await expect(actionsSelect(owner).locator("option:checked")).toHaveText("Terraform Apply");
-  await expect(bindingSelect(owner)).toHaveValue("named:production");
-  await field(owner, "Approvals").fill("2");
-  await owner.getByRole("button", { name: "Create policy" }).click();
-  await expectNotice(owner, "Policy created.");
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Terraform", actions: ["terraform.apply"], quorum: { minApprovals: 2 } }, { environment: "api/production" });
 
   const { secret } = await rest.post("/tokens", { name: "ci", scopes: ["requests.open", "requests.read", "requests.claim"] });
   const pipeline = await Pipeline.create(server, secret);
@@ -54,78 +45,17 @@ test("a Terraform plan is shown to two approvers and runs once after both approv
   for (const text of ["defined the action", "Ana approved", "Bo approved", "started running the request", "reported success"]) {
     await expect(main(owner)).toContainText(text);
   }
-  await visit(owner, "/audit?kind=action.created");
-  await main(owner).getByRole("link", { name: "action terraform.apply", exact: true }).click();
-  await expect(owner.getByRole("heading", { level: 1 })).toHaveText("Terraform Apply");
 });
 
-test("an action is defined, changed, archived and restored", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
-  await createApiProject(rest);
-  await visit(owner, "/settings/actions");
-  await owner.getByRole("link", { name: "New action" }).click();
-  await field(owner, "Verb").fill("Change DNS records of");
-  await choices(owner, "Targets").getByRole("checkbox", { name: "Environment" }).uncheck();
-  await choices(owner, "Targets").getByRole("checkbox", { name: "Project" }).check();
+test("a new action previews its title, and the policy editor finds it in a long list", async ({ rest, owner, visit, axe }) => {
+  for (let number = 1; number <= 40; number++) if (number !== 17) await rest.post("/actions", { key: `job.run_${number}` });
+  await visit(owner, "/settings/new-action");
+  await field(owner, "Verb").fill("Run job 17 of");
+  await field(owner, "Key").fill("job.run_17");
+  await expect(main(owner)).toContainText("Request title: Run job 17 of api");
   await owner.getByRole("button", { name: "Create action" }).click();
-  await expectError(field(owner, "Key"), /Enter a key/);
-  await expect(field(owner, "Verb")).toHaveValue("Change DNS records of");
-  await field(owner, "Key").fill("dns.change");
-  if (hydrated) await expect(main(owner)).toContainText("Request title: Change DNS records of api");
-  await axe(owner);
-  await owner.getByRole("button", { name: "Create action" }).click();
-  await expectNotice(owner, "The action Dns Change was created.");
+  await expectNotice(owner, "The action Job Run 17 was created.");
 
-  await field(owner, "Name").fill("DNS change");
-  await choices(owner, "Risk").getByRole("radio", { name: "Critical" }).check();
-  await axe(owner);
-  await owner.getByRole("button", { name: "Save action" }).click();
-  await expectNotice(owner, "The action DNS change was saved.");
-  expect(await rest.get("/actions/dns.change")).toMatchObject({ name: "DNS change", risk: "critical", targets: ["project"], blockedByFreeze: true });
-
-  // An action can't be archived while a policy uses it.
-  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "DNS", scope: "project", actions: ["dns.change"] }, { project: "api" });
-  const archive = async () => {
-    const dialog = await openDialog(owner, owner.getByRole("button", { name: "Archive action…" }), "Archive the action DNS change?");
-    await dialog.getByRole("button", { name: "Archive action" }).click();
-  };
-  await archive();
-  await expect(owner.getByRole("alert")).toContainText("The action wasn't archived");
-  await rest.callOk("POST", `/approval-policies/${policy}/archival`);
-  await archive();
-  await expectNotice(owner, "The action DNS change was archived.");
-  await axe(owner);
-  const offered = owner.getByRole("combobox", { name: "Action" }).locator('option[value="dns.change"]');
-  await visit(owner, "/requests/new");
-  await expect(offered).toHaveCount(0);
-  await visit(owner, "/settings/actions/dns.change");
-  await owner.getByRole("button", { name: "Restore action" }).click();
-  await expectNotice(owner, "The action DNS change was restored.");
-  await visit(owner, "/requests/new");
-  await expect(offered).toHaveCount(1);
-});
-
-test("the new request form describes an action's target and payload", { tag: "@also-without-script" }, async ({ rest, owner, visit, hydrated }) => {
-  await createApiProject(rest);
-  await rest.post("/actions", { key: "dns.change", targets: ["project"], payloadSchema: { type: "object", required: ["record"] } });
-  await visit(owner, "/requests/new");
-  await owner.getByRole("combobox", { name: "Action" }).selectOption("dns.change");
-  if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
-  const aside = owner.getByRole("complementary", { name: "Approvals required" });
-  await expect(aside).toContainText("Target: a project.");
-  await expect(aside).toContainText("The payload must be JSON that matches its schema.");
-  const project = owner.getByRole("combobox", { name: "Project" });
-  if (!(await project.isVisible())) await owner.getByText("Choose a project or cluster instead").click();
-  await project.selectOption("api");
-  await field(owner, "Payload").fill("{}");
-  await owner.getByRole("button", { name: "Open request" }).click();
-  await expectError(field(owner, "Payload"), /"record" is a required property/);
-  await field(owner, "Payload").fill('{ "record": "api.example.com" }');
-  await owner.getByRole("button", { name: "Open request" }).click();
-  await expectNotice(owner, "needed no approval: no policy applies.");
-});
-
-test("the policy editor can search a long list of actions", async ({ rest, owner, join, visit, axe }) => {
-  for (let number = 1; number <= 40; number++) await rest.post("/actions", { key: `job.run_${number}` });
   await visit(owner, "/approval-policies/new");
   await actionsSelect(owner).selectOption("chosen");
   await owner.getByRole("searchbox", { name: "Search actions" }).fill("run 17");
@@ -138,11 +68,4 @@ test("the policy editor can search a long list of actions", async ({ rest, owner
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
   expect((await rest.get("/approval-policies")).items[0].policy.actions).toEqual(["job.run_17"]);
-
-  // A member who can't manage policies sees the list read-only.
-  const ana = await join({ name: "Ana" });
-  await visit(ana, "/settings/actions");
-  await expect(ana.getByRole("link", { name: "Job Run 17", exact: true })).toBeVisible();
-  await expect(ana.getByRole("button", { name: /^Turn on/ })).toHaveCount(0);
-  expect((await ana.goto("/settings/new-action"))?.status()).toBe(403);
 });

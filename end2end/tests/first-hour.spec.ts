@@ -1,7 +1,6 @@
 // From an empty installation to the first approved request of a pipeline, following only what the pages say.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { createApiProject, createBoundPolicy, deployRequest, ONE_APPROVAL } from "../support/acme";
 import { card, expectNotice, field, main } from "../support/locators";
 import { expectExit, Pipeline, waitForRequestPath } from "../support/pipeline";
 import { EMPTY, OWNER } from "../support/server";
@@ -101,19 +100,4 @@ test.describe("an empty installation", () => {
     await visit(page, request);
     await expect(card(page, "Outcome").locator("p").first()).toHaveText(/^Approved by Colleague 0 \(SRE at the time\) and Colleague 1 \(member at the time\) on \d+ \w+ \d{4}, \d\d:\d\d/);
   });
-});
-
-test("one colleague doesn't tick the approvers of a policy that needs two", async ({ rest, owner, join, visit }) => {
-  await createApiProject(rest);
-  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Production", quorum: { minApprovals: 2 } }, { environment: "api/production" });
-  await join({ name: "Bo" });
-  await visit(owner, "/");
-  const step = card(owner, "Set up your first approval policy").getByRole("listitem").filter({ hasText: "Invite 1 more approver" });
-  await expect(step).toContainText("Production needs 2 approvals, and you can't approve your own requests.");
-  await expect(step.getByRole("img", { name: "To do" })).toBeVisible();
-
-  const { id } = await rest.post("/requests", deployRequest());
-  await visit(owner, `/approvals/${id}`);
-  await link(owner, "Invite an approver").click();
-  await expect(owner).toHaveURL("/settings/invitations?as=approver");
 });

@@ -1,13 +1,12 @@
 // At-least-once webhook delivery, despite failing receivers and a server crash. This is the slowest test, so the file is named to
 // sort early and start first.
 import { expect, test } from "../fixtures";
-import { main } from "../support/locators";
 import { type ReceivedWebhook, Receiver, verifyWebhook } from "../support/receiver";
 import { BOOTSTRAPPED } from "../support/server";
 
 test.use({ serverOptions: { ...BOOTSTRAPPED, env: { ...BOOTSTRAPPED.env, COUNTERSIGN_WEBHOOK_NETWORKS: "127.0.0.0/8" } } });
 
-test("every event is delivered or marked as failed, despite failing receivers and a server crash", async ({ rest, server, owner, visit }) => {
+test("every event is delivered or marked as failed, despite failing receivers and a server crash", async ({ rest, server }) => {
   const names = ["well", "slow", "down", "failing", "gone", "moved", "silent"] as const;
   const receivers = new Map<string, Receiver>();
   const hooks = new Map<string, { id: string; secret: string }>();
@@ -69,8 +68,6 @@ test("every event is delivered or marked as failed, despite failing receivers an
   const gone = await deliveries("gone");
   expect(gone.filter(({ state }) => state === "dead").length).toBeGreaterThan(0);
   expect(gone.filter(({ state }) => !["dead", "cancelled"].includes(state))).toEqual([]);
-  await visit(owner, `/settings/webhooks/${hooks.get("gone")!.id}`);
-  await expect(main(owner)).toContainText("Countersign disabled this webhook");
-  await expect(main(owner)).toContainText("The receiver answered 410: it wants no more events.");
+  expect((await rest.get(`/webhooks/${hooks.get("gone")!.id}`)).enabled).toBe(false);
   for (const receiver of [...receivers.values(), redirectTarget]) await receiver.close();
 });

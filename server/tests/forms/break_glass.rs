@@ -1,0 +1,270 @@
+//! Break-glass sessions, from start to review.
+
+use axum::http::Method;
+use chrono::TimeDelta;
+use serde_json::json;
+
+use super::acme::{Installation, acme, deployment, merged, one_approval, two_approvals};
+use super::steps::{approve_and_confirm, open_request};
+use crate::driver::Page;
+
+const REASON: &str = "Checkout is down for everybody";
+
+/// Creates Acme, and protects production with two policies and a freeze.
+async fn frozen_acme() -> Installation {
+    let acme = acme().await;
+    let api = acme.create_api_project().await;
+    let project_policy = merged(two_approvals(), json!({ "name": "Project gate", "scope": "project" }));
+    acme.bind(one_approval(), json!({ "environment": "api/production" })).await;
+    acme.bind(project_policy, json!({ "project": "api" })).await;
+    acme.rest.post(&format!("/environments/{}/freeze", api.production), json!({ "reason": "Black Friday" })).await;
+    acme
+}
+
+/// Starts a session for deployments to production, and returns the path of its page.
+async fn start_session(page: &Page) -> String {
+    page.open("/break-glass").await;
+    page.follow("Start break-glass").await;
+    assert_eq!(page.heading().text(), "Start break-glass");
+    page.fill("Reason", REASON);
+    page.group("Project actions").check("Release Deploy");
+    page.group("Environments").check("api/production");
+    page.check("I understand");
+    page.press("Start break-glass").await;
+    page.assert_notice("Break-glass is active.");
+    page.path()
+}
+
+fn session_id(path: &str) -> &str {
+    path.strip_prefix("/break-glass/").unwrap()
+}
+
+async fn assert_deployments_are_blocked(page: &Page) {
+    assert_eq!(page.rest().call(Method::POST, "/requests", Some(deployment())).await.0, 422);
+}
+
+fn bar(page: &Page) -> Page {
+    page.find("section[aria-label='Your break-glass session']")
+}
+
+#[tokio::test]
+async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and_review_it() {
+    let acme = frozen_acme().await;
+    let permissions = ["break_glass.revoke", "security.alerts", "audit.read"];
+    acme.create("/org-roles", json!({ "name": "watch", "permissions": permissions })).await;
+    let bo = acme.join_as("Bo", &["watch"], &[]).await;
+    let ruth = acme.join_as("Ruth", &["auditor"], &[]).await;
+    let owner = acme.owner().await;
+    assert_deployments_are_blocked(&owner).await;
+
+    let session = start_session(&owner).await;
+    bar(&owner).assert_shows("Everything you do is logged.");
+    owner.save_for_axe();
+    // An auditor gets no alert, but sees the session on the home page.
+    ruth.open("/").await;
+    assert_eq!(ruth.card("Active break-glass").find("a").attribute("href"), session);
+
+    let request = owner.rest().post("/requests", deployment()).await;
+    assert_eq!(request["gate"], "bypassed");
+    assert_eq!(request["state"], "approved");
+    assert_eq!(request["basis"], "break_glass");
+    let number = &request["number"];
+    let request_page = format!("/approvals/{}", request["id"].as_str().unwrap());
+    owner.open(&request_page).await;
+    bar(&owner).assert_shown();
+    owner.main().assert_shows("Break-glass skipped the approvals of this request");
+    owner.main().assert_contains("One approval (version 1), Project gate (version 1)");
+    owner.main().assert_contains("the freeze of production");
+    let skipped = ["One approval (version 1)", "Project gate (version 1)", "Freeze of production: Black Friday"];
+    assert_eq!(owner.find("#bypassed li").shown().texts(), skipped);
+    owner.save_for_axe();
+
+    // A member with security alerts was notified of the start and the bypass, and can end the session.
+    bo.open("/notifications/alerts").await;
+    bo.main().assert_shows("started break-glass for release.deploy at api / production");
+    bo.main().assert_shows("skipped One approval (version 1), Project gate (version 1)");
+    bo.save_for_axe();
+    bo.open(&session).await;
+    bo.main().assert_shows(REASON);
+    bo.find("#session-bypassed").assert_shows("Freeze of production: Black Friday");
+    bar(&bo).assert_absent();
+    assert_eq!(bo.find("#timeline").link(&format!("#{number}")).nth(0).attribute("href"), request_page);
+    let question = bo.open_dialog("End this session…", "End this session?");
+    question.assert_shows(&format!("#{number} Deploy api / production"));
+    question.fill("Why", "It is fixed");
+    question.press("End the session of").await;
+    bo.assert_notice("Session ended.");
+
+    // The unclaimed request loses its approval, and the holder can't review their own session.
+    assert_deployments_are_blocked(&owner).await;
+    owner.open(&request_page).await;
+    bar(&owner).assert_absent();
+    owner.main().assert_contains("its break-glass session ended");
+    owner.open(&session).await;
+    owner.button("Submit review").assert_absent();
+
+    ruth.open("/break-glass").await;
+    ruth.main().assert_shows("1 session needs a review.");
+    let row = ruth.find("tr").containing("Checkout is down");
+    row.assert_shows("One approval");
+    row.assert_shows("Freeze of production");
+    row.assert_shows("Needs review");
+    ruth.save_for_axe();
+    ruth.open(&session).await;
+    ruth.main().assert_shows("By Bo");
+    ruth.fill("Follow-up 1", "Page a second person");
+    ruth.fill("Due", "2020-01-31");
+    ruth.press("Submit review").await;
+    for error in ["Say what happened", "Choose yes or no", "Choose an owner", "Must be today, "] {
+        ruth.main().assert_shows(error);
+    }
+    ruth.fill("What happened", "A provider was down, and no one else was awake.");
+    ruth.check("Yes, justified");
+    assert_eq!(ruth.find("#follow-up-owners option").containing("Ruth").count(), 1);
+    ruth.fill("Owner", "Ruth");
+    let next_month = acme.site.system.now() + TimeDelta::days(30);
+    ruth.fill("Due", &next_month.date_naive().to_string());
+    ruth.press("Submit review").await;
+    ruth.assert_notice("Review submitted.");
+    ruth.main().assert_shows("Justified");
+    ruth.press("Mark as done: Page a second person").await;
+    ruth.assert_notice("The follow-up is done.");
+    ruth.button("Mark as done").assert_absent();
+    ruth.save_for_axe();
+    ruth.open("/break-glass").await;
+    row.assert_shows("Justified");
+
+    // The audit log groups the events under their session.
+    ruth.open("/audit").await;
+    ruth.group("Break-glass").nth(0).assert_shown();
+    ruth.main().assert_contains("reviewed the session: it was justified");
+    ruth.open(&format!("/audit?session={}", session_id(&session))).await;
+    ruth.main().assert_contains("started break-glass for release.deploy");
+    ruth.save_for_axe();
+}
+
+#[tokio::test]
+async fn the_start_form_shows_errors_beside_its_fields_and_keeps_the_input() {
+    let acme = frozen_acme().await;
+    let owner = acme.owner().await;
+    owner.open("/break-glass/start").await;
+    owner.fill("Reason", REASON);
+    owner.press("Start break-glass").await;
+    owner.main().assert_shows("Choose at least one action");
+    owner.main().assert_shows("Confirm that you understand this");
+    assert_eq!(owner.field("Reason").value(), REASON);
+    owner.save_for_axe();
+}
+
+#[tokio::test]
+async fn the_holder_ends_a_session_from_the_bar_and_can_have_only_one_at_a_time() {
+    let acme = frozen_acme().await;
+    let owner = acme.owner().await;
+    start_session(&owner).await;
+    owner.open("/break-glass/start").await;
+    owner.main().assert_shows("You already have an active break-glass session. It ends in");
+    owner.button("Start break-glass").assert_absent();
+    owner.open("/break-glass").await;
+    owner.main().link("Start break-glass").assert_absent();
+
+    bar(&owner).follow("End now…").await;
+    owner.card("End this session?").press("End session").await;
+    owner.assert_notice("Session ended.");
+    owner.main().assert_shows("No requests were let through");
+    owner.main().assert_shows("Ended early");
+    owner.main().assert_lacks("Ended by someone else");
+    bar(&owner).assert_absent();
+}
+
+#[tokio::test]
+async fn the_confirmation_for_ending_a_session_lists_the_approvals_that_will_expire() {
+    let acme = frozen_acme().await;
+    let owner = acme.owner().await;
+    start_session(&owner).await;
+    let request = open_request(&owner.rest(), deployment()).await;
+    bar(&owner).follow("End now…").await;
+    let question = owner.card("End this session?");
+    question.assert_shows(&format!("#{} Deploy api / production", request.number));
+    bar(&owner).assert_shown();
+    owner.save_for_axe();
+    question.follow("Keep session").await;
+    bar(&owner).assert_shown();
+
+    bar(&owner).follow("End now…").await;
+    question.press("End session").await;
+    owner.assert_notice("Session ended.");
+    owner.open(&request.page).await;
+    owner.main().assert_shows("Expired");
+}
+
+#[tokio::test]
+async fn a_session_that_requires_approval_starts_when_it_is_approved() {
+    let acme = frozen_acme().await;
+    let two_keys = json!({ "name": "Two keys", "scope": "organization", "actions": ["break_glass.initiate"] });
+    acme.bind(merged(one_approval(), two_keys), json!({ "organization": true })).await;
+    let bo = acme.join("Bo").await;
+    let owner = acme.owner().await;
+    owner.open("/break-glass/start").await;
+    owner.main().assert_shows("This needs approval by Two keys first");
+    owner.fill("Reason", REASON);
+    owner.group("Project actions").check("Release Deploy");
+    owner.check("The whole organization");
+    owner.check("I understand");
+    owner.press("Request access").await;
+    owner.assert_notice("The session starts once it's approved.");
+    bar(&owner).assert_absent();
+    let request = owner.path();
+    owner.open("/break-glass").await;
+    assert_eq!(owner.card("Waiting for approval").find("a").attribute("href"), request);
+
+    bo.open(&request).await;
+    bo.card("Requested session").assert_shows("30 minutes");
+    approve_and_confirm(&bo).await;
+    bo.main().assert_contains("Session started for 30 minutes.");
+    owner.reload().await;
+    owner.find("tr").containing("the organization").assert_shows("Active");
+    bar(&owner).assert_shown();
+}
+
+#[tokio::test]
+async fn an_organization_can_configure_its_session_limits() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    owner.open("/settings/organization").await;
+    let limits = owner.card("Break-glass");
+    limits.fill("Longest session (minutes)", "20");
+    limits.press("Save limits").await;
+    owner.main().assert_shows("Must be at least the shortest length");
+    limits.fill("Longest session (minutes)", "45");
+    limits.press("Save limits").await;
+    owner.assert_notice("Break-glass limits saved.");
+    owner.open("/break-glass/start").await;
+    assert_eq!(owner.field("Duration").find("option").texts(), ["30 minutes", "45 minutes"]);
+}
+
+#[tokio::test]
+async fn the_action_of_a_new_session_runs_in_three_clicks() {
+    let acme = frozen_acme().await;
+    let reasons = merged(one_approval(), json!({ "name": "Reasons", "conditions": { "requireReason": true } }));
+    acme.bind(reasons, json!({ "environment": "api/production" })).await;
+    let owner = acme.owner().await;
+    let session = start_session(&owner).await;
+
+    owner.main().follow("Deploy api / production").await;
+    assert_eq!(owner.field("Reason").value(), REASON);
+    let preview = owner.find("aside").named("Approvals required");
+    preview.assert_shows("Your break-glass session skips 3 policies and a freeze.");
+    owner.save_for_axe();
+    owner.press("Open request").await;
+    owner.card("Outcome").press("Start").await;
+    owner.find("#request-head").assert_shows("Running");
+
+    owner.open(&session).await;
+    owner.main().assert_contains(session_id(&session));
+    owner.main().follow("View in audit log").await;
+    // The three bindings, the freeze and the session's start were the first requests.
+    assert_eq!(owner.main().link("Deploy api / production").nth(0).text(), "#6 Deploy api / production");
+    owner.open(&session).await;
+    owner.main().follow("View request").await;
+    owner.heading().assert_shows("Start break-glass for api / production");
+}

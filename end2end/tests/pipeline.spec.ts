@@ -1,14 +1,14 @@
-// The `countersign` CLI waits in a pipeline while approvers decide in the browser.
-import type { Page } from "@playwright/test";
+// The `countersign` CLI waits in a pipeline while approvers decide.
+import type { APIRequestContext } from "@playwright/test";
 import { readFile } from "node:fs/promises";
 import { parseAllDocuments } from "yaml";
 import { expect, test as base } from "../fixtures";
 import { createApiProject, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { field, main, reject } from "../support/locators";
+import { field, main } from "../support/locators";
 import { expectExit, waitForRequestPath, Pipeline } from "../support/pipeline";
-import { OWNER_TOKEN } from "../support/server";
+import { OWNER, OWNER_TOKEN } from "../support/server";
 
-const test = base.extend<{ pipeline: Pipeline; ana: Page; production: string }>({
+const test = base.extend<{ pipeline: Pipeline; ana: APIRequestContext; production: string }>({
   production: [
     async ({ rest }, use) => {
       const { production } = await createApiProject(rest);
@@ -17,7 +17,13 @@ const test = base.extend<{ pipeline: Pipeline; ana: Page; production: string }>(
     },
     { auto: true },
   ],
-  ana: async ({ join }, use) => use(await join({ name: "Ana" })),
+  // An approver's login session, without a browser.
+  ana: async ({ rest, request }, use) => {
+    const invited = await rest.post("/invitations", { email: "ana@acme.example", teams: [], orgRoles: ["member"] });
+    const secret = invited.url.split("/").pop();
+    await expect(await request.post(`/api/v1/invitations/${secret}/acceptance`, { data: { name: "Ana", password: OWNER.password } })).toBeOK();
+    await use(request);
+  },
   pipeline: async ({ server }, use) => {
     const { secret } = await createToken(server.url);
     const pipeline = await Pipeline.create(server, secret);
@@ -35,23 +41,21 @@ async function createToken(url: string): Promise<{ secret: string }> {
   return answer.json();
 }
 
-async function decide(page: Page, address: string, verdict: "Approve" | "Reject", comment: string) {
-  await page.goto(address);
-  if (verdict === "Approve") {
-    await field(page, "Comment").fill(comment);
-    await page.getByRole("button", { name: /^Approve #/ }).click();
-  } else {
-    await reject(page, comment);
-  }
-  // Check the timeline, because the notice about the decision disappears as soon as the pipeline continues.
-  await expect(main(page)).toContainText(verdict === "Approve" ? "Ana approved" : "Ana rejected");
+async function decide(approver: APIRequestContext, path: string, verdict: "approve" | "reject", comment: string) {
+  const response = await approver.post(`/api/v1/requests/${path.split("/").pop()}/reviews`, { data: { verdict, comment } });
+  expect(response.status(), await response.text()).toBe(201);
 }
 
-test("an approved command runs once and its result is reported", async ({ pipeline, ana, rest }) => {
+test("an approved command runs once, and its success or failure is reported", async ({ pipeline, join, rest }) => {
+  const ana = await join({ name: "Ana" });
   const running = pipeline.run("--idempotency-key deploy-1");
   const address = await waitForRequestPath(running);
   expect(await pipeline.readRunLog()).toBe("");
-  await decide(ana, address, "Approve", "Canary is clean.");
+  await ana.goto(address);
+  await field(ana, "Comment").fill("Canary is clean.");
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
+  // Check the timeline, because the notice about the decision disappears as soon as the pipeline continues.
+  await expect(main(ana)).toContainText("Ana approved");
   await expectExit(running, 0, /Ana approved[^]*succeeded/);
   expect(await pipeline.readRunLog()).toBe("ran 2\n");
   await ana.goto(address);
@@ -60,25 +64,23 @@ test("an approved command runs once and its result is reported", async ({ pipeli
   await expectExit(pipeline.run("--idempotency-key deploy-1"), 13, "each request runs only once");
   expect(await pipeline.readRunLog()).toBe("ran 2\n");
   expect((await rest.get("/requests?number=2")).items[0].state).toBe("succeeded");
-});
 
-test("a failing command is reported, and the CLI exits with its status", async ({ pipeline, ana }) => {
-  const running = pipeline.run("", "sh -c 'exit 7'");
-  const address = await waitForRequestPath(running);
-  await decide(ana, address, "Approve", "Go.");
-  await expectExit(running, 7, /failed: sh ended with status 7/);
-  await ana.goto(address);
+  const failing = pipeline.run("", "sh -c 'exit 7'");
+  const failingPath = await waitForRequestPath(failing);
+  await decide(ana.request, failingPath, "approve", "Go.");
+  await expectExit(failing, 7, /failed: sh ended with status 7/);
+  await ana.goto(failingPath);
   await expect(ana.getByRole("main")).toContainText("Failed");
 });
 
-test("rejected, cancelled and blocked requests don't run", async ({ pipeline, production, ana, owner, rest }) => {
+test("rejected, cancelled, changed and blocked requests don't run", async ({ pipeline, production, ana, rest }) => {
   const rejected = pipeline.run();
-  await decide(ana, await waitForRequestPath(rejected), "Reject", "Not on a Friday.");
+  await decide(ana, await waitForRequestPath(rejected), "reject", "Not on a Friday.");
   await expectExit(rejected, 10, /rejected[^]*Not on a Friday\./);
 
   const cancelled = pipeline.run();
   const id = (await waitForRequestPath(cancelled)).split("/").pop();
-  expect((await owner.request.post(`/api/v1/requests/${id}/cancellation`, { data: {} })).status()).toBe(200);
+  expect((await rest.call("POST", `/requests/${id}/cancellation`, {})).status).toBe(200);
   await expectExit(cancelled, 12, "cancelled");
 
   // Stopping the pipeline cancels its request.
@@ -88,28 +90,29 @@ test("rejected, cancelled and blocked requests don't run", async ({ pipeline, pr
   await expectExit(stopped, 12, "cancelled");
   expect((await rest.get(`/requests/${stoppedId}`)).state).toBe("cancelled");
 
+  // The payload changes after the request was opened.
+  const changed = pipeline.run();
+  const changedPath = await waitForRequestPath(changed);
+  await expectExit(pipeline.start("echo 'image: api:6.6.6' > release.yaml"), 0, "");
+  await decide(ana, changedPath, "approve", "As shown.");
+  await expectExit(changed, 13, "payload-mismatch");
+
   const frozen = await rest.call("POST", `/environments/${production}/freeze`, { reason: "Year's end" });
   expect(frozen.status).toBe(200);
   await expectExit(pipeline.run(), 13, "production is frozen: Year's end");
   expect(await pipeline.readRunLog()).toBe("");
 });
 
-test("a payload that changed after the request was opened isn't deployed", async ({ pipeline, ana }) => {
-  const running = pipeline.start(
-    "countersign run --action release.deploy --project api --environment production --reason Fix --payload release.yaml -- ./deploy.sh",
-  );
-  const address = await waitForRequestPath(running);
-  await expectExit(pipeline.start("echo 'image: api:6.6.6' > release.yaml"), 0, "");
-  await decide(ana, address, "Approve", "As shown.");
-  await expectExit(running, 13, "payload-mismatch");
-  expect(await pipeline.readRunLog()).toBe("");
-});
-
-test("a waiting pipeline survives a server restart", async ({ pipeline, ana, server }) => {
+test("a waiting pipeline outlasts a server restart and a freeze, and then runs by itself", async ({ pipeline, ana, server, rest, production }) => {
   const running = pipeline.run();
   const address = await waitForRequestPath(running);
   await server.killAndRestart();
-  await decide(ana, address, "Approve", "Still fine.");
+  await rest.post(`/environments/${production}/freeze`, { reason: "Incident" });
+  await decide(ana, address, "approve", "Still fine.");
+  // The CLI backs off while the server is down.
+  await expect.poll(running.output, { timeout: 60_000 }).toContain("Incident");
+  expect(await pipeline.readRunLog()).toBe("");
+  await rest.remove(`/environments/${production}/freeze`);
   await expectExit(running, 0, "succeeded");
   expect(await pipeline.readRunLog()).toBe("ran 2\n");
 });
@@ -148,7 +151,7 @@ test("every CI recipe deploys an approved request once", async ({ pipeline, ana,
   for (const [number, [name, script, env]] of (await loadRecipes()).entries()) {
     await test.step(name, async () => {
       const running = pipeline.start(script, env);
-      await decide(ana, await waitForRequestPath(running), "Approve", `For ${name}.`);
+      await decide(ana, await waitForRequestPath(running), "approve", `For ${name}.`);
       await expectExit(running, 0, "");
       expect((await rest.get(`/requests?number=${number + 2}`)).items[0].state, name).toMatch(/^(succeeded|executing)$/);
     });
@@ -178,7 +181,7 @@ test("every CI recipe keeps its request when its job is killed and retried", asy
 test("--ask-again opens one new request after one that ran, and none after one that was stopped", async ({ pipeline, ana, rest }) => {
   const run = () => pipeline.run("--no-wait --ask-again --idempotency-key release-1");
   const first = await waitForRequestPath(run());
-  await decide(ana, first, "Approve", "Go ahead.");
+  await decide(ana, first, "approve", "Go ahead.");
   await expectExit(run(), 0, "succeeded");
   const second = await waitForRequestPath(run());
   expect([second === first, await waitForRequestPath(run())]).toEqual([false, second]);
@@ -190,7 +193,8 @@ test("--ask-again opens one new request after one that ran, and none after one t
 test.describe("on a phone", () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });
 
-  test("a responder lets a service account's run through a freeze in four taps @also-without-script", async ({ pipeline, owner, ana, rest, production, axe }) => {
+  test("a responder lets a service account's run through a freeze in four taps @also-without-script", async ({ pipeline, owner, join, rest, production, axe }) => {
+    const ana = await join({ name: "Ana" });
     const account = await rest.post("/service-accounts", { name: "Deployments", scopes: ["requests.open", "requests.read", "requests.claim"] });
     const { secret } = await rest.post(`/service-accounts/${account.id}/tokens`, { name: "runner" });
     const day = (offset: number) => new Date(Date.now() + offset * 86_400_000).toISOString().slice(0, 16);
@@ -224,21 +228,9 @@ test("no CI recipe deploys a rejected request", async ({ pipeline, ana }) => {
   for (const [name, script, env] of await loadRecipes()) {
     await test.step(name, async () => {
       const running = pipeline.start(script, env);
-      await decide(ana, await waitForRequestPath(running), "Reject", "No.");
+      await decide(ana, await waitForRequestPath(running), "reject", "No.");
       await expectExit(running, 10, "");
     });
   }
   expect(await pipeline.readRunLog()).toBe("");
-});
-
-test("an approved command waits for a freeze and then runs by itself", async ({ pipeline, ana, rest, production }) => {
-  const running = pipeline.run();
-  const path = await waitForRequestPath(running);
-  await rest.post(`/environments/${production}/freeze`, { reason: "Incident" });
-  await decide(ana, path, "Approve", "");
-  await expect.poll(running.output).toContain("Incident");
-  expect(await pipeline.readRunLog()).toBe("");
-  await rest.remove(`/environments/${production}/freeze`);
-  await expectExit(running, 0, "succeeded");
-  expect(await pipeline.readRunLog()).toMatch(/^ran \d+\n$/);
 });

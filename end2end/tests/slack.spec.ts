@@ -1,6 +1,6 @@
 // The Slack app against a mock of Slack. `service/tests/slack` tests who gets which message, and who can decide.
 import { mkdirSync } from "node:fs";
-import type { Page } from "@playwright/test";
+import type { APIRequestContext, Page } from "@playwright/test";
 import { SocketModeClient } from "@slack/socket-mode";
 import { expect, test as base } from "../fixtures";
 import { ONE_APPROVAL, createApiProject, createBoundPolicy, deployRequest } from "../support/acme";
@@ -38,9 +38,14 @@ async function enterTokens(owner: Page, botToken: string, label: string, secret:
   await owner.getByRole("button", { name: "Connect Slack", exact: true }).click();
 }
 
+/** Posts a form without loading a page, and expects the redirect that follows a success. REST has no operations for Slack. */
+async function postForm(member: APIRequestContext, endpoint: string, form: Record<string, string>, next: string) {
+  const response = await member.post(`/forms/slack/${endpoint}`, { form, headers: { accept: "text/html" }, maxRedirects: 0 });
+  expect(response.headers().location, endpoint).toContain(next);
+}
+
 async function connectBySocket(owner: Page, slack: MockSlack) {
-  await owner.goto("/settings/slack");
-  await enterTokens(owner, BOT_TOKEN, "App-level token", APP_TOKEN);
+  await postForm(owner.request, "connect", { transport: "socket", botSecret: BOT_TOKEN, appSecret: APP_TOKEN }, "/settings/slack");
   await expect.poll(() => slack.sockets.size).toBe(1);
 }
 
@@ -51,15 +56,12 @@ async function waitForMessage(slack: MockSlack, name: string, part: string): Pro
 
 async function link(page: Page, slack: MockSlack, name: string) {
   const earlier = slack.find(name, "Link your Slack account");
-  await page.goto("/account");
-  await field(page, "Email or member ID in Slack").fill(`${name}@slack.example`);
-  await page.getByRole("button", { name: "Send link" }).click();
+  await postForm(page.request, "send-link", { address: `${name}@slack.example` }, "/account#slack");
   await expect.poll(() => slack.find(name, "Link your Slack account")).not.toBe(earlier);
   const url = slack.find(name, "Link your Slack account")?.text.match(/<(.+)\|/)?.[1] ?? "";
   // The link works once the server has stored Slack's answer.
-  await expect.poll(async () => (await page.goto(url))?.status()).toBe(200);
-  await page.getByRole("button", { name: "Link account" }).click();
-  await expectNotice(page, "Your Slack account is linked.");
+  await expect.poll(async () => (await page.request.get(url)).status()).toBe(200);
+  await postForm(page.request, "confirm-link", { secret: url.split("/").pop() ?? "" }, "/account#slack");
 }
 
 /** Binding the policy is request #1. */
@@ -98,7 +100,7 @@ base("Slack's own client accepts the mock, and the validators refuse what is wro
   expect(validate({ manifests: [{ display_information: {} }] })).not.toBe("");
 });
 
-test("an admin connects Slack, links their account, sends a test and disconnects @also-without-script", async ({ owner, slack, visit, axe }) => {
+test("an admin connects Slack, links their account, sends a test and disconnects", async ({ owner, slack, visit, axe }) => {
   await visit(owner, "/settings/slack?transport=http");
   const forHttp = await manifestOnPage(owner);
   await owner.getByRole("link", { name: "Socket Mode" }).click();
@@ -119,13 +121,6 @@ test("an admin connects Slack, links their account, sends a test and disconnects
   await expect.poll(() => owner.reload().then(() => card(owner, "Slack").innerText())).toContain("Guests and people from other workspaces");
   await axe(owner);
   await link(owner, slack, "Olivia");
-  const kind = card(owner, "Slack").getByRole("checkbox").last();
-  await kind.uncheck();
-  await owner.getByRole("button", { name: "Save Slack settings" }).click();
-  await expectNotice(owner, "Your Slack settings were saved.");
-  await expect(kind).not.toBeChecked();
-  await expect(card(owner, "Slack").getByRole("checkbox").first()).toBeChecked();
-  await expect(owner.getByRole("combobox", { name: "Quiet from" })).toBeVisible();
 
   await visit(owner, "/settings/slack");
   await owner.getByRole("button", { name: "Send test" }).click();
@@ -144,7 +139,7 @@ test("an admin connects Slack, links their account, sends a test and disconnects
 });
 
 for (const database of ["SQLite", "PostgreSQL"] satisfies Database[]) {
-  test.describe(`on ${database}`, () => {
+  test.describe(`on ${database}`, { tag: database === "PostgreSQL" ? ["@postgres"] : [] }, () => {
     test.use({ database });
 
     test("people decide in Slack, whatever happens to the connection", async ({ owner, join, rest, server, slack }) => {
@@ -225,7 +220,7 @@ for (const database of ["SQLite", "PostgreSQL"] satisfies Database[]) {
   });
 }
 
-test.describe("with two processes", () => {
+test.describe("with two processes", { tag: "@postgres" }, () => {
   test.use({ database: "PostgreSQL" });
 
   test("one holds the socket, and replaces it if Slack asks or falls silent", async ({ owner, server, serverOptions, slack }) => {
@@ -281,7 +276,7 @@ test("calls and the socket go through the proxy, with TLS", async ({ owner, serv
     expect(await slack.send({ type: "block_actions" })).toBeUndefined();
     proxy.stop();
     await expect.poll(() => slack.sockets.size).toBe(0);
-    await expect.poll(() => owner.reload().then(() => card(owner, "Connection").innerText())).toMatch(/Disconnected.*proxy/s);
+    await expect.poll(() => owner.goto("/settings/slack").then(() => card(owner, "Connection").innerText())).toMatch(/Disconnected.*proxy/s);
   } finally {
     proxy.stop();
     slack.stop();

@@ -54,7 +54,7 @@ fn required_arguments(help: &str) -> Vec<&str> {
     needed.skip(2).collect()
 }
 
-fn assert_backward_compatible(released: [&str; 3], help: impl Fn(&[&str]) -> String) {
+fn assert_backward_compatible(released: [&str; 4], help: impl Fn(&[&str]) -> String) {
     let commands: Vec<_> = released.into_iter().flat_map(parse_commands).collect();
     assert!(commands.len() > 14, "{}", commands.len());
     for (arguments, before) in commands {
@@ -76,8 +76,12 @@ fn assert_backward_compatible(released: [&str; 3], help: impl Fn(&[&str]) -> Str
 
 #[test]
 fn cli_accepts_all_released_arguments() {
-    let released =
-        [include_str!("1/command-line.txt"), include_str!("2/command-line.txt"), include_str!("3/command-line.txt")];
+    let released = [
+        include_str!("1/command-line.txt"),
+        include_str!("2/command-line.txt"),
+        include_str!("3/command-line.txt"),
+        include_str!("4/command-line.txt"),
+    ];
     assert_backward_compatible(released, |arguments| {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         let line = ["countersign"].iter().chain(arguments).chain(&["--help"]);
@@ -92,7 +96,12 @@ fn cli_accepts_all_released_arguments() {
 
 #[test]
 fn server_accepts_all_released_arguments() {
-    let released = [include_str!("1/server.txt"), include_str!("2/server.txt"), include_str!("3/server.txt")];
+    let released = [
+        include_str!("1/server.txt"),
+        include_str!("2/server.txt"),
+        include_str!("3/server.txt"),
+        include_str!("4/server.txt"),
+    ];
     assert_backward_compatible(released, |arguments| {
         let output = Command::new(env!("CARGO_BIN_EXE_server")).args(arguments).arg("--help").output().unwrap();
         assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));

@@ -14,7 +14,7 @@ pub(super) struct ReleaseFixture {
     folder: &'static str,
     /// The offset from the test clock's start to a few hours after the databases were created.
     clock_offset: TimeDelta,
-    sqlite: DatabaseContents,
+    pub(super) sqlite: DatabaseContents,
     postgres: DatabaseContents,
 }
 
@@ -28,6 +28,8 @@ pub(super) struct DatabaseContents {
     member_to_erase: [&'static str; 3],
     /// Whether the release's export and policy file come from this database.
     is_demo: bool,
+    /// Whether the log has had evidence from its start, so that it needs no baseline.
+    has_evidence: bool,
 }
 
 const DEMO_1: DatabaseContents = DatabaseContents {
@@ -36,6 +38,7 @@ const DEMO_1: DatabaseContents = DatabaseContents {
     events: 263,
     member_to_erase: ["priya", "Priya Raman", "Erased person 1"],
     is_demo: true,
+    has_evidence: false,
 };
 const DEMO_2: DatabaseContents = DatabaseContents {
     requests: 50,
@@ -44,8 +47,9 @@ const DEMO_2: DatabaseContents = DatabaseContents {
     ..DEMO_1
 };
 const DEMO_3: DatabaseContents = DatabaseContents { requests: 57, events: 332, ..DEMO_2 };
+const DEMO_4: DatabaseContents = DatabaseContents { requests: 58, events: 340, has_evidence: true, ..DEMO_3 };
 
-pub(super) const RELEASES: [ReleaseFixture; 3] = [
+pub(super) const RELEASES: [ReleaseFixture; 4] = [
     ReleaseFixture {
         folder: "1",
         clock_offset: TimeDelta::days(345),
@@ -56,6 +60,7 @@ pub(super) const RELEASES: [ReleaseFixture; 3] = [
             events: 50,
             member_to_erase: ["r0", "R0", "Erased person 1"],
             is_demo: false,
+            has_evidence: false,
         },
     },
     ReleaseFixture { folder: "2", clock_offset: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
@@ -66,14 +71,15 @@ pub(super) const RELEASES: [ReleaseFixture; 3] = [
         sqlite: DEMO_3,
         postgres: DEMO_3,
     },
+    ReleaseFixture { folder: "4", clock_offset: TimeDelta::days(358), sqlite: DEMO_4, postgres: DEMO_4 },
 ];
 
 impl ReleaseFixture {
-    fn file_path(&self, name: &str) -> String {
+    pub(super) fn file_path(&self, name: &str) -> String {
         format!("{}/tests/released/{}/{name}", env!("CARGO_MANIFEST_DIR"), self.folder)
     }
 
-    fn read_file(&self, name: &str) -> String {
+    pub(super) fn read_file(&self, name: &str) -> String {
         std::fs::read_to_string(self.file_path(name)).unwrap()
     }
 }
@@ -115,12 +121,29 @@ pub(super) async fn open_release_with(
             .unwrap();
         connection.close().await.unwrap();
     }
+    let (site, browser) = migrate_and_log_in(release, database, contents, flags).await;
+    (site, browser, contents)
+}
+
+pub(super) async fn migrate_and_log_in(
+    release: &ReleaseFixture,
+    database: Database,
+    contents: DatabaseContents,
+    flags: &[&str],
+) -> (Site, TestServer) {
     migration::up(&database.url).await.unwrap();
     let site = site_with_database(database, flags).await;
     site.clock.advance(release.clock_offset);
     let browser = site.browser();
     sign_in(&browser, contents.owner.0, contents.owner.1).await.assert_status(StatusCode::CREATED);
-    (site, browser, contents)
+    (site, browser)
+}
+
+/// Logs a member of the demo organization in by their first name.
+pub(super) async fn log_in_as(site: &Site, name: &str) -> TestServer {
+    let browser = site.browser();
+    sign_in(&browser, &format!("{name}@northwind.example"), "northwind-demo").await.assert_status(StatusCode::CREATED);
+    browser
 }
 
 fn is_sqlite(site: &Site) -> bool {
@@ -209,7 +232,7 @@ async fn the_policy_file_of_each_release_changes_nothing() {
 }
 
 /// Runs `countersign audit verify`, asserts that the export is intact, and returns the output.
-fn verify_export(export: &str, key: &str, extra_args: &[&str]) -> String {
+pub(super) fn verify_export(export: &str, key: &str, extra_args: &[&str]) -> String {
     let (mut out, mut err) = (Vec::new(), Vec::new());
     let line = ["countersign", "audit", "verify", export, "--public-key", key];
     let status = cli::run(line.iter().chain(extra_args), &mut out, &mut err);
@@ -279,8 +302,8 @@ fn an_export_that_was_saved_with_a_byte_order_mark_is_intact() {
 }
 
 #[test]
-fn the_export_of_each_release_gives_a_report_in_which_nothing_passes() {
-    for release in &RELEASES {
+fn an_export_without_evidence_gives_a_report_in_which_nothing_passes() {
+    for release in RELEASES.iter().filter(|release| !release.sqlite.has_evidence) {
         let (export, key, mut out) = (release.file_path("export.jsonl"), release.file_path("key.pem"), Vec::new());
         let line = ["countersign", "audit", "report", &export, "--public-key", &key, "--output", "json"];
         assert_eq!(cli::run(line, &mut out, &mut Vec::new()), 0, "{}", String::from_utf8_lossy(&out));
@@ -299,13 +322,14 @@ fn the_export_of_each_release_gives_a_report_in_which_nothing_passes() {
 }
 
 #[tokio::test]
-async fn after_an_upgrade_the_log_has_one_baseline_and_new_requests_are_checked() {
+async fn after_an_upgrade_an_older_log_has_one_baseline_and_new_requests_are_checked() {
     for release in &RELEASES {
         let (site, browser, contents) = open_release(release).await;
         for _ in 0..2 {
             service::audit::record_baselines(&site.system).await.unwrap();
         }
-        assert_eq!(get(&browser, "/audit-events?q=bindings+in+force").await["items"].as_array().unwrap().len(), 1);
+        let baselines = get(&browser, "/audit-events?q=bindings+in+force").await;
+        assert_eq!(baselines["items"].as_array().unwrap().len(), usize::from(!contents.has_evidence));
         let older = get(&browser, "/audit-events/report").await;
         for (basis, count) in older["counts"]["basis"].as_object().unwrap() {
             let listed = get(&browser, &format!("/requests?basis={basis}")).await;
@@ -322,8 +346,7 @@ async fn after_an_upgrade_the_log_has_one_baseline_and_new_requests_are_checked(
         let command = json!({ "action": "command.execute", "target": { "cluster": "eu-1" }, "reason": "Check" });
         let id = browser.post("/api/v1/requests").json(&command).await.json::<Value>()["id"].clone();
         for name in ["priya", "sofia", "marcus"] {
-            let approver = site.browser();
-            sign_in(&approver, &format!("{name}@northwind.example"), contents.owner.1).await;
+            let approver = log_in_as(&site, name).await;
             approver
                 .post(&format!("/api/v1/requests/{}/reviews", id.as_str().unwrap()))
                 .json(&json!({ "verdict": "approve" }))

@@ -1,4 +1,4 @@
-//! The cluster gate, Slack app, executor and authenticator app that release 3 stored.
+//! The cluster gate, Slack app, executor and authenticator app that release 3 stored, and the gate of release 4.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,12 +17,13 @@ use tokio::net::TcpListener;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio_util::sync::CancellationToken;
 
-use super::data::{RELEASES, get, open_release, open_release_with};
+use super::data::{RELEASES, ReleaseFixture, get, open_release, open_release_with};
 use crate::site::codes::totp_code;
 use crate::site::{Site, sign_in, value};
 
 const ORGANIZATION: &str = "01a2bbba-a66e-7279-9022-01a483668bdf";
 const GATE_REQUEST: &str = "01a2bbba-cf4c-71bf-8291-1207f90b2ba4";
+pub(super) const RELEASE_4_GATE_REQUEST: &str = "01a2cb3c-21fb-73c1-9c84-e20f4c698024";
 const SLACK_REQUEST: &str = "01a2bc91-3bab-72ff-a68d-c434528335df";
 const SLACK_MESSAGE_TS: &str = "1798459964.920986";
 const SLACK_SIGNING_SECRET: &[u8] = b"0123456789abcdef0123456789abcdef";
@@ -68,27 +69,33 @@ async fn send_due<O: Outbox>(site: &Site, outbox: O, transport: &impl Transport<
 }
 
 /// Posts the admission review to the path that the cluster got, and returns the gate's response.
-async fn post_admission_review(site: &Site) -> Value {
-    let mut lines = include_str!("3/gate.yaml").lines();
-    let (_, path) = lines.find_map(|line| line.split_once("url: https://127.0.0.1:8443")).unwrap();
+pub(super) async fn post_admission_review(site: &Site, release: &ReleaseFixture) -> Value {
+    let configuration = release.read_file("gate.yaml");
+    let (_, path) = configuration.lines().find_map(|line| line.split_once("url: https://127.0.0.1:8443")).unwrap();
     let browser = site.browser();
-    let answer: Value = browser.post(path).text(include_str!("3/gate-review.json")).await.json();
+    let answer: Value = browser.post(path).text(release.read_file("gate-review.json")).await.json();
     answer["response"].clone()
 }
 
 #[tokio::test]
 async fn gate_denies_a_pending_change_with_a_link_to_its_request() {
-    let (site, ..) = open_release(&RELEASES[2]).await;
-    let response = post_admission_review(&site).await;
+    for (release, request) in [(&RELEASES[2], GATE_REQUEST), (&RELEASES[3], RELEASE_4_GATE_REQUEST)] {
+        let (site, ..) = open_release(release).await;
+        assert_gate_denies(&site, release, request).await;
+    }
+}
+
+pub(super) async fn assert_gate_denies(site: &Site, release: &ReleaseFixture, request: &str) {
+    let response = post_admission_review(site, release).await;
     assert_eq!(response["allowed"], false, "{response}");
     let message = response["status"]["message"].as_str().unwrap();
-    assert!(message.contains(&format!("/approvals/{GATE_REQUEST}")), "{message}");
+    assert!(message.contains(&format!("/approvals/{request}")), "{message}");
 }
 
 async fn gate_lets_an_approved_change_pass(encrypts: bool) {
     let (site, owner, _calls) = open_release_3_with_integrations(encrypts).await;
     assert_state_and_intact_log(&owner, GATE_REQUEST, "approved").await;
-    let response = post_admission_review(&site).await;
+    let response = post_admission_review(&site, &RELEASES[2]).await;
     assert_eq!(response["allowed"], true, "{response}");
     assert_state_and_intact_log(&owner, GATE_REQUEST, "succeeded").await;
 }

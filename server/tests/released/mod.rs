@@ -1,8 +1,11 @@
 //! Backward compatibility: databases of earlier releases still open, and their clients keep working. Each release has a
 //! folder of fixtures (see docs/compatibility.md).
 
+mod access;
 mod accounts;
 mod command_line;
 mod data;
+mod encrypted;
+mod evidence;
 mod integrations;
 mod rest_api;

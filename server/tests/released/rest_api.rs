@@ -4,8 +4,12 @@ use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
 
-const RELEASED_DOCUMENTS: [&str; 3] =
-    [include_str!("1/openapi.json"), include_str!("2/openapi.json"), include_str!("3/openapi.json")];
+const RELEASED_DOCUMENTS: [&str; 4] = [
+    include_str!("1/openapi.json"),
+    include_str!("2/openapi.json"),
+    include_str!("3/openapi.json"),
+    include_str!("4/openapi.json"),
+];
 
 #[derive(Clone, Copy, PartialEq)]
 enum DataDirection {

@@ -1,26 +1,25 @@
 // Compares `countersign audit report` with an independent checker, to show that docs/audit-format.md is enough to check approvals.
-import type { Page } from "@playwright/test";
+import type { APIRequestContext } from "@playwright/test";
 import { spawnSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
-import { expect, signIn, test as base } from "../fixtures";
+import { expect, test as base } from "../fixtures";
 import { checkApprovals, type RequestCheck } from "../support/audit-check";
 
 const test = base.extend({ server: async ({ demo }, use) => use(demo) });
 
 const RUTH = { email: "ruth@northwind.example", password: "northwind-demo" };
-const EXPORT_PATH = "/api/v1/audit-events/export?format=jsonl";
 
-async function download(page: Page, path: string): Promise<string> {
-  const response = await page.request.get(path);
+async function download(client: APIRequestContext, path: string): Promise<string> {
+  const response = await client.get(path);
   expect(response.status(), path).toBe(200);
   return response.text();
 }
 
-test("the report agrees with a checker that follows the documented format", async ({ page }, info) => {
-  await signIn(page, RUTH);
-  const jsonl = await download(page, EXPORT_PATH);
+test("the report agrees with a checker that follows the documented format", async ({ request: client }, info) => {
+  expect((await client.post("/api/v1/session", { data: RUTH })).status()).toBe(201);
+  const jsonl = await download(client, "/api/v1/audit-events/export?format=jsonl");
   await writeFile(info.outputPath("export.jsonl"), jsonl);
-  await writeFile(info.outputPath("key.pem"), await download(page, "/api/v1/audit-events/key.pem"));
+  await writeFile(info.outputPath("key.pem"), await download(client, "/api/v1/audit-events/key.pem"));
 
   const [html, csv] = [info.outputPath("report.html"), info.outputPath("report.csv")];
   const flags = ["--public-key", info.outputPath("key.pem"), "--output", "json", "--html", html, "--csv", csv];
@@ -32,11 +31,8 @@ test("the report agrees with a checker that follows the documented format", asyn
   expect(requests.length).toBeGreaterThan(20);
   expect(requests.filter(({ check }) => check !== "passed")).toEqual([]);
   for (const file of [html, csv]) expect(await readFile(file, "utf8"), file).not.toBe("");
-});
 
-test("the checker fails a request when one of its reviews is removed", async ({ page }) => {
-  await signIn(page, RUTH);
-  const jsonl = await download(page, EXPORT_PATH);
+  // The checker fails a request when one of its reviews is removed.
   const approved = checkApprovals(jsonl).find(({ check, basis }) => check === "passed" && basis === "approved");
   expect(approved).toBeDefined();
 
@@ -44,6 +40,6 @@ test("the checker fails a request when one of its reviews is removed", async ({ 
   const lastReview = lines
     .map((line) => JSON.parse(line))
     .findLastIndex(({ kind, request, detail }) => kind === "request.reviewed" && request === approved?.id && detail.verdict === "approve");
-  const requests = checkApprovals(lines.filter((_, index) => index !== lastReview).join("\n"));
-  expect(requests.filter(({ check }) => check === "failed")).toEqual([{ ...approved, check: "failed" }]);
+  const withoutReview = checkApprovals(lines.filter((_, index) => index !== lastReview).join("\n"));
+  expect(withoutReview.filter(({ check }) => check === "failed")).toEqual([{ ...approved, check: "failed" }]);
 });

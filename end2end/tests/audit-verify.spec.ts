@@ -34,14 +34,15 @@ function variantsOf(text: string): Record<string, string> {
   };
 }
 
-for (const format of [1, 2, 3]) {
-  test(`the browser agrees with the command on the export of data format ${format}, intact and tampered`, async ({ owner, visit }, info) => {
+test("the browser agrees with the command on each release's export, intact and tampered", async ({ owner, visit }, info) => {
+  test.slow();
+  await visit(owner, "/audit/verify");
+  const uploads: string[] = [];
+  owner.on("request", (request) => request.method() !== "GET" && uploads.push(request.url()));
+  for (const format of [1, 2, 3, 4]) {
     const [original, key] = [released(format, "export.jsonl"), released(format, "key.pem")];
     const otherKey = String(generateKeyPairSync("ed25519").publicKey.export({ type: "spki", format: "pem" }));
     const cases = [...Object.entries(variantsOf(original)).map(([name, text]) => ({ name, text, key })), { name: "other key", text: original, key: otherKey }];
-    await visit(owner, "/audit/verify");
-    const uploads: string[] = [];
-    owner.on("request", (request) => request.method() !== "GET" && uploads.push(request.url()));
     const kinds = new Set<string>();
     for (const { name, text, key } of cases) {
       writeFileSync(info.outputPath("key.pem"), key);
@@ -56,12 +57,12 @@ for (const format of [1, 2, 3]) {
       await owner.getByLabel("Export (JSONL)").setInputFiles(file("export.jsonl", text));
       const title = fault?.kind === "unknown-key" ? "Not verified: signed with another key" : `Not intact at event ${fault?.sequence}`;
       const expected = fault ? `${title}${fault.says}.` : `Intact: ${verified.shown + verified.omitted} events verified`;
-      await expect(result(owner), name).toContainText(expected);
+      await expect(result(owner), `data format ${format}, ${name}`).toContainText(expected);
     }
     expect([...kinds].toSorted()).toEqual(["cut", "edited", "foreign", "forged-checkpoint", "inserted", "intact", "missing", "reordered", "unknown-key", "unreadable"]);
-    expect(uploads).toEqual([]);
-  });
-}
+  }
+  expect(uploads).toEqual([]);
+});
 
 test("dropped files are told apart by their content, and a missing key is a warning", async ({ owner, visit, axe }) => {
   const download = async (path: string) => (await owner.request.get(`/api/v1/audit-events/${path}`)).text();
@@ -73,8 +74,7 @@ test("dropped files are told apart by their content, and a missing key is a warn
     }, text);
     await main(owner).dispatchEvent("drop", { dataTransfer });
   };
-  await visit(owner, "/audit");
-  await owner.getByRole("link", { name: "Verify an export" }).click();
+  await visit(owner, "/audit/verify");
   await expect(owner.getByLabel("Export (JSONL)")).toBeEnabled();
   await expect(main(owner)).toContainText("The command is the stronger check");
 

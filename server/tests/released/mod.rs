@@ -8,4 +8,5 @@ mod data;
 mod encrypted;
 mod evidence;
 mod integrations;
+mod replay;
 mod rest_api;

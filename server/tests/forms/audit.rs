@@ -1,0 +1,71 @@
+//! The audit log: filters, event details, exports and verification.
+
+use super::acme::acme;
+
+#[tokio::test]
+async fn invalid_filters_are_reported_and_can_be_removed() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    owner.open("/audit?kind=request.opend&session=none&kind=organization.created").await;
+    owner.main().assert_shows("“request.opend” is not a kind of event.");
+    owner.main().assert_shows("“none” is not the id of a break-glass session.");
+    owner.save_for_axe();
+
+    owner.main().follow("Remove them").await;
+    assert_eq!(owner.path(), "/audit?kind=organization.created");
+    owner.main().assert_shows("created the organization");
+}
+
+#[tokio::test]
+async fn a_group_of_kinds_combines_with_a_period() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    owner.open("/audit?kind=people").await;
+    owner.main().press("Period").await;
+    owner.group("Period").follow("Today").await;
+    assert_eq!(owner.path(), "/audit?kind=people&from=2026-01-07&until=2026-01-07");
+
+    owner.main().follow("People: all events").await;
+    assert_eq!(owner.path(), "/audit?from=2026-01-07&until=2026-01-07");
+}
+
+#[tokio::test]
+async fn an_event_shows_its_hash_and_the_public_key_can_be_downloaded() {
+    let acme = acme().await;
+    service::audit::installation_key(&acme.site.system).await.unwrap();
+    let events = acme.rest.get("/audit-events").await;
+    let events = events["items"].as_array().unwrap();
+    let hash = events.last().unwrap()["hash"].as_str().unwrap();
+    assert_eq!(hash.len(), 64);
+    let owner = acme.owner().await;
+    owner.open("/audit").await;
+    let first = owner.find("#event-1");
+    assert!(first.find("time").text().starts_with("12:00:00"), "{first}");
+    first.expand(&first.find("summary").text());
+    first.assert_shows(hash);
+    owner.save_for_axe();
+
+    owner.press("Export").await;
+    owner.main().assert_shows(&format!("The whole log: {} event", events.len()));
+    owner.link("JSONL").assert_shows("Signed");
+    owner.save_for_axe();
+    let key = owner.download("Public key").await;
+    key.assert_header("content-disposition", r#"attachment; filename="countersign-audit.pem""#);
+
+    owner.follow("Verify an export").await;
+    assert_eq!((owner.status(), owner.path().as_str()), (200, "/audit/verify"));
+}
+
+#[tokio::test]
+async fn the_log_can_be_verified_on_demand() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    let owner = acme.owner().await;
+    let count = acme.rest.get("/audit-events").await["items"].as_array().unwrap().len();
+    owner.open("/audit").await;
+    owner.main().assert_shows("Not verified yet");
+
+    owner.press("Verify now").await;
+    owner.assert_notice(&format!("The whole audit log is verified, up to #{count}. Nothing was changed."));
+    owner.main().assert_shows(&format!("Intact: {count} events verified"));
+}

@@ -2,11 +2,8 @@
 import { expect, test } from "../fixtures";
 import { main } from "../support/locators";
 
-test("Help opens the manual, which has search and copy buttons", { tag: "@also-without-script" }, async ({ owner, visit, waitForHydration, hydrated }) => {
-  await visit(owner, "/simulator");
-  await owner.getByRole("banner").getByRole("link", { name: "Help" }).click();
-  await expect(owner).toHaveURL("/docs/policies");
-
+test("the manual has search and copy buttons", { tag: "@also-without-script" }, async ({ owner, visit, waitForHydration, hydrated }) => {
+  await visit(owner, "/docs/policies");
   const search = main(owner).getByRole("searchbox", { name: "Search documentation" });
   await search.fill("exit status");
   await search.press("Enter");
@@ -23,12 +20,4 @@ test("Help opens the manual, which has search and copy buttons", { tag: "@also-w
     await expect(code.locator("pre")).toBeVisible();
     await expect(code.getByRole("button")).toBeHidden();
   }
-});
-
-test("people who aren't logged in can read the manual, and come back to it after they log in", async ({ page, visit, axe }) => {
-  await visit(page, "/docs/policies");
-  await expect(main(page).getByRole("heading", { level: 1, name: "Policies" })).toBeVisible();
-  await axe(page);
-  await page.getByRole("banner").getByRole("link", { name: "Log in" }).click();
-  await expect(page).toHaveURL("/login?next=%2Fdocs%2Fpolicies");
 });

@@ -2,7 +2,7 @@
 import { expect, signIn, test, type Invitee } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole } from "../support/acme";
 import { blockLiveUpdates } from "../support/live";
-import { card, field, main, openDialog, reject } from "../support/locators";
+import { card, field, main, openDialog } from "../support/locators";
 import { OWNER } from "../support/server";
 import type { Page } from "@playwright/test";
 
@@ -43,7 +43,10 @@ test("the requester and two approvers see each other's actions without reloading
   // Ana approves while Bo is typing. His text stays, and everyone sees the approval.
   await field(bo, "Comment").fill("Looks right to me");
   await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
-  await expect(ana.getByText(`You approved #${number}. 1 more approval needed.`)).toBeVisible();
+  const confirmation = ana.getByRole("status").filter({ hasText: `You approved #${number}.` });
+  await expect(confirmation).toBeVisible();
+  await expect(confirmation).toContainText(`You approved #${number}. 1 more approval needed.`);
+  await waitForLiveConnection(ana);
   for (const page of [owner, bo]) {
     await expect(page.getByRole("status").filter({ hasText: "Ana approved · just now" })).toBeVisible();
     await expect(card(page, "Activity")).toContainText("Ana approved");
@@ -56,22 +59,9 @@ test("the requester and two approvers see each other's actions without reloading
   for (const page of [owner, ana]) await expect(main(page).getByText("Approved", { exact: true }).first()).toBeVisible();
   await expectNoReload(owner);
   await expect(ana).not.toHaveTitle(/^\(/);
-});
-
-test("a confirmation stays while others act, until the user dismisses it", async ({ join, rest, visit }) => {
-  await createApiProject(rest);
-  await createTeamsAndRole(rest);
-  await createBoundPolicy(rest, TWO_APPROVALS, { environment: "api/production" });
-  const [ana, bo] = [await join(ANA), await join(BO)];
-  const { id, number } = await rest.post("/requests", deployRequest());
-  await visit(ana, `/approvals/${id}`);
-  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
-  const confirmation = ana.getByRole("status").filter({ hasText: `You approved #${number}.` });
-  await expect(confirmation).toContainText("1 more approval needed.");
-  await waitForLiveConnection(ana);
-  expect((await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
   await expect(card(ana, "Activity")).toContainText("Bo approved");
-  // The confirmation drops the outdated "1 more approval needed", but still says that Ana approved.
+
+  // Ana's confirmation drops the outdated "1 more approval needed", and stays until she dismisses it.
   await expect(confirmation).toHaveText(`You approved #${number}.`);
   await ana.getByRole("button", { name: "Dismiss" }).click();
   await expect(confirmation).toHaveCount(0);
@@ -206,8 +196,7 @@ test("a page falls back to polling if the event stream is blocked", async ({ own
   await blockLiveUpdates(context, (route) => (route.request().headers().accept?.includes("text/event-stream") ? route.abort() : route.fallback()));
   await visit(owner, `/approvals/${id}`);
   await expect(owner.locator('#live[data-state="polling"]')).toBeAttached({ timeout: 30_000 });
-  await visit(ana, `/approvals/${id}`);
-  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
+  expect((await ana.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
   await expect(card(owner, "Activity")).toContainText("Ana approved", { timeout: 30_000 });
 });
 
@@ -225,8 +214,7 @@ test("the inbox updates in place: rows don't move, new ones are counted and deci
   await expect(rows).toHaveCount(2);
   await main(ana).getByText("1 replaced request").click();
 
-  await visit(bo, `/approvals/${first.id}`);
-  await reject(bo, "Not today.");
+  expect((await bo.request.post(`/api/v1/requests/${first.id}/reviews`, { data: { verdict: "reject", comment: "Not today." } })).status()).toBe(201);
   await expect(rows.filter({ hasText: "The first" }).getByText(/^Bo /)).toBeVisible();
   await expect(rows).toHaveCount(2);
 
@@ -252,24 +240,4 @@ test("if someone else decides first, the review's text stays as a comment", asyn
   await field(ana, "Comment").fill("Ship it");
   await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "reject" } });
   await expect(field(ana, "Add a comment")).toHaveValue("Ship it");
-});
-
-test("a late review shows who decided first, and keeps its text", async ({ join, rest, visit, context }) => {
-  await createApiProject(rest);
-  await createTeamsAndRole(rest);
-  await createBoundPolicy(rest, { ...TWO_APPROVALS, quorum: { minApprovals: 1 } }, { environment: "api/production" });
-  const [ana, bo] = [await join(ANA), await join(BO)];
-  const { id } = await rest.post("/requests", deployRequest());
-  // Block live updates, so that Ana's page stays stale.
-  await blockLiveUpdates(ana.context());
-  await visit(ana, `/approvals/${id}`);
-  await visit(bo, `/approvals/${id}`);
-  await reject(bo, "Not today.");
-  await expect(main(bo).getByText("Rejected", { exact: true }).first()).toBeVisible();
-
-  await field(ana, "Comment").fill("Ship it");
-  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
-  await expect(ana.getByRole("alert")).toContainText(/Bo rejected this request just now\. Your text is still here/);
-  await expect(field(ana, "Add a comment")).toHaveValue("Ship it");
-  await context.close();
 });

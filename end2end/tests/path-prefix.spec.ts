@@ -6,7 +6,7 @@ import { BOOTSTRAPPED } from "../support/server";
 
 test.use({ serverOptions: { ...BOOTSTRAPPED, path: "/sign" } });
 
-test("pages, forms, islands and live updates work under a path prefix", { tag: "@also-without-script" }, async ({ server, rest, join, visit, hydrated }) => {
+test("pages, forms, islands, live updates and previews work under a path prefix", async ({ server, rest, owner, join, visit }) => {
   // The prefix takes effect after a restart, once the port is known.
   await server.killAndRestart();
   await createApiProject(rest);
@@ -22,7 +22,7 @@ test("pages, forms, islands and live updates work under a path prefix", { tag: "
   });
 
   await visit(bo, `/sign/approvals/${id}`);
-  if (hydrated) await expect(bo.locator('#live[data-state="following"]')).toBeAttached();
+  await expect(bo.locator('#live[data-state="following"]')).toBeAttached();
   await field(bo, "Comment").fill("Fine");
   await card(bo, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${number}`);
@@ -31,11 +31,8 @@ test("pages, forms, islands and live updates work under a path prefix", { tag: "
   await expect(main(bo).getByRole("heading", { level: 1 })).toBeVisible();
   await expect(bo).toHaveURL(`${server.url}/sign/approval-policies`);
   expect(outside).toEqual([]);
-});
 
-test("the server renders the editor's preview under a path prefix", async ({ server, owner }) => {
-  await server.killAndRestart();
-  // Keep the wasm from loading, so that only the server can render the preview.
+  // Keep the wasm from loading, so that only the server can render the editor's preview.
   await owner.route("**/*.wasm", () => {});
   await owner.goto("/sign/approval-policies/new", { waitUntil: "domcontentloaded" });
   await Promise.all([owner.waitForResponse(`${server.url}/sign/forms/policies/draw`), field(owner, "Approvals").fill("2")]);

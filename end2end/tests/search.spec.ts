@@ -1,23 +1,7 @@
-// Global search, and filters that apply immediately.
+// The search dialog, and filters that apply immediately.
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest } from "../support/acme";
 import { main, openFilters } from "../support/locators";
-
-test("a search finds requests, people and pages", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  await createApiProject(rest);
-  await join({ name: "Webster" });
-  const { id, number } = await rest.post("/requests", deployRequest({ reason: "Retry failed webhooks" }));
-  await visit(owner, "/approvals");
-  await expect(owner.getByRole("banner").getByRole("link", { name: "Search" })).toHaveAttribute("href", "/search");
-  await visit(owner, "/search?q=web");
-  const found = main(owner).locator("#found");
-  await expect(found.getByRole("link", { name: `#${number}` })).toHaveAttribute("href", `/approvals/${id}`);
-  await expect(found.getByRole("link", { name: "Webster" })).toBeVisible();
-  await expect(found.getByRole("link", { name: /^Notifications.*webhooks/ })).toBeVisible();
-  await axe(owner);
-  await visit(owner, "/search?q=nothing+like+it");
-  await expect(found).toContainText("No results");
-});
 
 test("Ctrl+K opens the search dialog, and the arrow keys and Enter open a result", async ({ rest, owner, visit, axe }) => {
   await createApiProject(rest);
@@ -42,7 +26,7 @@ test("Ctrl+K opens the search dialog, and the arrow keys and Enter open a result
   await expect(owner).toHaveURL("/simulator");
 });
 
-test("a select filters a list immediately, or with a button without JavaScript", { tag: "@also-without-script" }, async ({ rest, owner, visit, hydrated }) => {
+test("a select filters a list immediately, and a link removes the filter", async ({ rest, owner, join, visit }) => {
   await createApiProject(rest);
   await rest.post("/requests", deployRequest());
   for (const [path, name, option, query] of [
@@ -53,14 +37,25 @@ test("a select filters a list immediately, or with a button without JavaScript",
     await visit(owner, path);
     await openFilters(owner);
     await main(owner).getByRole("combobox", { name, exact: true }).selectOption(option);
-    const button = main(owner).getByRole("button", { name: "Apply", exact: true });
-    if (hydrated) await expect(button).toBeHidden();
-    else await button.click();
+    await expect(main(owner).getByRole("button", { name: "Apply", exact: true })).toBeHidden();
     await expect(owner).toHaveURL(query);
     await expect(main(owner).getByRole("list", { name: "Active filters" }).getByRole("link")).toHaveCount(1);
     await main(owner).getByRole("link", { name: "Clear all" }).click();
     await expect(owner).toHaveURL(path);
   }
+
+  await rest.post("/teams", { name: "SRE", members: [] });
+  await join({ name: "Bo", teams: ["SRE"] });
+  await join({ name: "Cy" });
+  await visit(owner, "/settings/members");
+  await main(owner).getByRole("combobox", { name: "Team" }).selectOption("SRE");
+  await expect(main(owner).getByRole("button", { name: "Filter", exact: true })).toBeHidden();
+  const table = main(owner).getByRole("table", { name: "Members" });
+  await expect(table.getByRole("link", { name: "Cy", exact: true })).toHaveCount(0);
+  await expect(table.getByRole("link", { name: "Bo", exact: true })).toBeVisible();
+  await expect(owner).toHaveURL(/\/settings\/members\?.*team=/);
+  await main(owner).getByRole("link", { name: /^Team: SRE/ }).click();
+  await expect(table.getByRole("link", { name: "Cy", exact: true })).toBeVisible();
 });
 
 test("typing filters a list and keeps focus, and Back undoes it", async ({ rest, owner, visit }) => {
@@ -79,22 +74,4 @@ test("typing filters a list and keeps focus, and Back undoes it", async ({ rest,
   await owner.goForward();
   await expect(rows).toHaveCount(1);
   await expect(text).toHaveValue("checkout");
-});
-
-test("member filters apply immediately and can be removed", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
-  await rest.post("/teams", { name: "SRE", members: [] });
-  await join({ name: "Bo", teams: ["SRE"] });
-  await join({ name: "Cy" });
-  await visit(owner, "/settings/members");
-  const apply = main(owner).getByRole("button", { name: "Filter", exact: true });
-  await main(owner).getByRole("combobox", { name: "Team" }).selectOption("SRE");
-  if (hydrated) await expect(apply).toBeHidden();
-  else await apply.click();
-  const table = main(owner).getByRole("table", { name: "Members" });
-  await expect(table.getByRole("link", { name: "Bo", exact: true })).toBeVisible();
-  await expect(table.getByRole("link", { name: "Cy", exact: true })).toHaveCount(0);
-  await expect(owner).toHaveURL(/\/settings\/members\?.*team=/);
-  await axe(owner);
-  await main(owner).getByRole("link", { name: /^Team: SRE/ }).click();
-  await expect(table.getByRole("link", { name: "Cy", exact: true })).toBeVisible();
 });

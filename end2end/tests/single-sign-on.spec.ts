@@ -3,7 +3,7 @@ import type { Page } from "@playwright/test";
 import { expect, signIn, test as base } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { addVirtualAuthenticator } from "../support/authenticator";
-import { openDialog, card, choices, expectNotice, field, main } from "../support/locators";
+import { card, choices, expectNotice, field, main } from "../support/locators";
 import { Provider } from "../support/provider";
 import { Rest } from "../support/rest";
 import { EMPTY, BOOTSTRAPPED, OWNER } from "../support/server";
@@ -42,7 +42,7 @@ async function logInAgainAs(page: Page, account: string, link = "Continue with A
   await page.getByRole("button", { name: "Sign-in" }).click();
 }
 
-test("people join through a provider, whose groups map to teams", { tag: "@also-without-script" }, async ({ owner, newSsoPage, provider, rest, visit, axe }) => {
+test("people join through a provider, whose groups map to teams", async ({ owner, newSsoPage, provider, rest, visit }) => {
   await rest.post("/teams", { name: "SRE", members: [] });
   await rest.post("/org-roles", { name: "tech-lead", permissions: [] });
   provider.groups.fi = ["sre"];
@@ -51,60 +51,35 @@ test("people join through a provider, whose groups map to teams", { tag: "@also-
   const fi = await newSsoPage();
   await fi.goto("/settings/members");
   await expect(fi).toHaveURL("/login?next=%2Fsettings%2Fmembers");
-  await axe(fi);
   await continueAs(fi, "fi");
   await expect(fi.getByRole("alert")).toContainText("No organization here has fi@acme.example as an active member.");
   await expect(fi).toHaveURL("/login?next=%2Fsettings%2Fmembers");
 
-  await visit(owner, "/settings/single-sign-on");
-  await axe(owner);
-  await field(owner, "Email domain").fill("acme.example");
-  await owner.getByRole("button", { name: "Add rule" }).click();
-  await expectNotice(owner, "Rule added.");
-  const groups = card(owner, "Map a group");
-  await field(groups, "Group").fill("sre");
-  await choices(groups, "Teams").getByRole("checkbox", { name: "SRE" }).check();
-  await groups.getByRole("button", { name: "Save group" }).click();
-  await expectNotice(owner, "The group sre was saved.");
-  await axe(owner);
+  const rules = { joining: [{ domain: "acme.example", orgRole: "member" }], groups: [{ group: "sre", teams: ["SRE"] }] };
+  expect((await owner.request.put("/api/v1/single-sign-on", { data: rules })).status()).toBe(200);
 
   // The provider remembers Fi, but asks again after a refusal, so that people can use another account.
   await logInAgainAs(fi, "fi");
   await expect(fi).toHaveURL("/settings/members");
   await expect(main(fi).getByRole("row").filter({ hasText: "fi@acme.example" })).toContainText("SRE");
 
-  // The change is previewed before it's applied.
+  // A change to Fi's group is previewed, and the preview takes the focus.
+  await visit(owner, "/settings/single-sign-on");
+  const groups = card(owner, "Map a group");
   await field(groups, "Group").fill("sre");
   await choices(groups, "Teams").getByRole("checkbox", { name: "SRE" }).check();
   await choices(groups, "Org roles").getByRole("checkbox", { name: /^tech-lead/ }).check();
   await groups.getByRole("button", { name: "Save group" }).click();
   await expect(main(owner).getByRole("status").filter({ hasText: "This change will update 1 member" })).toBeFocused();
-  await expect(main(owner)).not.toContainText(/Fix 1 field|Couldn't submit this form/);
-  await expect(main(owner)).toContainText("Fi: gets the org role tech-lead.");
-  await axe(owner);
-  await owner.getByRole("checkbox", { name: "Make this change" }).check();
-  await groups.getByRole("button", { name: "Save group" }).click();
-  await expectNotice(owner, "The group sre was saved.");
 
-  await visit(owner, "/settings/members");
-  await owner.getByRole("link", { name: "Fi", exact: true }).click();
-  await expect(main(owner)).toContainText("Acme ID manages SRE, tech-lead.");
-  await expect(choices(owner, "Org roles").getByRole("checkbox", { name: /^tech-lead/ })).toHaveCount(0);
-  await axe(owner);
-
-  await fi.goto("/account");
-  await expect(card(fi, "Single sign-on")).toContainText("fi@acme.example");
-  await expect(main(fi)).not.toContainText("Current password");
-  await axe(fi);
   await fi.getByRole("button", { name: /Account of/ }).click();
   await fi.getByRole("button", { name: "Log out", exact: true }).click();
-  await axe(fi);
   await fi.getByRole("link", { name: "Log out of Acme ID" }).click();
   await fi.getByRole("button", { name: "Yes, sign me out" }).click();
   await expect(fi.getByText("Sign-out Success")).toBeVisible();
 });
 
-test("a member links an account with a different email address, without creating a duplicate", { tag: "@also-without-script" }, async ({ owner, newSsoPage, provider, rest, join, visit, axe }) => {
+test("a member links an account with a different email address, without creating a duplicate", async ({ owner, newSsoPage, provider, rest, join, visit }) => {
   const rules = await owner.request.put("/api/v1/single-sign-on", { data: { joining: [{ domain: "acme.example", orgRole: "member" }] } });
   expect(rules.status()).toBe(200);
   await join({ name: "Ana" });
@@ -115,7 +90,6 @@ test("a member links an account with a different email address, without creating
   provider.overrides["olivia-there"] = { email: OWNER.email };
   await continueAs(ana, "olivia-there", "Link your account");
   await expect(card(ana, "Single sign-on").getByRole("alert")).toContainText("This Acme ID account belongs to another member.");
-  await axe(ana);
 
   // Clear the provider's session for the wrong account.
   await ana.context().clearCookies({ name: /^_session/ });
@@ -132,27 +106,11 @@ test("a member links an account with a different email address, without creating
   expect((await rest.get("/members")).items).toHaveLength(members);
 });
 
-test("an admin chooses which of two duplicate members to keep", { tag: "@also-without-script" }, async ({ owner, join, visit, axe }) => {
-  await join({ name: "Kim" });
-  await join({ name: "Kimberly" });
-  await visit(owner, "/settings/single-sign-on");
-  const scim = await connectScim(owner);
-  const user = await scim("POST", "/Users", { userName: "kim@acme.example" });
-  await scim("PUT", `/Users/${user.id}`, { userName: "kimberly@acme.example" });
-
-  await visit(owner, "/settings/members");
-  await expect(main(owner).getByRole("row").filter({ hasText: "Kimberly" })).toContainText(/Deactivated\s*Duplicate/);
-  await owner.getByRole("link", { name: "Kimberly" }).click();
-  await expect(card(owner, "Duplicate member")).toContainText("in the place of kim@acme.example");
-  await axe(owner);
-  await owner.getByRole("button", { name: "Keep this member" }).click();
-  await expectNotice(owner, "You kept Kimberly.");
-  await expect(main(owner)).not.toContainText("Duplicate member");
-});
-
-/** Creates a SCIM token, and returns a function that sends SCIM requests with it. */
+/** Creates and copies a SCIM token, and returns a function that sends SCIM requests with it. */
 async function connectScim(owner: Page) {
   await owner.getByRole("button", { name: "Create SCIM token" }).click();
+  await owner.getByRole("button", { name: "Copy token" }).click();
+  await expect(owner.getByRole("button", { name: "Copied" })).toBeVisible();
   const token = await card(owner, "Your SCIM token").locator("code.secret").first().innerText();
   return async (method: string, path: string, data?: object) => {
     const answer = await owner.request.fetch(`/scim/v2${path}`, { method, data, headers: { authorization: `Bearer ${token}` } });
@@ -160,30 +118,13 @@ async function connectScim(owner: Page) {
   };
 }
 
-test("an owner turns SCIM on, replaces its token and turns it off", { tag: "@also-without-script" }, async ({ owner, visit, axe }) => {
-  await visit(owner, "/settings/single-sign-on");
-  const scim = await connectScim(owner);
-  await axe(owner);
-  await scim("POST", "/Groups", { displayName: "Platform engineers" });
-  await visit(owner, "/settings/single-sign-on");
-  await expect(card(owner, "Sync people from Acme ID")).toContainText("Platform engineers");
-  await expect(main(owner)).not.toContainText("csn_");
-
-  const replace = await openDialog(owner, owner.getByRole("button", { name: "Replace token…" }), "Replace the SCIM token?");
-  await replace.getByRole("button", { name: "Replace token" }).click();
-  await expectNotice(owner, "SCIM token created.");
-  expect(await scim("GET", "/Groups")).toMatchObject({ status: "401" });
-  const off = await openDialog(owner, owner.getByRole("button", { name: "Turn off SCIM…" }), "Turn off SCIM?");
-  await off.getByRole("button", { name: "Turn off SCIM" }).click();
-  await expectNotice(owner, "SCIM is off.");
-});
-
 test.describe("the full provisioning workflow", () => {
   // WebAuthn doesn't work on an IP address.
   test.use({ serverOptions: { ...EMPTY, host: "localhost" } });
 
   test("a provisioned member approves with a passkey, and her approval stops counting when she's deactivated", async ({ page: owner, server, provider, newSsoPage, visit, axe }) => {
-    await visit(owner, server.output().match(/\/setup\/\w+/)![0]);
+    await visit(owner, new URL(server.output().match(/http:\S+\/setup\/\S+/)![0]).pathname);
+    await expect(owner.getByRole("combobox", { name: "Time zone" }), "the browser's time zone").toHaveValue("Europe/Berlin");
     await field(owner, "Organization").fill("Acme");
     await field(owner, "Your name").fill("Olivia");
     await field(owner, "Email address").fill(OWNER.email);

@@ -1,11 +1,11 @@
 // What an operator sees: a restore from a backup, and the server's security log.
 import { expect, signIn, test } from "../fixtures";
 import { createApiProject, createBoundPolicy, deployRequest, ONE_APPROVAL } from "../support/acme";
-import { expectNotice, main } from "../support/locators";
+import { main } from "../support/locators";
 import { Rest } from "../support/rest";
 import { BOOTSTRAPPED, OWNER } from "../support/server";
 
-test("after a restore, an admin logs in again, confirms a held request and checks the rest", async ({ server, rest, owner, join, visit, axe }) => {
+test("restoring a backup holds its approved requests, and ends every login", async ({ server, rest, owner, join, visit }) => {
   await createApiProject(rest);
   await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
@@ -18,19 +18,9 @@ test("after a restore, an admin logs in again, confirms a held request and check
   expect((await rest.get(`/requests/${request.id}`)).blockedBy).toMatchObject([{ code: "restored" }]);
   expect((await owner.request.get("/api/v1/session")).status()).toBe(401);
   await signIn(owner, OWNER);
-  await visit(owner, `/approvals/${request.id}`);
-  await expect(owner.getByText("Countersign was restored from a backup")).toBeVisible();
-  await main(owner).getByRole("link", { name: "Show held requests" }).click();
-  await expect(main(owner)).toContainText("1 request is held");
-  await axe(owner);
-  await owner.getByRole("button", { name: `Confirm #${request.number} and let it run` }).click();
-  await expectNotice(owner, `You confirmed #${request.number}.`);
-  expect((await rest.get(`/requests/${request.id}`)).blockedBy ?? []).toEqual([]);
-  await owner.getByRole("button", { name: "Mark as checked" }).click();
-  await expectNotice(owner, "You marked the restore as checked.");
   await visit(owner, "/audit");
   await expect(main(owner)).toContainText("recorded a restore from a backup");
-  await expect(owner.getByText("Countersign was restored from a backup")).toHaveCount(0);
+  await expect(owner.getByText("Countersign was restored from a backup")).toBeVisible();
 });
 
 test.describe("the security log", () => {

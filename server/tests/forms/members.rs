@@ -1,0 +1,127 @@
+//! Settings for members, teams and org roles.
+
+use serde_json::json;
+
+use super::acme::{Installation, acme, deployment, merged, one_approval};
+use super::steps::open_request;
+
+async fn count_inactive_members(acme: &Installation) -> usize {
+    let members = acme.rest.get("/members").await;
+    members["items"].as_array().unwrap().iter().filter(|member| member["active"] == false).count()
+}
+
+#[tokio::test]
+async fn a_team_is_created_edited_and_deleted() {
+    let acme = acme().await;
+    acme.join("Ana").await;
+    let owner = acme.owner().await;
+    owner.open("/settings/teams").await;
+    owner.save_for_axe();
+    owner.follow("New team").await;
+    owner.fill("Name", "SRE");
+    owner.group("Members").check("Ana");
+    owner.press("Create team").await;
+    owner.assert_notice("The team SRE was created.");
+
+    owner.follow("SRE").await;
+    assert!(owner.group("Members").field("Ana").is_checked());
+    owner.fill("Name", "Reliability");
+    owner.group("Members").check("olivia");
+    owner.press("Save team").await;
+    owner.assert_notice("The team Reliability was saved.");
+    assert_eq!(owner.heading().text(), "Reliability");
+    assert!(owner.group("Members").field("olivia").is_checked());
+
+    owner.open_dialog("Delete team…", "Delete the team Reliability?").press("Delete team").await;
+    owner.main().assert_shows("No teams yet");
+}
+
+#[tokio::test]
+async fn an_org_role_grants_permissions_to_its_members_who_can_be_deactivated_and_reactivated() {
+    let acme = acme().await;
+    let ana = acme.join("Ana").await;
+    let owner = acme.owner().await;
+    owner.open("/settings/org-roles").await;
+    owner.follow("New org role").await;
+    owner.fill("Name", "tech-lead");
+    owner.group("Permissions").check("audit.read");
+    owner.save_for_axe();
+    owner.press("Create org role").await;
+    owner.assert_notice("The org role tech-lead was created.");
+
+    assert_eq!(ana.try_open("/audit").await, 403);
+    ana.save_for_axe();
+    owner.open("/settings/members").await;
+    owner.follow("Ana").await;
+    owner.fill("Name", "Ana Ruiz");
+    owner.group("Org roles").check("tech-lead");
+    owner.press("Save member").await;
+    owner.assert_notice("Ana Ruiz was saved.");
+    ana.open("/audit").await;
+    ana.main().assert_contains("Ana");
+
+    owner.follow("Deactivate member…").await;
+    owner.main().assert_shows("This change won't block any approvals");
+    owner.press("Deactivate member").await;
+    owner.assert_notice("Ana Ruiz was deactivated.");
+    ana.open("/approvals").await;
+    assert_eq!(ana.url().path(), "/login");
+    owner.press("Reactivate member").await;
+    owner.assert_notice("Ana Ruiz is active again.");
+    assert_eq!(count_inactive_members(&acme).await, 0);
+
+    // A role that a member holds can't be deleted.
+    owner.open("/settings/org-roles").await;
+    owner.follow("tech-lead").await;
+    owner.open_dialog("Delete org role…", "Delete the org role tech-lead?").press("Delete org role").await;
+    owner.find("[role=alert]").assert_shows("The org role wasn't deleted");
+}
+
+#[tokio::test]
+async fn an_org_role_is_edited_and_deleted() {
+    let acme = acme().await;
+    let role = acme.create("/org-roles", json!({ "name": "tech-lead", "permissions": [] })).await;
+    let owner = acme.owner().await;
+    owner.open(&format!("/settings/org-roles/{role}")).await;
+    owner.fill("Name", "compliance");
+    owner.group("Permissions").check("audit.read");
+    owner.press("Save org role").await;
+    owner.assert_notice("The org role compliance was saved.");
+    assert_eq!(acme.rest.get(&format!("/org-roles/{role}")).await["permissions"], json!(["audit.read"]));
+
+    owner.open_dialog("Delete org role…", "Delete the org role compliance?").press("Delete org role").await;
+    owner.assert_notice("The org role was deleted.");
+    owner.main().assert_lacks("compliance");
+}
+
+#[tokio::test]
+async fn a_change_that_makes_a_policy_unsatisfiable_shows_a_warning_and_needs_confirmation() {
+    let acme = acme().await;
+    acme.create_teams_and_role().await;
+    acme.join_as("Ana", &["member"], &["SRE"]).await;
+    acme.join("Bo").await;
+    let quorum = json!({ "minApprovals": 1, "requiredTeamIds": ["SRE"] });
+    acme.protect_production(merged(one_approval(), json!({ "name": "SRE gate", "quorum": quorum }))).await;
+    let request = open_request(&acme.rest, deployment()).await;
+
+    let owner = acme.owner().await;
+    owner.open("/settings/members").await;
+    owner.follow("Ana").await;
+    owner.group("Teams").uncheck("SRE");
+    owner.press("Save member").await;
+    owner.main().assert_shows("This change will block some approvals");
+    assert!(!owner.group("Teams").field("SRE").is_checked());
+    owner.save_for_axe();
+
+    owner.open(owner.url().path()).await;
+    owner.follow("Deactivate member…").await;
+    assert_eq!(owner.heading().text(), "Deactivate Ana?");
+    owner.main().assert_shows("This change will block some approvals");
+    owner.main().link("SRE gate").assert_shown();
+    assert_eq!(owner.main().link(&format!("#{} ", request.number)).attribute("href"), request.page);
+    owner.save_for_axe();
+    assert_eq!(count_inactive_members(&acme).await, 0);
+    owner.press("Deactivate anyway").await;
+    owner.assert_notice("Ana was deactivated.");
+    assert_eq!(count_inactive_members(&acme).await, 1);
+}

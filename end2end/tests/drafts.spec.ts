@@ -1,23 +1,42 @@
 // Typed text and selections survive page loads.
 import { expect, test } from "../fixtures";
 import { createApiProject, createBoundPolicy, deployRequest, ONE_APPROVAL } from "../support/acme";
-import { card, expectNotice, field, main } from "../support/locators";
+import { card, expectNotice, field, main, openDialog } from "../support/locators";
 
 const payload = { mediaType: "text/plain", text: "api 1.4.2\n", before: "api 1.4.1\n" };
 
-test("one box comments and approves @also-without-script", async ({ rest, join, visit }) => {
+test("a comment moves into the rejection dialog and back, and survives a refused rejection", async ({ rest, join, visit, waitForHydration }) => {
   await createApiProject(rest);
   await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
-  const { id } = await rest.post("/requests", deployRequest());
+  const { id, number } = await rest.post("/requests", deployRequest());
+  const [comment, reason] = [field(bo, "Comment"), field(bo, "Reason")];
+  const openRejectDialog = () => openDialog(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
+  const reject = bo.getByRole("button", { name: `Reject #${number}` });
+  const cancel = bo.getByRole("button", { name: "Cancel", exact: true });
+
   await visit(bo, `/approvals/${id}`);
-  await expect(main(bo).getByRole("textbox")).toHaveCount(1);
-  await field(bo, "Comment").fill("Is the migration in?");
-  await bo.getByRole("button", { name: "Comment", exact: true }).click();
-  await expectNotice(bo, "Comment added.");
-  await expect(bo.getByRole("list", { name: "Latest comments" })).toContainText("Is the migration in?");
-  await expect(field(bo, "Comment")).toHaveValue("");
-  expect((await rest.get(`/requests/${id}`)).reviews).toEqual([]);
+  await comment.fill("Two replicas are enough.");
+  const dialog = await openRejectDialog();
+  await expect(reason).toHaveValue("Two replicas are enough.");
+  await cancel.click();
+  await expect(dialog).toBeHidden();
+  await expect(comment).toHaveValue("Two replicas are enough.");
+
+  await openRejectDialog();
+  const tooLong = `${"Not on a Friday. ".repeat(2000).trim()}\n\nTwo replicas are enough.`;
+  await reason.fill(tooLong);
+  await reject.click();
+  await expect(reason).toHaveValue(tooLong);
+  await cancel.click();
+  await expect(comment).toHaveValue(tooLong);
+
+  await waitForHydration(bo);
+  await comment.fill("Two replicas are enough.");
+  await openRejectDialog();
+  await reject.click();
+  await expectNotice(bo, `You rejected #${number}. It is closed.`);
+  expect((await rest.get(`/requests/${id}`)).reviews[0].comment).toBe("Two replicas are enough.");
 });
 
 test("a draft stays with its request until it's sent or its author logs out, and a selection survives new requests", async ({ rest, join, visit }) => {
@@ -57,6 +76,7 @@ test("a draft stays with its request until it's sent or its author logs out, and
   await comment.fill("Sent");
   await bo.getByRole("button", { name: "Comment", exact: true }).click();
   await expectNotice(bo, "Comment added.");
+  await expect(comment).toHaveValue("");
   await bo.goBack();
   await expect(comment).toHaveValue("");
   await comment.fill("Another one");

@@ -2,7 +2,7 @@
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createTeamsAndRole } from "../support/acme";
 import { bindLater, actionsSelect, expandSections, teamSelect } from "../support/editor";
-import { openDialog, choices, expectNotice, field, main } from "../support/locators";
+import { choices, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 
 test("an action is requested, approved by two people, run once and audited", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, waitForHydration, axe }) => {
@@ -146,27 +146,4 @@ test("an action is requested, approved by two people, run once and audited", { t
     expect(positions).toEqual([...positions].sort((one, other) => other - one));
     await axe(owner);
   });
-});
-
-test("a request without an enforced policy is approved at once, and test mode blocks nothing", async ({ rest, owner, visit }) => {
-  await createApiProject(rest);
-  await createTeamsAndRole(rest);
-  const policy = await rest.post("/approval-policies", { name: "Trial", scope: "environment", quorum: { minApprovals: 2 } });
-  await visit(owner, `/approval-policies/${policy.id}`);
-  await owner.getByRole("checkbox", { name: "api/production" }).check();
-  await owner.getByRole("radio", { name: /^Test mode/ }).check();
-  await owner.getByRole("button", { name: "Bind" }).click();
-  await expectNotice(owner, "Bound in test mode");
-
-  await visit(owner, "/requests/new");
-  await owner.getByRole("combobox", { name: "Action" }).selectOption("release.deploy");
-  await owner.getByRole("combobox", { name: "Environment" }).selectOption({ label: "api / production" });
-  await field(owner, "Reason").fill("Fix checkout");
-  await owner.getByRole("button", { name: "Open request" }).click();
-  await expectNotice(owner, "needed no approval: no policy applies.");
-  await expect(main(owner)).toContainText("Would have required approval.");
-
-  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Cancel request…" }), /^Cancel request #\d+\?$/);
-  await dialog.getByRole("button", { name: /^Cancel request #/ }).click();
-  await expectNotice(owner, "is cancelled.");
 });

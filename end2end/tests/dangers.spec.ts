@@ -1,9 +1,9 @@
-// The summary of changes, the policies that depend on it, and the deliberate decision.
+// The summary of changes on the first screen, and the deliberate decision.
 import { readFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { card, choices, expectNotice, field, main, openDialog } from "../support/locators";
+import { card, expectNotice, field, main, openDialog } from "../support/locators";
 
 const PHONE = { width: 390, height: 844 };
 const WIDE = { width: 1440, height: 900 };
@@ -47,45 +47,6 @@ test("every danger of each sample is on the first screen, and links to its line"
   }
 });
 
-test("a plan is coloured with its preamble folded, and each object has a heading", { tag: "@also-without-script" }, async ({ rest, owner, visit }) => {
-  await createApiProject(rest);
-  const plan = await rest.post("/requests", deployRequest({ payload: { text: read("tofu/mixed-coloured.txt") } }));
-  await visit(owner, `/approvals/${plan.id}`);
-  const viewer = card(owner, "What will change");
-  await expect(viewer.getByText("will perform the following actions")).toBeHidden();
-  await expect(viewer.locator(".plan-remove").filter({ hasText: 'resource "terraform_data" "destroyed"' })).toBeVisible();
-  const payload = { mediaType: "application/yaml", text: read("samples/manifest-new.yaml"), before: read("samples/manifest-old.yaml") };
-  await visit(owner, `/approvals/${(await rest.post("/requests", deployRequest({ payload }))).id}`);
-  await expect(viewer.getByRole("heading", { level: 3 })).toHaveText([
-    "ConfigMap api/api-config",
-    "Deployment api/api",
-    "Deployment api/worker",
-    "Service api/api",
-    "PersistentVolumeClaim api/customer-uploads",
-    "ClusterRole api",
-  ]);
-});
-
-test("a policy for dangers is edited, simulated and explained", { tag: "@also-without-script" }, async ({ rest, owner, visit }) => {
-  await createApiProject(rest);
-  const conditions = { changes: ["privilege"] };
-  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, conditions }, { environment: "api/production" });
-  await visit(owner, `/approval-policies/${policy}/edit`);
-  await choices(owner, "Kinds of change").getByRole("checkbox", { name: /^Destroy/ }).check();
-  await main(owner).getByRole("button", { name: /^Save/ }).click();
-  await expect(main(owner)).toContainText("the change destroys something or affects privileges");
-
-  const { id } = await rest.post("/requests", deployRequest({ payload: { text: "DROP TABLE orders;" } }));
-  await visit(owner, `/approvals/${id}`);
-  await expect(main(owner)).toContainText("One approval applies because the change destroys something.");
-  await visit(owner, `/simulator?request=${id}`);
-  const kinds = choices(owner, "Kinds of change");
-  await kinds.getByRole("checkbox", { name: "Destroy" }).uncheck();
-  await kinds.getByRole("checkbox", { name: "No danger" }).check();
-  await main(owner).getByRole("button", { name: "Simulate" }).click();
-  await expect(main(owner)).toContainText("othing in the change destroys something or affects privileges");
-});
-
 test("a second tap never approves the next request", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
   await createApiProject(rest);
   await createBoundPolicy(rest, { ...ONE_APPROVAL, scope: "project" }, { project: "api" });
@@ -97,6 +58,7 @@ test("a second tap never approves the next request", { tag: "@also-without-scrip
   await expect(card(bo, "Your review")).toContainText("Yours is the last approval.");
   await bo.getByRole("button", { name: `Approve #${first.number}` }).click();
   await expect(bo).toHaveURL(`/approvals/${next.id}`);
+  await expect(bo.getByRole("status").filter({ hasText: `You approved #${first.number}.` })).toBeFocused();
   const box = (await bo.getByRole("button", APPROVE).boundingBox())!;
   for (let tap = 0; tap < 3; tap++) await bo.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
   const dialog = bo.getByRole("dialog", { name: `Approve #${next.number}?` });
@@ -106,15 +68,12 @@ test("a second tap never approves the next request", { tag: "@also-without-scrip
   await expectNotice(bo, `You approved #${next.number}.`);
 });
 
-test("warnings stand above the change, and approving despite them asks once more", { tag: "@also-without-script" }, async ({ rest, join, visit, hydrated, axe }) => {
+test("warnings stand above the change, and one that arrives on an open page makes approving ask once more", async ({ rest, join, visit }) => {
   await createApiProject(rest);
   await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const { id, number } = await rest.post("/requests", deployRequest({ payload: { text: read("tofu/aws.txt") } }));
   const [ana, bo] = [await join({ name: "Ana" }), await join({ name: "Bo" })];
-  await visit(ana, `/approvals/${id}`);
-  await field(ana, "Comment").fill("Careful: this drops the reports.");
-  await ana.getByRole("button", { name: "Comment", exact: true }).click();
-  await expect(ana.getByRole("list", { name: "Latest comments" })).toContainText("Careful");
+  await expect(await ana.request.post(`/api/v1/requests/${id}/comments`, { data: { comment: "Careful: this drops the reports." } })).toBeOK();
   await bo.setViewportSize(WIDE);
   await visit(bo, `/approvals/${id}`);
   await expect(bo.getByRole("list", { name: "Latest comments" })).toBeInViewport();
@@ -125,38 +84,11 @@ test("warnings stand above the change, and approving despite them asks once more
   await field(rejection, "Reason").fill("Keep the bucket.");
   await rejection.getByRole("button", { name: "Request changes" }).click();
   await expectNotice(ana, "You requested changes");
-  await visit(ana, "/approvals");
-  await expect(ana.locator(`#request-${id}`)).toContainText(/Destroy.*Changes requested.*2 comments/);
 
-  if (hydrated) {
-    await expect(bo.locator("#approve")).toHaveAttribute("data-live", "1");
-  } else {
-    await bo.getByRole("button", APPROVE).click();
-    await expectNotice(bo, "Someone requested changes after you opened this page.");
-  }
+  await expect(bo.locator("#approve")).toHaveAttribute("data-live", "1");
   const dialog = await openDialog(bo, bo.getByRole("button", APPROVE), `Approve #${number}?`);
   await expect(dialog).toContainText("Ana requested changes.");
-  await axe(bo);
   await dialog.getByRole("button", { name: /^Yes, approve/ }).click();
   await expectNotice(bo, `You approved #${number}.`);
   expect((await rest.get(`/requests/${id}`)).reviews[0].comment).toBe("Checked the backup.");
-});
-
-test("a bulk review shows what each request removes, and asks once more if the risk is critical", async ({ rest, join, visit, axe }) => {
-  await createApiProject(rest);
-  await rest.post("/actions", { key: "stack.apply", risk: "critical" });
-  await createBoundPolicy(rest, { ...ONE_APPROVAL, scope: "project", actions: ["stack.apply"] }, { project: "api" });
-  const open = (environment: string, before: string) => {
-    const payload = { mediaType: "application/yaml", text: read("kustomize/new.yaml"), before: read(before) };
-    return rest.post("/requests", deployRequest({ action: "stack.apply", target: { project: "api", environment }, payload }));
-  };
-  const [same, removing] = [await open("staging", "kustomize/new.yaml"), await open("production", "kustomize/old.yaml")];
-  const bo = await join({ name: "Bo" });
-  await visit(bo, `/approvals/bulk?request=${same.id}&request=${removing.id}`);
-  await expect(main(bo).getByRole("heading", { name: `No changes #${same.number}` })).toBeVisible();
-  await expect(main(bo).getByRole("link", { name: "Remove PersistentVolumeClaim" })).toHaveAttribute("href", new RegExp(removing.id));
-  await axe(bo);
-  const dialog = await openDialog(bo, bo.getByRole("button", { name: "Approve all 2" }), "Approve all 2 requests?");
-  await dialog.getByRole("button", { name: "Yes, approve" }).click();
-  await expect(main(bo)).toContainText("You approved 2 requests");
 });

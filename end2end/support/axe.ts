@@ -10,22 +10,22 @@ const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-pra
 const passedStyles = new Set<string>();
 
 /** Runs all rules on a page. The themes differ only in colors, so only the contrast is checked in both. */
-export async function expectAccessible(page: Page) {
+export async function expectAccessible(page: Page, name = page.url()) {
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(AXE);
   const stickyBars = await page.evaluateHandle(unstickBottomBars);
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-    if (colorScheme === "light") expectNoViolations(page, await page.evaluate(runRulesExceptContrast, RULES), colorScheme);
+    if (colorScheme === "light") expectNoViolations(name, await page.evaluate(runRulesExceptContrast, RULES), colorScheme);
     const { violations, passed } = await page.evaluate(checkContrastOfNewStyles, [...passedStyles]);
-    expectNoViolations(page, violations, colorScheme);
+    expectNoViolations(name, violations, colorScheme);
     for (const style of passed) passedStyles.add(style);
   }
   await stickyBars.evaluate((bars) => bars.forEach((bar) => bar.style.removeProperty("position")));
 }
 
-function expectNoViolations(page: Page, violations: Result[], theme: string) {
+function expectNoViolations(name: string, violations: Result[], theme: string) {
   const found = violations.map(({ id, help, nodes }) => `${id}: ${help}\n${nodes.map((node) => `  ${node.target} ${node.failureSummary}`).join("\n")}`);
-  expect(found, `axe, ${theme}, ${page.url()}`).toEqual([]);
+  expect.soft(found, `axe, ${theme}, ${name}`).toEqual([]);
 }
 
 // The functions below run in the page.

@@ -8,7 +8,7 @@ const psql = process.env.PSQL ?? "psql";
 /** Creates a migrated database, and returns its URL. */
 export function createPostgresDatabase(): string {
   const server = process.env.POSTGRES_URL;
-  if (!server) throw new Error("POSTGRES_URL is not set; run the tests through script/test e2e");
+  if (!server) throw new Error("POSTGRES_URL is not set; run the tests through script/test postgres");
   const name = `test_${randomUUID().replaceAll("-", "")}`;
   execFileSync(psql, ["--quiet", `${server}/postgres`, "--command", `CREATE DATABASE ${name} TEMPLATE migrated`]);
   return `${server}/${name}`;

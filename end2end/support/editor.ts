@@ -13,7 +13,7 @@ export async function expandSections(page: Page, ...sections: Section[]) {
   }
 }
 
-export const bindingSelect = (page: Page) => page.getByRole("combobox", { name: "Where it applies" });
+const bindingSelect = (page: Page) => page.getByRole("combobox", { name: "Where it applies" });
 
 export const actionsSelect = (page: Page) => page.getByRole("combobox", { name: "What it protects" });
 

@@ -26,18 +26,6 @@ export async function openDialog(page: Page, button: Locator, title: string | Re
   return dialog;
 }
 
-/** Expands a card of the request page, such as Policies, Activity or Details. */
-export async function expandCard(page: Page, title: string) {
-  const details = card(page, title);
-  if ((await details.getAttribute("open")) === null) await details.locator("summary").first().click();
-}
-
-/** Approves the displayed request where the page asks once more, as it does for a critical risk. */
-export async function approveAndConfirm(page: Page) {
-  const dialog = await openDialog(page, main(page).getByRole("button", { name: /^Approve #/ }), /^Approve #/);
-  await dialog.getByRole("button", { name: /^Yes, approve/ }).click();
-}
-
 /** Rejects the displayed request or requests with a reason. */
 export async function reject(page: Page, reason: string) {
   const dialog = await openDialog(page, main(page).getByRole("button", { name: /^Reject.*…$/ }), /^Reject /);

@@ -18,7 +18,7 @@ export const test = base.extend<{ mailbox: string }>({
 });
 
 /** Reads all emails in a folder, removing quoted-printable soft line breaks. */
-export async function readMails(folder: string): Promise<string[]> {
+async function readMails(folder: string): Promise<string[]> {
   const names = (await readdir(folder)).filter((name) => name.endsWith(".eml"));
   const texts = await Promise.all(names.map((name) => readFile(path(folder, name), "utf8")));
   return texts.map((text) => text.replace(/=\r?\n/g, ""));

@@ -1,7 +1,9 @@
-// Checks every page of the demo organization for structure, accessibility and overflow.
-import { readFileSync } from "node:fs";
+// Checks every page of the demo organization for structure, accessibility and overflow, and the pages that form tests saved.
+import { readFileSync, readdirSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { expect, signIn, test as base } from "../fixtures";
+import { expectAccessible } from "../support/axe";
+import { openStaticTab, showHtml } from "../support/static-tab";
 
 const test = base.extend({ server: async ({ demo }, use) => use(demo) });
 
@@ -174,31 +176,75 @@ function expectHeadings(path: string, html: string) {
   expect.soft(html.match(/<h1[\s>]/g), `${path}: one h1`).toHaveLength(1);
 }
 
+/** Returns whether a page's content has an island or a custom element. */
+const isScripted = (html: string) => /<main[^]*<[a-z]+-[a-z-]+[\s>][^]*<\/main>/.test(html);
+
 for (const [area, addresses] of Object.entries(AREAS)) {
-  test(`${area}: every page has a title and heading, is accessible and fits a phone`, async ({ page, newPage, visit, axe }) => {
+  test(`${area}: every page has a title and heading, is accessible and fits a phone`, async ({ page, newPage, visit }) => {
     test.slow();
+    const staticTab = await openStaticTab(await newPage());
     const scriptless = await newPage({ javaScriptEnabled: false, viewport: PHONE });
     for (const one of [page, scriptless]) await signInAs(one, "olivia");
     for (const path of await addresses(page)) {
       await test.step(path, async () => {
-        await page.setViewportSize(PHONE);
-        await visit(page, path);
-        await expect.soft(page.getByRole("heading", { level: 1 }), `${path}: one h1`).toHaveCount(1);
-        expect.soft(await page.title(), `${path}: its title`).not.toBe("");
-        expect.soft(await horizontalOverflow(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
+        const response = await page.request.get(path);
+        expect(response.status(), path).toBe(200);
+        const html = await response.text();
+        const tab = isScripted(html) ? page : staticTab;
+        await tab.setViewportSize(PHONE);
+        if (tab === staticTab) await showHtml(tab, html);
+        else await visit(tab, path);
+        await expect.soft(tab.getByRole("heading", { level: 1 }), `${path}: one h1`).toHaveCount(1);
+        expect.soft(await tab.title(), `${path}: its title`).not.toBe("");
+        expect.soft(await horizontalOverflow(tab), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
         // Make the viewport as tall as the page, so that sticky bottom bars cover nothing.
-        await page.setViewportSize({ ...PHONE, height: Math.max(PHONE.height, await page.evaluate(() => document.documentElement.scrollHeight)) });
-        await axe(page);
+        await tab.setViewportSize({ ...PHONE, height: Math.max(PHONE.height, await tab.evaluate(() => document.documentElement.scrollHeight)) });
+        await expectAccessible(tab, path);
 
         // Only islands and custom elements differ without JavaScript.
-        const differs = await page.locator("main *").evaluateAll((all) => all.some(({ localName }) => localName.includes("-")));
-        if (!differs) return;
+        if (tab === staticTab) return;
         expect((await scriptless.goto(path))?.status(), `${path} without JavaScript`).toBe(200);
         await expect.soft(scriptless.getByRole("heading", { level: 1 }), `${path} without JavaScript: one h1`).toHaveCount(1);
         expect.soft(await horizontalOverflow(scriptless), `${path} without JavaScript: pixels beyond the right edge`).toBeLessThanOrEqual(0);
       });
     }
   });
+}
+
+/** Shows each page that server/tests/forms saved for this kind of check. */
+async function forEachSavedPage(tab: Page, kind: "axe" | "click", check: (file: string) => Promise<void>) {
+  const folder = process.env.TEST_RECORDS ?? "";
+  const files = readdirSync(folder).filter((file) => file.endsWith(`.${kind}.html`));
+  expect(files.length).toBeGreaterThan(0);
+  test.setTimeout(test.info().timeout + files.length * 10_000);
+  await openStaticTab(tab);
+  for (const file of files) {
+    await test.step(file, async () => {
+      await showHtml(tab, readFileSync(`${folder}/${file}`, "utf8"));
+      await check(file);
+    });
+  }
+}
+
+test("the pages that form tests saved are accessible", async ({ page }) => {
+  await forEachSavedPage(page, "axe", (file) => expectAccessible(page, file));
+});
+
+test("no style hides or covers what form tests clicked", async ({ newPage }) => {
+  const tab = await newPage({ javaScriptEnabled: false });
+  await forEachSavedPage(tab, "click", async (file) => {
+    expect.soft(await tab.evaluate(findObstacle), file).toBeUndefined();
+  });
+});
+
+/** Says why a click on the marked element wouldn't reach it. Runs in the page. */
+function findObstacle(): string | undefined {
+  const target = document.querySelector("[data-clicked]");
+  target?.scrollIntoView({ block: "center", inline: "center", behavior: "instant" });
+  const box = target?.getClientRects()[0];
+  if (!box) return `"${target?.textContent}" is hidden`;
+  const onTop = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+  return target.contains(onTop) ? undefined : `"${target.textContent}" is covered by ${onTop?.outerHTML.slice(0, 200)}`;
 }
 
 // The owner sees the most. Other members differ only in which pages are forbidden and which requests they can decide.

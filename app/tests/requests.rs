@@ -443,19 +443,22 @@ fn link_to_a_line_reveals_it_on_a_later_page_or_in_folded_or_omitted_lines() {
 
 #[test]
 fn large_payloads_give_bounded_pages_and_lose_no_characters() {
-    const MAX_PAYLOAD_BYTES: usize = 1024 * 1024;
-    let keys: String = (0..50_000).map(|key| format!("\"key {key}\":{key},")).collect();
+    // Twice the bytes of a part, and far beyond the limits for rows, depth and highlighting.
+    const LARGE: usize = 128 * 1024;
+    // Too many lines to diff, or too many bytes for a page even without markup.
+    const HUGE: usize = 1024 * 1024;
+    let keys: String = (0..10_000).map(|key| format!("\"key {key}\":{key},")).collect();
     let hostile: Vec<(&str, String)> = vec![
-        ("application/json", format!("{{{}\"end\":0}}", &keys[..keys.len()])),
-        ("application/json", "[".repeat(MAX_PAYLOAD_BYTES)),
-        ("application/json", format!("[{}0]", "1,".repeat(MAX_PAYLOAD_BYTES / 2 - 2))),
-        ("application/yaml", "- ".repeat(MAX_PAYLOAD_BYTES / 2)),
-        ("application/yaml", "a: {".repeat(MAX_PAYLOAD_BYTES / 4)),
-        ("application/yaml", (0..3_000).map(|level| format!("{}a:\n", " ".repeat(level))).collect()),
-        ("text/plain", "\u{202e}".repeat(MAX_PAYLOAD_BYTES / 3)),
-        ("text/plain", "<".repeat(MAX_PAYLOAD_BYTES)),
-        ("text/plain", "\n".repeat(MAX_PAYLOAD_BYTES)),
-        ("text/x-diff", format!("@@ -1,{0} +1,0 @@\n{1}", MAX_PAYLOAD_BYTES / 3, "-a\n".repeat(MAX_PAYLOAD_BYTES / 3))),
+        ("application/json", format!("{{{keys}\"end\":0}}")),
+        ("application/json", "[".repeat(LARGE)),
+        ("application/json", format!("[{}0]", "1,".repeat(LARGE / 2))),
+        ("application/yaml", "- ".repeat(LARGE / 2)),
+        ("application/yaml", "a: {".repeat(LARGE / 4)),
+        ("application/yaml", (0..600).map(|level| format!("{}a:\n", " ".repeat(level))).collect()),
+        ("text/plain", "\u{202e}".repeat(LARGE / 3)),
+        ("text/plain", "<".repeat(HUGE)),
+        ("text/plain", "\n".repeat(HUGE)),
+        ("text/x-diff", format!("@@ -1,{0} +1,0 @@\n{1}", LARGE / 3, "-a\n".repeat(LARGE / 3))),
     ];
     let check = |media_type: &str, content: String| {
         let label = format!("{media_type} {:?}", content.chars().take(8).collect::<String>());

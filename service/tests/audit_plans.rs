@@ -1,7 +1,7 @@
 //! Query plans of the audit timeline. Each page is read from an index in page order, so neither database scans or sorts
 //! the whole log.
 
-use crate::support::{SampleOrganization, World, world_with_cast};
+use crate::support::{SampleOrganization, World, WorldTemplate, world_with_cast};
 use crate::timeline::Timeline;
 use chrono::TimeDelta;
 use governance::event::EventKind;
@@ -16,6 +16,11 @@ use service::store::log::Cursor;
 use service::store::log::search::{EventCriteria, ScanBounds, select, select_within};
 
 async fn world_with_large_log() -> (World, SampleOrganization) {
+    static TEMPLATE: WorldTemplate<SampleOrganization> = WorldTemplate::new();
+    TEMPLATE.copy(create_large_log()).await
+}
+
+async fn create_large_log() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let members = [cast.el.member, cast.ana.member, cast.bo.member, cast.cy.member];
     let staging = Target { project: Some(cast.api), environment: Some(cast.staging), cluster: None };

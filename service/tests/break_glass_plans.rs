@@ -1,7 +1,7 @@
 //! Query plans of the break-glass session lists: loading a page uses an index, without a full scan or sort.
 
 use crate::inbox_plans::{has_sort_step, has_table_scan, query_plan};
-use crate::support::{SampleOrganization, World, world_with_cast};
+use crate::support::{SampleOrganization, World, WorldTemplate, world_with_cast};
 use crate::timeline::Timeline;
 use chrono::TimeDelta;
 use governance::ids::BreakGlassSessionId;
@@ -22,8 +22,13 @@ const RARE_SESSION_PERIOD: usize = 500;
 /// Rows per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
 const INSERT_BATCH_SIZE: usize = 1_000;
 
-/// Creates 10,000 sessions, an hour apart, and an audit log in which some of them bypassed approvals.
 async fn world_with_many_sessions() -> (World, SampleOrganization) {
+    static TEMPLATE: WorldTemplate<SampleOrganization> = WorldTemplate::new();
+    TEMPLATE.copy(create_many_sessions()).await
+}
+
+/// Creates 10,000 sessions, an hour apart, and an audit log in which some of them bypassed approvals.
+async fn create_many_sessions() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
     let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };

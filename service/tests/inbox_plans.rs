@@ -1,7 +1,7 @@
 //! Query plans of the inbox: loading a page never scans a whole table, however many requests there are.
 
 use crate::history::History;
-use crate::support::{SampleOrganization, World, world_with_cast};
+use crate::support::{SampleOrganization, World, WorldTemplate, world_with_cast};
 use chrono::TimeDelta;
 use governance::policy::{Mode, Policy, PolicyMatch};
 use governance::request::{STALE_AFTER, StateName};
@@ -19,8 +19,14 @@ use service::store::superseding::select_superseded;
 use service::store::{Store, Tx, facts, insights};
 use uuid::Uuid;
 
-/// Creates 10,000 requests, of which 500 are pending.
 async fn world_with_many_requests() -> (World, SampleOrganization, Policy) {
+    static TEMPLATE: WorldTemplate<(SampleOrganization, Policy)> = WorldTemplate::new();
+    let (world, (cast, policy)) = TEMPLATE.copy(create_many_requests()).await;
+    (world, cast, policy)
+}
+
+/// Creates 10,000 requests, of which 500 are pending.
+async fn create_many_requests() -> (World, (SampleOrganization, Policy)) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
     let facts = facts::load(&world.system.store.read().await.unwrap(), cast.organization).await.unwrap();
@@ -42,7 +48,7 @@ async fn world_with_many_requests() -> (World, SampleOrganization, Policy) {
         tx.execute_unprepared("ANALYZE").await.unwrap();
     }
     tx.commit().await.unwrap();
-    (world, cast, frozen)
+    (world, (cast, frozen))
 }
 
 pub async fn query_plan(tx: &Tx, statement: Statement) -> Vec<String> {

@@ -74,22 +74,35 @@ pub struct SampleOrganization {
     pub eu_1: ClusterId,
 }
 
-/// Creates an installation with the sample organization.
-///
-/// That takes as long as most tests, so `script/test` gets copies of one database, which it deletes afterwards.
-pub async fn world_with_cast() -> (World, SampleOrganization) {
-    static ORIGINAL: OnceLock<(Database, SampleOrganization)> = OnceLock::new();
-    if database::template().is_none() {
-        return create_world_with_cast().await;
+/// An installation that is expensive to create, and what its tests need to know about it.
+pub struct WorldTemplate<T>(OnceLock<(Database, T)>);
+
+impl<T: Clone + Send> WorldTemplate<T> {
+    pub const fn new() -> Self {
+        Self(OnceLock::new())
     }
-    let (original, cast) = ORIGINAL.get_or_init(|| {
-        database::block_on_own_thread(async {
-            let (world, cast) = create_world_with_cast().await;
-            world.system.store.close().await.unwrap();
-            (world.database, cast)
-        })
-    });
-    (world_on(original.copy().await).await, cast.clone())
+
+    /// Returns a copy of the installation, and runs `create` only the first time. Without `script/test`, nothing would
+    /// delete the original, so each test creates its own.
+    pub async fn copy(&self, create: impl Future<Output = (World, T)> + Send) -> (World, T) {
+        if database::template().is_none() {
+            return create.await;
+        }
+        let (original, facts) = self.0.get_or_init(|| {
+            database::block_on_own_thread(async {
+                let (world, facts) = create.await;
+                world.system.store.close().await.unwrap();
+                (world.database, facts)
+            })
+        });
+        (world_on(original.copy().await).await, facts.clone())
+    }
+}
+
+/// Creates an installation with the sample organization.
+pub async fn world_with_cast() -> (World, SampleOrganization) {
+    static TEMPLATE: WorldTemplate<SampleOrganization> = WorldTemplate::new();
+    TEMPLATE.copy(Box::pin(create_world_with_cast())).await
 }
 
 async fn create_world_with_cast() -> (World, SampleOrganization) {

@@ -1,0 +1,36 @@
+// The README's example, as a reader would run it against the demo.
+import { readFileSync } from "node:fs";
+import { expect, signIn, test } from "../fixtures";
+import { expectNotice, main } from "../support/locators";
+import { Pipeline, expectExit, waitForRequestPath } from "../support/pipeline";
+import { Rest } from "../support/rest";
+import { DEMO } from "../support/server";
+
+test.use({ serverOptions: DEMO });
+
+test("the README's example runs from start to end", async ({ server, page, visit }) => {
+  const section = readFileSync("../README.md", "utf8").split("\n## ").find((text) => text.startsWith("Example")) ?? "";
+  const example = section.match(/```sh\n([^]*?)```/)?.[1] ?? "";
+  const approvers = section.match(/\w+@northwind\.example/g) ?? [];
+  await expect.poll(server.output).toContain("csn_");
+  const token = server.output().match(/csn_\S+/)?.[0] ?? "";
+
+  // The command is installed already.
+  const script = example.replace(/^cargo install .*/, "").replace("http://127.0.0.1:3000", server.url).replace("csn_…", token);
+  const pipeline = await Pipeline.create(server, "");
+  const running = pipeline.start(script);
+  const path = await waitForRequestPath(running);
+  for (const email of approvers) {
+    expect(running.output()).not.toContain("kind: Deployment");
+    await signIn(page, { email, password: "northwind-demo" });
+    await visit(page, path);
+    await expect(main(page)).toContainText("Deployment api");
+    await page.getByRole("button", { name: /^Approve #/ }).click();
+    await expectNotice(page, "You approved #");
+  }
+
+  await expectExit(running, 0, "kind: Deployment");
+  const request = await new Rest(server.url, token).get(path.replace("approvals", "requests"));
+  expect(request.state).toBe("succeeded");
+  await pipeline.close();
+});

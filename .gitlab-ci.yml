@@ -4,6 +4,8 @@ test:
   variables:
     # GitLab caches only what lies in the checkout.
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
+    # Saves time and disk space, because the runner keeps no build.
+    CARGO_INCREMENTAL: "0"
   cache:
     key:
       files: [script/lib/tools.sh]

@@ -1,4 +1,5 @@
 // Test fixtures: a server (usually one per test), and pages that fail the test on any script error or CSP violation.
+import { appendFileSync } from "node:fs";
 import { test as base, expect, type BrowserContext, type BrowserContextOptions, type Page } from "@playwright/test";
 import { expectAccessible } from "./support/axe";
 import { Rest } from "./support/rest";
@@ -63,6 +64,7 @@ export const test = base.extend<Fixtures, WorkerFixtures>({
 
   context: async ({ context, server }, use) => {
     const problems = collectPageProblems(context, server.url);
+    recordSubmittedForms(context);
     await use(context);
     expect(problems, PAGE_PROBLEMS_MESSAGE).toEqual([]);
   },
@@ -77,6 +79,7 @@ export const test = base.extend<Fixtures, WorkerFixtures>({
       const context = await browser.newContext({ baseURL: server.url, ...options });
       contexts.push(context);
       problems.push(collectPageProblems(context, server.url));
+      recordSubmittedForms(context);
       return context.newPage();
     });
     for (const context of contexts) await context.close();
@@ -155,4 +158,13 @@ function collectPageProblems(context: BrowserContext, origin: string): string[] 
     if (form && !request.isNavigationRequest() && !FORMS_SENT_BY_SCRIPTS.includes(form)) problems.push(`a script sent the form ${form}`);
   });
   return problems;
+}
+
+/** Records the paths that pages post to, for `script/test forms`. */
+function recordSubmittedForms(context: BrowserContext) {
+  const folder = process.env.TEST_RECORDS;
+  if (!folder) return;
+  context.on("request", (request) => {
+    if (request.method() === "POST") appendFileSync(`${folder}/forms`, `${new URL(request.url()).pathname}\n`);
+  });
 }

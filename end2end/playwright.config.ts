@@ -4,8 +4,11 @@ import { defineConfig } from "@playwright/test";
 const args = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
 if (process.getuid?.() === 0) args.push("--no-sandbox");
 
-// Pages are too short-lived for JIT optimization to pay off.
-args.push("--js-flags=--no-turbofan --no-maglev");
+// Most pages are too short-lived for JIT optimization to pay off. The project `pages` keeps one tab for long.
+const WITHOUT_JIT = "--js-flags=--no-turbofan --no-maglev";
+
+// script/test sets CHROMIUM. The default is the browser that Playwright downloads.
+const executablePath = process.env.CHROMIUM || undefined;
 
 // Our `--disable-features` replaces Playwright's, so keep this list in sync with playwright-core's `disabledFeatures`.
 const DISABLED_BY_PLAYWRIGHT = [
@@ -47,13 +50,13 @@ export default defineConfig({
     contextOptions: { reducedMotion: "reduce" },
     locale: "en-GB",
     timezoneId: "Europe/Berlin",
-    // script/test sets CHROMIUM. The default is the browser that Playwright downloads.
-    launchOptions: { executablePath: process.env.CHROMIUM || undefined, args },
+    launchOptions: { executablePath, args: [...args, WITHOUT_JIT] },
   },
-  // Only islands and custom elements behave differently without JavaScript. So every test runs with it, and tests that use those
-  // components also run without it.
+  // Each project is one part of script/test.
   projects: [
-    { name: "hydrated", use: { javaScriptEnabled: true } },
+    { name: "hydrated", testIgnore: "pages.spec.ts", grepInvert: /@postgres/ },
+    { name: "postgres", grep: /@postgres/ },
+    { name: "pages", testMatch: "pages.spec.ts", use: { launchOptions: { executablePath, args } } },
     { name: "no-javascript", grep: /@also-without-script/, use: { javaScriptEnabled: false } },
   ],
 });

@@ -23,3 +23,6 @@ jobs:
         with:
           tool: cargo-deny,typos
       - run: .ci/run
+        env:
+          # Saves time and disk space, because the runner keeps no build.
+          CARGO_INCREMENTAL: 0

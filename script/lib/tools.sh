@@ -22,6 +22,11 @@ cargo_install() {
 }
 
 ensure_rust() {
+  require_compilers
+  invalidate_other_checkout
+}
+
+require_compilers() {
   local missing
   missing="$(
     command -v cargo >/dev/null || say "Rust is missing. Install it with: curl --proto '=https' -sSf https://sh.rustup.rs | sh"
@@ -34,7 +39,6 @@ ensure_rust() {
     command -v rustup >/dev/null || fail "The wasm32-unknown-unknown target is missing, and there is no rustup to add it with."
     (cd "$ROOT" && step "Adding the wasm32 target" rustup target add wasm32-unknown-unknown)
   fi
-  invalidate_other_checkout
 }
 
 # Checkouts share one target folder, and cargo compares only file times, so it could reuse crates that another checkout built. Deleting
@@ -66,12 +70,12 @@ ensure_tool() {
 }
 
 # Not --locked, because its lock file names a withdrawn version. Only its test runner needs the default features.
-ensure_wasm_bindgen() { ensure_tool wasm-bindgen wasm-bindgen-cli "$WASM_BINDGEN_VERSION" 1 --bin wasm-bindgen --no-default-features; }
+ensure_wasm_bindgen() { ensure_tool wasm-bindgen wasm-bindgen-cli "$WASM_BINDGEN_VERSION" 0 --bin wasm-bindgen --no-default-features; }
 
 # The tool has no --version and no binaries, so ensure_tool can't install it.
 ensure_wasm_split() {
   grep -qs "^\"wasm_split_cli_support $WASM_SPLIT_VERSION " "$TOOLS/.crates.toml" ||
-    step "Compiling wasm-split-cli, once" cargo_install 1 wasm_split_cli_support --force --version "=$WASM_SPLIT_VERSION" --features build-binary
+    step "Compiling wasm-split-cli, once" cargo_install 0 wasm_split_cli_support --force --version "=$WASM_SPLIT_VERSION" --features build-binary
 }
 
 ensure_cargo_leptos() { ensure_tool cargo-leptos cargo-leptos "$CARGO_LEPTOS_VERSION" 0 --locked --features no_downloads; }

@@ -2,23 +2,21 @@
 
 # The names of the missing programs, each between commas.
 MISSING=,
-# One line for each skipped check.
-SKIPPED=
 
 # find_missing PART…: names what these parts lack, before anything compiles.
 find_missing() {
-  local parts=" $* " program
+  local parts=" $* " program in_browser='e2e|postgres|pages|no-js'
   if ! can_install_packages; then
-    if [[ "$parts" =~ service|http|e2e|cluster ]] && [ -z "$(postgres_bin)" ]; then lacks PostgreSQL "sudo apt-get install postgresql"; fi
-    if [[ "$parts" =~ e2e ]] && ! has_python; then lacks "Python's venv" "sudo apt-get install python3-venv"; fi
+    if [[ "$parts" =~ postgres|cluster ]] && [ -z "$(postgres_bin)" ]; then lacks PostgreSQL "sudo apt-get install postgresql"; fi
+    if [[ "$parts" =~ $in_browser ]] && ! has_python; then lacks "Python's venv" "sudo apt-get install python3-venv"; fi
     for program in curl jq openssl; do
-      if [[ "$parts" =~ cli|e2e|cluster ]] && ! command -v "$program" >/dev/null; then lacks "$program" "sudo apt-get install $program"; fi
+      if [[ "$parts" =~ cli|cluster|$in_browser ]] && ! command -v "$program" >/dev/null; then lacks "$program" "sudo apt-get install $program"; fi
     done
   fi
   if [[ "$parts" =~ cluster ]] && [ ! -e "$KUBERNETES/installed" ] && ! conda_client >/dev/null; then
     lacks micromamba '"$SHELL" <(curl -L https://micro.mamba.pm/install.sh)'
   fi
-  if [[ "$parts" =~ e2e ]]; then
+  if [[ "$parts" =~ $in_browser ]]; then
     npm_packages end2end ci
     find_chromium || lacks Chromium "$INSTALL_CHROMIUM"
   fi
@@ -50,5 +48,5 @@ report_missing() {
 # skip TITLE WHY: reports a check that can't run here.
 skip() {
   printf '  %-58sskipped\n' "$1"
-  SKIPPED+="Skipped: $1 ($2)"$'\n'
+  say "Skipped: $1 ($2)" >>"$TEMP/skipped"
 }

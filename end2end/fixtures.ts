@@ -48,6 +48,7 @@ export const test = base.extend<Fixtures, WorkerFixtures>({
       const server = await startServer({ ...DEMO, env: { ...DEMO.env, COUNTERSIGN_WEBHOOK_NETWORKS: "127.0.0.0/8" } });
       await use(server);
       await server.stop();
+      expect(server.output()).not.toContain("panicked");
     },
     { scope: "worker" },
   ],
@@ -57,6 +58,7 @@ export const test = base.extend<Fixtures, WorkerFixtures>({
     await use(server);
     await server.stop();
     if (test.status !== test.expectedStatus) console.log(server.output());
+    expect(server.output()).not.toContain("panicked");
   },
   baseURL: async ({ server }, use) => use(server.url),
   hydrated: async ({ javaScriptEnabled }, use) => use(javaScriptEnabled !== false),

@@ -50,7 +50,8 @@ struct Timeline {
     is_refreshing: StoredValue<bool>,
     /// The number of older pages in which to look for the next session, while a jump is under way.
     pages_to_search: StoredValue<usize>,
-    observer: StoredValue<Option<IntersectionObserver>, LocalStorage>,
+    /// Only the browser creates the local value. The server would panic if another thread dropped it.
+    observer: StoredValue<Option<StoredValue<IntersectionObserver, LocalStorage>>>,
 }
 
 /// The page of the log that the timeline starts with.
@@ -110,7 +111,7 @@ fn LiveTimeline(children: Children) -> impl IntoView {
         has_news: StoredValue::new(false),
         is_refreshing: StoredValue::new(false),
         pages_to_search: StoredValue::new(0),
-        observer: StoredValue::new_local(None),
+        observer: StoredValue::new(None),
     };
     timeline.root.on_load(move |root| {
         if is_live {
@@ -246,7 +247,7 @@ impl Timeline {
         let observer =
             IntersectionObserver::new_with_options(on_change.into_js_value().unchecked_ref(), &options).ok()?;
         observer.observe(link);
-        self.observer.set_value(Some(observer));
+        self.observer.set_value(Some(StoredValue::new_local(observer)));
         Some(())
     }
 
@@ -271,6 +272,7 @@ impl Timeline {
                 self.search_older();
             } else if let Some(observer) = self.observer.get_value().filter(|_| self.count.get_untracked() > before) {
                 // Go on if the link is still near. A search without results stops, or it would read the whole log.
+                let observer = observer.get_value();
                 observer.unobserve(&link);
                 observer.observe(&link);
             }
@@ -343,4 +345,22 @@ async fn fetch_page(url: &str) -> Option<Element> {
 
 fn older_url(page: &Element) -> Option<String> {
     dom::find_in::<Element>(page, &format!("#{OLDER_LINK_ID}"))?.get_attribute("href")
+}
+
+#[cfg(all(test, feature = "ssr"))]
+mod tests {
+    use std::sync::Arc;
+
+    use hydration_context::SsrSharedContext;
+
+    use super::*;
+
+    #[test]
+    fn page_can_end_on_another_thread_than_it_began() {
+        let owner = Owner::new_root(Some(Arc::new(SsrSharedContext::new_islands())));
+        let page = TimelinePage { count: 0, older: None, newest: None, is_search: false, has_shortcuts: false };
+        let html = owner.with(|| view! { <AuditTimeline page>"Events"</AuditTimeline> }.to_html());
+        assert!(html.contains("Events"), "{html}");
+        assert!(std::thread::spawn(move || owner.cleanup()).join().is_ok());
+    }
 }

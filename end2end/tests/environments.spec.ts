@@ -1,10 +1,10 @@
-// Selecting targets in the table of environments.
+// Selecting targets among many environments.
 import { expect, test } from "../fixtures";
 import { ONE_APPROVAL } from "../support/acme";
-import { main } from "../support/locators";
+import { choices, expectNotice, main } from "../support/locators";
 
-test("a selection survives another page, a search and the Back button", { tag: "@also-without-script" }, async ({ rest, owner, visit }) => {
-  await rest.post("/approval-policies", ONE_APPROVAL);
+test("a selection survives another page, a search and the Back button, and targets can be typed", { tag: "@also-without-script" }, async ({ rest, owner, visit }) => {
+  const policy = await rest.post("/approval-policies", ONE_APPROVAL);
   // A page lists 50 projects.
   for (let number = 1; number <= 51; number++) {
     const project = `app-${number}`;
@@ -28,4 +28,14 @@ test("a selection survives another page, a search and the Back button", { tag: "
   await owner.goForward();
   await owner.getByRole("link", { name: "Cancel" }).click();
   await expect(owner.getByRole("checkbox", { name: "Select app-1 / staging" })).toBeChecked();
+
+  await visit(owner, `/approval-policies/${policy.id}`);
+  const picker = choices(owner, "Environments").getByRole("combobox");
+  await picker.fill("app-1/staging, app-2/stagin,");
+  await owner.getByRole("button", { name: "Bind", exact: true }).click();
+  await expect(owner.getByRole("alert")).toContainText("Did you mean “staging”?");
+  await picker.fill("app-1/staging, app-2/staging,");
+  await owner.getByRole("button", { name: "Bind", exact: true }).click();
+  await expectNotice(owner, "Bound.");
+  expect((await rest.get(`/approval-policies/${policy.id}`)).bindings).toHaveLength(2);
 });

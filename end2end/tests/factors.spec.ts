@@ -1,8 +1,8 @@
-// Passkeys: enrollment, login and step-up confirmation.
+// Second factors with their scripts: enrollment, login and step-up confirmation.
 import type { Page } from "@playwright/test";
 import { expect, signIn, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { emulatePasswordManager, addVirtualAuthenticator } from "../support/authenticator";
+import { emulatePasswordManager, AuthenticatorApp, addVirtualAuthenticator } from "../support/authenticator";
 import { card, expectNotice, field, main } from "../support/locators";
 import { BOOTSTRAPPED, OWNER } from "../support/server";
 
@@ -33,6 +33,29 @@ async function logOut(page: Page) {
   await page.getByRole("button", { name: "Log out", exact: true }).click();
   await expect(page).toHaveURL("/login");
 }
+
+test("typed codes log in and confirm an approval", async ({ rest, join, visit }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, STEP_UP_POLICY, { environment: "api/production" });
+  const { id, number } = await rest.post("/requests", deployRequest());
+  const bo = await join({ name: "Bo" });
+  await visit(bo, "/account/authenticator");
+  const app = new AuthenticatorApp(await bo.locator("code.secret").innerText());
+  await field(bo, "Code").fill(await app.code());
+  await field(bo, "Name").fill("Phone");
+  await bo.getByRole("button", { name: "Add app" }).click();
+  const codes = await saveRecoveryCodes(bo);
+
+  await logOut(bo);
+  await enterPassword(bo, BO);
+  await field(bo, "Code").fill(codes[0]!);
+  await bo.getByRole("button", { name: "Continue" }).click();
+  await expect(bo.getByRole("button", { name: /Account of/ })).toBeVisible();
+  await visit(bo, `/approvals/${id}`);
+  await field(bo, "Code").fill(await app.code());
+  await card(bo, "Your review").getByRole("button", { name: /^Approve #/ }).click();
+  await expectNotice(bo, `You approved #${number}`);
+});
 
 test.describe("passkeys", () => {
   // WebAuthn doesn't work on an IP address. The host takes effect after a restart, once the port is known.

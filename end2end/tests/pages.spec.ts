@@ -211,10 +211,12 @@ for (const [area, addresses] of Object.entries(AREAS)) {
   });
 }
 
-/** Shows each page that server/tests/forms saved for this kind of check. */
-async function forEachSavedPage(tab: Page, kind: "axe" | "click", check: (file: string) => Promise<void>) {
+/** Shows each page that server/tests/forms saved for this kind of check. Of those with the same key, shows one. */
+async function forEachSavedPage(tab: Page, kind: "axe" | "use", check: (file: string) => Promise<void>) {
   const folder = process.env.TEST_RECORDS ?? "";
-  const files = readdirSync(folder).filter((file) => file.endsWith(`.${kind}.html`));
+  const saved = readdirSync(folder).filter((file) => file.endsWith(`.${kind}.html`));
+  const byKey = new Map(saved.sort().map((file) => [file.match(/\.key-\w+/)?.[0] ?? file, file]));
+  const files = [...byKey.values()];
   expect(files.length).toBeGreaterThan(0);
   test.setTimeout(test.info().timeout + files.length * 10_000);
   await openStaticTab(tab);
@@ -230,21 +232,22 @@ test("the pages that form tests saved are accessible", async ({ page }) => {
   await forEachSavedPage(page, "axe", (file) => expectAccessible(page, file));
 });
 
-test("no style hides or covers what form tests clicked", async ({ newPage }) => {
+test("no style hides or covers what form tests used", async ({ newPage }) => {
   const tab = await newPage({ javaScriptEnabled: false });
-  await forEachSavedPage(tab, "click", async (file) => {
+  await forEachSavedPage(tab, "use", async (file) => {
     expect.soft(await tab.evaluate(findObstacle), file).toBeUndefined();
   });
 });
 
 /** Says why a click on the marked element wouldn't reach it. Runs in the page. */
 function findObstacle(): string | undefined {
-  const target = document.querySelector("[data-clicked]");
+  const used = document.querySelector("[data-used]");
+  const target = used?.closest("label") ?? used;
   target?.scrollIntoView({ block: "center", inline: "center", behavior: "instant" });
   const box = target?.getClientRects()[0];
-  if (!box) return `"${target?.textContent}" is hidden`;
+  if (!box) return "hidden";
   const onTop = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
-  return target.contains(onTop) ? undefined : `"${target.textContent}" is covered by ${onTop?.outerHTML.slice(0, 200)}`;
+  return target.contains(onTop) ? undefined : `covered by ${onTop?.outerHTML.slice(0, 200)}`;
 }
 
 // The owner sees the most. Other members differ only in which pages are forbidden and which requests they can decide.

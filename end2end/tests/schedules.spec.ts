@@ -9,6 +9,9 @@ const CALENDAR = ["BEGIN:VCALENDAR", "BEGIN:VEVENT", "UID:1", "SUMMARY:Launch da
 test("the schedule form reads a chosen file and previews while typing", async ({ owner, visit }) => {
   await visit(owner, "/schedules/new");
   await expect(choices(owner, "Actions")).toBeHidden();
+  await owner.locator("#covers").selectOption({ index: 1 });
+  await expect(choices(owner, "Actions")).toBeVisible();
+  await owner.locator("#covers").selectOption("");
   await expect(field(owner, "Start time")).toBeVisible();
   await expect(field(owner, "End time")).toBeVisible();
   await owner.getByLabel("Repeat").selectOption({ label: "once" });

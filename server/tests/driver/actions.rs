@@ -48,10 +48,14 @@ impl Page {
         self.assert_usable();
         let document = self.document();
         let node = self.one(&document);
-        records::save_click(node, self.url().path());
         let tab = self.tab.clone();
         if let Some(link) = node.attr("href") {
-            return Box::pin(async move { tab.load(tab.resolve(&link), None).await });
+            return Box::pin(async move {
+                tab.load(tab.resolve(&link), None).await;
+                if let Some(response) = &*tab.response.borrow() {
+                    response.assert_status_ok();
+                }
+            });
         }
         if let Some(popover) = dom::referenced(node, "popovertarget").pop() {
             if popover.has_attr(dom::POPOVER_OPEN) || node.is("[popovertargetaction=hide]") {
@@ -78,7 +82,9 @@ impl Page {
     /// Opens the `<details>` with this summary, unless it's open.
     #[track_caller]
     pub fn expand(&self, summary: &str) {
-        self.find("summary").named(summary).one(&self.document()).parent().unwrap().set_attr("open", "");
+        let summary = self.find("summary").named(summary);
+        summary.assert_usable();
+        summary.one(&self.document()).parent().unwrap().set_attr("open", "");
     }
 
     #[track_caller]
@@ -105,7 +111,7 @@ impl Page {
         let options = field.find("option");
         let chosen = options.named(option);
         field.assert_usable();
-        chosen.assert_usable();
+        assert!(!chosen.is_disabled(), "it's disabled: {chosen}");
         let document = self.document();
         for other in options.all(&document) {
             other.remove_attr("selected");
@@ -135,10 +141,12 @@ impl Page {
         field.one(&self.document()).remove_attr("checked");
     }
 
+    /// Checks what the HTML can tell, and leaves the styles to `script/test pages`.
     #[track_caller]
     fn assert_usable(&self) {
         self.assert_shown();
         assert!(!self.is_disabled(), "it's disabled: {self}");
         assert!(!self.has_attribute("readonly"), "it's read-only: {self}");
+        records::save_use(self.one(&self.document()), self.url().path());
     }
 }

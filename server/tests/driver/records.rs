@@ -1,11 +1,10 @@
 //! Leaves files in the folder `TEST_RECORDS` for later parts of `script/test all`.
 
-use std::collections::BTreeSet;
 use std::fs::{self, File};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::Write;
 use std::panic::Location;
 use std::path::PathBuf;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use dom_query::NodeRef;
@@ -23,30 +22,29 @@ pub fn save_submitted_form(path: &str) {
     file.write_all(format!("{path}\n").as_bytes()).unwrap();
 }
 
-/// Saves the page around a link or button, so that a browser can check that no style hides or covers it. Of the same
-/// element on the same kind of page, only the first click is saved.
+/// Saves the page around an element that a test uses, so that a browser can check that no style hides or covers it.
 #[track_caller]
-pub fn save_click(node: NodeRef<'_>, path: &str) {
-    static SAVED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+pub fn save_use(node: NodeRef<'_>, path: &str) {
+    // The browser checks one page for each key: the same element on the same kind of page, with or without an error.
     let route: String = path.split('/').filter(|part| !part.contains(char::is_numeric)).collect();
     let name = dom::name(node).replace(char::is_numeric, "");
-    let is_first = SAVED.lock().unwrap().insert(format!("{route} {name} {}", node.attr_or("class", "")));
-    if is_first {
-        node.set_attr("data-clicked", "");
-        save_page(node.tree.root(), "click");
-        node.remove_attr("data-clicked");
-    }
+    let has_error = !dom::select(node.tree.root(), "[aria-invalid], [role=alert]").is_empty();
+    let mut key = DefaultHasher::new();
+    (route, name, node.class(), has_error).hash(&mut key);
+    node.set_attr("data-used", "");
+    save_page(node.tree.root(), &format!("key-{:x}.use", key.finish()));
+    node.remove_attr("data-used");
 }
 
-/// Saves a page for this check of `end2end/tests/pages.spec.ts`, under the name of the running test and its line.
+/// Saves a page for `end2end/tests/pages.spec.ts`, under the name of the running test and its line.
 #[track_caller]
-pub fn save_page(page: NodeRef<'_>, check: &str) {
+pub fn save_page(page: NodeRef<'_>, suffix: &str) {
     static COUNT: AtomicUsize = AtomicUsize::new(0);
     let Some(folder) = folder() else { return };
     let test = std::thread::current().name().unwrap_or_default().replace("::", ".");
     let line = Location::caller().line();
     let number = COUNT.fetch_add(1, Ordering::Relaxed);
-    fs::write(folder.join(format!("{test}.line-{line}.{number}.{check}.html")), &*page.html()).unwrap();
+    fs::write(folder.join(format!("{test}.line-{line}.{number:05}.{suffix}.html")), &*page.html()).unwrap();
 }
 
 /// Lists the forms that some test must submit.

@@ -5,7 +5,7 @@ check() {
   local log passed failed seconds status=0 TIMEFORMAT='%0U + %0S'
   log="$(log_of "$1")"
   # Only what `time` prints is captured.
-  { seconds="$({ time (step "$@" >&3 2>&4 3>&- 4>&-); } 2>&1)" || status=1; } 3>&1 4>&2
+  { seconds="$({ time { (step "$@") >&3 2>&4 3>&- 4>&-; }; } 2>&1)" || status=1; } 3>&1 4>&2
   passed="$(count passed "$log")"
   failed="$(count failed "$log")"
   # A step that failed without any failed test (a build, a lint) is one failure.
@@ -57,5 +57,13 @@ finish_background() {
 
 show_finished_background() { kill -0 "$BACKGROUND" 2>/dev/null || finish_background; }
 
-# stop_background: interrupts as Ctrl+C would, so that Playwright stops its browsers and servers.
-stop_background() { [ -z "$BACKGROUND" ] || kill -INT -- "-$BACKGROUND" 2>/dev/null || true; }
+# stop_background: ends the checks in the background, and prints what they found so far.
+stop_background() {
+  [ -n "$BACKGROUND" ] || return 0
+  # First as Ctrl+C would, so that Playwright stops its browsers and servers.
+  if kill -INT -- "-$BACKGROUND" 2>/dev/null; then
+    sleep 2
+    kill -TERM -- "-$BACKGROUND" 2>/dev/null || true
+  fi
+  say "$(cat "$TEMP/background")"
+}

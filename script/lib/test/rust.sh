@@ -2,8 +2,14 @@
 
 WORKSPACE=(--workspace --exclude frontend --features app/ssr)
 
-# The HTTP tests that also run on PostgreSQL. The others send no statement that these and the tests of `service` don't.
-HTTP_TESTS_ON_POSTGRES=(released:: copy:: upgrades:: outages::)
+# The modules of server/tests that also run on PostgreSQL.
+HTTP_TESTS_ON_POSTGRES=(
+  # Stored data, outages, workers, races and strict input.
+  released copy upgrades operation outages outbox executors mails webhooks_http live sessions double_submit
+  rest::{idempotency,lists,long_poll,payloads,scim,statements,strictness}
+  # These send statements that no test of `service` does. RUST_LOG=sql=trace shows a server's statements.
+  base_path demo pipelines private_requests rest::{audit,break_glass,coverage,protection,targets}
+)
 
 # build_tests: builds all test programs and the server in one cargo run, once.
 build_tests() {
@@ -51,20 +57,32 @@ run_one_program() {
   return "$status"
 }
 
-# check_on_sqlite TITLE PACKAGE [ARGUMENT…]: each test starts with a copy of a database that was migrated once.
+# check_on_sqlite TITLE COMMAND…: each test starts with a copy of a database that was migrated once.
 check_on_sqlite() {
   ensure_sqlite
   unset TEST_DATABASE_URL
-  TEST_DATABASE_TEMPLATE="$MIGRATED" check "$1 on SQLite" run_programs "${@:2}"
+  TEST_DATABASE_TEMPLATE="$MIGRATED" check "$1 on SQLite" "${@:2}"
 }
 
-# check_on_postgres TITLE PACKAGE [ARGUMENT…]: leaves no records, because the run on SQLite has the same pages.
+# check_on_postgres TITLE COMMAND…: leaves no records, because the run on SQLite has the same pages.
 check_on_postgres() {
   ensure_postgres
   (
     unset TEST_RECORDS
-    TEST_DATABASE_URL="$POSTGRES_URL/postgres" TEST_DATABASE_TEMPLATE=migrated check "$1 on PostgreSQL" run_programs "${@:2}"
+    TEST_DATABASE_URL="$POSTGRES_URL/postgres" TEST_DATABASE_TEMPLATE=migrated check "$1 on PostgreSQL" "${@:2}"
   )
+}
+
+# run_modules PACKAGE MODULE…: runs the tests of exactly these modules. Fails if one has none, as after a rename.
+run_modules() {
+  local all module found names=()
+  all="$(run_programs "$1" --list)"
+  for module in "${@:2}"; do
+    found="$(sed -n "/^$module::/s/: test$//p" <<<"$all")"
+    [ -n "$found" ] || { say "$1/tests has no module $module."; return 1; }
+    names+=($found)
+  done
+  run_programs "$1" --exact "${names[@]}"
 }
 
 # ensure_sqlite: leaves a SQLite database in $MIGRATED, up to date and empty.

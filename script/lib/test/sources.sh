@@ -14,6 +14,8 @@ in_test_folder() {
     say "Waiting for another script/test to finish."
     flock 9
   fi
+  # A quick command that brings the checkout's Cargo.lock up to date. The build would change only the copy's.
+  in_checkout cargo tree --package words --depth 0 ${CI:+--locked} >/dev/null
   ROOT="$TEST_FOLDER/sources"
   node "$CHECKOUT/script/lib/test/copy-sources.mjs" "$CHECKOUT" "$ROOT" "$CACHE" "$LOGS" "$CARGO_TARGET_DIR"
   CARGO_TARGET_DIR="$TEST_FOLDER/target"

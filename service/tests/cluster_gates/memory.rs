@@ -26,7 +26,10 @@ async fn object_beyond_the_budget_passes_only_where_nothing_can_protect_it() {
 #[tokio::test]
 async fn more_memory_makes_a_large_object_approvable() {
     let gate = protected_gate().await;
-    gate.send_to(&gate.system().clone().with_memory(1024), &large_review()).await.link();
+    // A quarter of the large review, for a quarter of the default budget.
+    let review = with_ports("apply-create.try1-denied", 24_000);
+    gate.send_to(&gate.system().clone().with_memory(128), &review).await.expect_denied("COUNTERSIGN_MEMORY_MIB");
+    gate.send_to(&gate.system().clone().with_memory(256), &review).await.link();
 }
 
 #[tokio::test]

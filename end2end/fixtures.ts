@@ -162,7 +162,7 @@ function collectPageProblems(context: BrowserContext, origin: string): string[] 
   return problems;
 }
 
-/** Records the paths that pages post to, for `script/test forms`. */
+/** Records the paths that pages post to, for `script/test coverage`. */
 function recordSubmittedForms(context: BrowserContext) {
   const folder = process.env.TEST_RECORDS;
   if (!folder) return;

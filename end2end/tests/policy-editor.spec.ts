@@ -328,7 +328,7 @@ test("a long list of teams is picked by searching", async ({ rest, owner, visit,
   await picker(owner, legend).fill("payments");
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
-  await expect(card(owner, "Summary")).toContainText("approval from SRE and payments");
+  await expect(card(owner, "Summary")).toContainText("Approval from SRE and payments");
 });
 
 test("picked teams are restored on back navigation and cleared on reload", async ({ rest, owner, visit, waitForHydration }) => {

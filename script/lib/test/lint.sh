@@ -18,7 +18,7 @@ part_lint() {
   npm_packages end2end ci
   check "Types of the scripts and the browser tests" npm --prefix end2end run types
   check "At most $MAX_BROWSER_RUNS runs in the browser" limit_browser_runs
-  check "Copying the sources" node --test script/lib/test/copy-sources.test.mjs
+  check "The script that copies the sources" node --test script/lib/test/copy-sources.test.mjs
 }
 
 part_clippy() {

@@ -53,7 +53,10 @@ fn every_server_function_is_a_form() {
     let mut paths = String::from("/logout\n/organization\n/shortcuts\n/theme\n");
     for (path, method) in server_fn::axum::server_fn_paths() {
         assert!(method == "POST" && path.starts_with("/forms/"), "the router doesn't serve {method} {path}");
-        paths += &format!("{path}\n");
+        // Tests define server functions of their own there.
+        if !path.starts_with("/forms/test/") {
+            paths += &format!("{path}\n");
+        }
     }
     assert!(paths.contains("/forms/requests/review\n"), "{paths}");
     if let Some(folder) = folder() {

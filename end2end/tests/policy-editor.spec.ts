@@ -417,7 +417,8 @@ test("editing a refused policy keeps a lockout warning, but clears the error for
   await expect(field(owner, "Type “I understand” to do it anyway")).toBeVisible();
   await waitForHydration(owner);
   await field(owner, "Description").fill("Covers everything.");
-  await expect(main(owner)).toContainText("This could lock you out");
+  await expect(owner.locator("[data-drawn]")).toBeAttached();
+  await expect(main(owner).getByText("This could lock you out")).toBeVisible();
 
   await createApiProject(rest);
   const guard = { ...ONE_APPROVAL, name: "Guard", actions: ["environment.policy_update"], conditions: { requireReason: true } };

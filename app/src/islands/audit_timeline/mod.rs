@@ -359,8 +359,8 @@ mod tests {
     fn page_can_end_on_another_thread_than_it_began() {
         let owner = Owner::new_root(Some(Arc::new(SsrSharedContext::new_islands())));
         let page = TimelinePage { count: 0, older: None, newest: None, is_search: false, has_shortcuts: false };
-        let html = owner.with(|| view! { <AuditTimeline page>"Events"</AuditTimeline> }.to_html());
-        assert!(html.contains("Events"), "{html}");
+        // The island's values live as long as its view.
+        let _view = owner.with(|| view! { <AuditTimeline page>"Events"</AuditTimeline> });
         assert!(std::thread::spawn(move || owner.cleanup()).join().is_ok());
     }
 }

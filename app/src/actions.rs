@@ -12,8 +12,16 @@ pub fn known() -> Actions {
     use_context::<Actions>().unwrap_or_default()
 }
 
+/// Returns an action's name for sentences and tables.
 pub fn name(action: Action) -> String {
-    known().name(action).into_owned()
+    known().short_name(action).into_owned()
+}
+
+/// Like [`name`], for the `action_name` of a view.
+pub fn shorten(full_name: &str) -> String {
+    let actions = known();
+    let action = actions.all().find(|definition| definition.name == full_name).map(|definition| definition.action);
+    action.map_or_else(|| full_name.to_owned(), name)
 }
 
 /// Returns select options for the actions that match `filter`, grouped by category and labelled with their risk.

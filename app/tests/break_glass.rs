@@ -259,7 +259,7 @@ fn requested_session_shows_its_actions_scope_duration_and_tokens() {
         html(|| view! { <RequestedSession request payload=Some(payload.clone()) /> })
     };
     let rendered = render(Action::BreakGlassInitiate);
-    for part in ["Release Deploy", "Cluster Restart", "eu-1", "1 hour 30 minutes", ">ci<"] {
+    for part in [">Deploy", "Cluster Restart", "eu-1", "1 hour 30 minutes", ">ci<"] {
         assert!(rendered.contains(part), "{part}: {rendered}");
     }
     assert!(!render(Action::ReleaseDeploy).contains("session"), "another request");

@@ -118,7 +118,7 @@ fn policy_summary_names_actions_and_warns_about_self_approval() {
     assert!(!html(|| view! { <PolicySummary policy=policy() /> }).contains("separation of duties"));
     open.body.requester_can_approve = true;
     let words = html(|| view! { <PolicySummary policy=open /> });
-    assert!(words.contains("Release Deploy"), "{words}");
+    assert!(words.contains("Deploy") && !words.contains("Release Deploy"), "{words}");
     assert!(words.contains("No separation of duties"), "{words}");
 }
 

@@ -155,7 +155,7 @@ async fn a_draft_is_compared_with_the_current_version_where_the_policy_is_bound(
     assert_eq!(example.target.name, "api / staging", "bound nowhere it is as if bound everywhere");
     assert_eq!(
         example.says,
-        "Ana requests Release Deploy on api / staging: the old version needs 3 approvals, the new one doesn't apply."
+        "Ana requests Deploy on api / staging: the old version needs 3 approvals, the new one doesn't apply."
     );
     bind(&world, &cast, id, "api/production").await;
     let view = policies::compare_draft(&world.system, &cast.di, id, &only_production).await.unwrap();

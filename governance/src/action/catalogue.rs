@@ -84,6 +84,11 @@ impl Actions {
         self.definition(action).map_or_else(|| action.to_string().into(), |known| (*known.name).into())
     }
 
+    /// Returns an action's name for sentences and tables: "Deploy". Pickers and filters use [`Self::name`].
+    pub fn short_name(&self, action: Action) -> Cow<'_, str> {
+        if action == Action::ReleaseDeploy { t!(actions.release_deploy_short_name).into() } else { self.name(action) }
+    }
+
     /// Returns the actions available to requests, policies and sessions: built-in actions first, then unarchived custom
     /// actions sorted by key.
     pub fn all(&self) -> impl Iterator<Item = &Definition> + Clone {

@@ -86,7 +86,7 @@ impl<'a> ExampleBuilder<'a> {
         let says = t!(
             analysis.example,
             requester = requester_name,
-            action = self.directory.actions().name(cell.action),
+            action = self.directory.actions().short_name(cell.action),
             target = target_name,
             labels = self.describe_labels(&cell.target) + &change.unwrap_or_default() + &scenario.detail,
             when = when.unwrap_or_default(),

@@ -98,7 +98,7 @@ impl ChangeSet {
         let warning = |((targets, policy), actions): ((BTreeSet<(bool, Target)>, _), Vec<_>)| {
             let says = t!(
                 coverage.opens_gap,
-                actions = list(actions.iter().map(|action| directory.actions().name(*action).into_owned())),
+                actions = list(actions.iter().map(|action| directory.actions().short_name(*action).into_owned())),
                 targets = list(targets.iter().map(|(_, target)| directory.name(target)))
             );
             PolicyWarning { code: "opens-gap".to_owned(), policy, says }

@@ -284,12 +284,13 @@ fn binding_finding<'a>(bindings: impl Iterator<Item = &'a Binding>, directory: &
 
 fn action_finding(policy: &Policy, action: Action, directory: &Directory) -> Finding {
     let template = &policy.template;
+    let name = directory.actions().short_name(action);
     let message = if !template.protects(action) {
-        t!(evaluation.does_not_protect, action)
+        t!(evaluation.does_not_protect, action = name)
     } else if template.actions.is_empty() {
         t!(evaluation.protects, action = every_action(&template.except_actions, directory.actions()))
     } else {
-        t!(evaluation.protects, action)
+        t!(evaluation.protects, action = name)
     };
     Finding::new(Rule::Protects, template.protects(action), message)
 }

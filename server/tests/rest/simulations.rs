@@ -125,7 +125,7 @@ async fn simulation_returns_the_outcome_with_every_reason() {
                 {
                   "holds": true,
                   "rule": "protects",
-                  "says": "protects release.deploy"
+                  "says": "protects Deploy"
                 }
               ],
               "holds": true,

@@ -1,6 +1,7 @@
 //! Shows approvers the break-glass session that a request would start.
 
 use chrono::TimeDelta;
+use governance::Action;
 use governance::payload::Payload;
 use governance::time::length_in_words;
 use governance::wire::break_glass::SessionPayload;
@@ -26,7 +27,9 @@ pub fn requested_session_title(request: &RequestView, payload: Option<&Payload>)
 pub fn RequestedSession(request: RequestView, payload: Option<Payload>) -> impl IntoView {
     let SessionPayload { actions, scope, minutes, tokens } = SessionPayload::read(request.action, &payload?)?;
     let actions = actions.into_iter().map(|action| {
-        view! { <li>{actions::name(action)} " " <Code>{action.to_string()}</Code></li> }
+        // Anyone who defines an action chooses its name, so only the key identifies it.
+        let key = matches!(action, Action::Custom(_)).then(|| view! { " " <Code>{action.to_string()}</Code> });
+        view! { <li>{actions::name(action)} {key}</li> }
     });
     let places = scope.into_iter().map(|place| view! { <li><bdi>{reveal_hidden(&place.name).0}</bdi></li> });
     let tokens = match tokens.as_slice() {

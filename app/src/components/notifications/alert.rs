@@ -5,6 +5,7 @@ use governance::wire::notifications::AlertView;
 use leptos::prelude::*;
 
 use super::item::NotificationItem;
+use crate::actions;
 use crate::components::markdown;
 use crate::components::plain_text::one_line;
 use crate::components::requests::hidden_chars::reveal_hidden;
@@ -46,9 +47,10 @@ pub fn AlertLine(
     let comment = event.kind.is_some_and(has_comment);
     let text = event.text.as_deref().filter(|_| is_full_page);
     let text = text.map(|text| if comment { markdown::to_plain_text(text) } else { one_line(text) });
+    let subject = reveal_hidden(&event.readable_subject(&actions::known())).0;
     let about = view! {
         {event.kind.map(|kind| view! { <span>{kind.title()}</span> })}
-        <span>{reveal_hidden(&event.subject).0}</span>
+        <span>{subject}</span>
     };
     let label = t!(notifications.mark_alert_read, sentence = reveal_hidden(&sentence).0);
     let read = view! {

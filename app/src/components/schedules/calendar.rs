@@ -10,6 +10,7 @@ use std::ops::Range;
 use words::view;
 
 use super::schedule_path;
+use crate::actions;
 use crate::moment::Moment;
 
 /// Shows each day with its freezes and planned requests. The calendar must start on a Monday.
@@ -44,7 +45,7 @@ fn day_cell(day: NaiveDate, calendar: &CalendarView, moment: Moment) -> AnyView 
         let name = t!(
             schedules.planned_request,
             number = request.number,
-            action = request.action_name,
+            action = actions::shorten(&request.action_name),
             state = request.state.word()
         );
         let link = format!("/approvals/{}", request.id);

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::policy::{MatchedPolicy, UnmatchedPolicy};
+use crate::actions;
 use crate::components::policies::scope::capital;
 use crate::components::requests::suggested_approvers::SuggestedApproversLine;
 use crate::components::requests::timing::violation_list;
@@ -33,7 +34,7 @@ pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl Into
     let request_summary = t!(
         simulator.request,
         requester = simulation.actor.name,
-        action = simulation.action_name,
+        action = actions::shorten(&simulation.action_name),
         target = simulation.target.name,
         time = format_absolute(&moment.local(simulation.at))
     );

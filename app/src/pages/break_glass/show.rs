@@ -6,7 +6,7 @@ use governance::time::{duration_in_words, length_in_words};
 use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
-use governance::{Permission, StateName};
+use governance::{Action, Permission, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, AlertedMember, FollowUpOwner, SessionDetails};
@@ -194,7 +194,10 @@ fn unrecorded_end_item(session: &SessionView, timeline: &[EventView], moment: Mo
 fn SessionFacts(session: SessionView, can_read_audit: bool, moment: Moment) -> impl IntoView {
     let actions = session.actions.iter().copied();
     let actions: Vec<_> = actions
-        .map(|action| view! { <li>{actions::name(action)} " " <Code>{action.to_string()}</Code></li> })
+        .map(|action| {
+            let key = matches!(action, Action::Custom(_)).then(|| view! { " " <Code>{action.to_string()}</Code> });
+            view! { <li>{actions::name(action)} {key}</li> }
+        })
         .collect();
     let tokens: Vec<String> = session.tokens.iter().map(|token| reveal_hidden(&token.name).0).collect();
     let ended = session.ended_at.map(|at| match &session.revoked_by {

@@ -111,7 +111,7 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
     let clusters = (!clusters.is_empty()).then(|| {
         let label = |item: &CoverageItem| cluster_labels.get(&item.target.resource?.id);
         let cells = clusters.iter().map(|item| cell(item, label(item).unwrap_or(&item.target.name), false, selected, moment)).collect_view();
-        let description = t!(coverage.clusters_for, action = actions::known().name(cluster_action));
+        let description = t!(coverage.clusters_for, action = actions::name(cluster_action));
         view! { <Card title=t!(coverage.clusters) description flush=true><div class="coverage-clusters">{cells}</div></Card> }
     });
     view! {
@@ -134,7 +134,7 @@ fn gap_notice(action: Action, count: usize, can_bind: bool) -> Option<impl IntoV
     let close = can_bind.then(|| {
         view! { <LinkButton href variant=Variant::Primary size=Size::Small>{t!(coverage.close_gaps, count)}</LinkButton> }
     });
-    let title = t!(coverage.gaps, count, action = actions::known().name(action));
+    let title = t!(coverage.gaps, count, action = actions::name(action));
     (count > 0).then(|| view! { <Notice tone=Tone::Warn title>{close}</Notice> })
 }
 

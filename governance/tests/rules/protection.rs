@@ -52,9 +52,10 @@ fn each_kind_of_protection_has_its_label() {
         (vec![], Never, "Unprotected"),
         (vec![json!({ "quorum": { "minApprovals": 2 } })], Always, "2 approvals"),
         (vec![hours(6, 18), hours(18, 6)], Always, "1 approval"),
-        (vec![hours(6, 18), hours(19, 6)], Sometimes, "Some hours only"),
-        (vec![weekends()], Sometimes, "Weekends only"),
-        (vec![off_hours], Sometimes, "Off-hours only"),
+        (vec![hours(6, 18), hours(19, 6)], Sometimes, "No approval daily 18–19"),
+        (vec![hours(9, 18)], Sometimes, "No approval at some hours"),
+        (vec![weekends()], Sometimes, "No approval Mon–Fri"),
+        (vec![off_hours], Sometimes, "No approval Mon–Fri 9–18"),
         (vec![json!({ "conditions": { "changes": ["destroy"] } })], Sometimes, "Dangerous changes only"),
         (vec![json!({ "requesterCanApprove": true })], Never, "Self-approval"),
         (vec![json!({ "requesterCanApprove": true, "quorum": { "minApprovals": 2 } })], Always, "2 approvals"),
@@ -125,11 +126,7 @@ fn change_warns_only_of_the_gaps_that_it_opens() {
     assert_eq!(warnings(&bound([deploy.clone(), deploy.clone()])), []);
     let [warning] = &warnings(&bound([deploy, weekends()]))[..] else { panic!() };
     assert_eq!((warning.code.as_str(), warning.policy.as_str()), ("opens-gap", "Policy 1"));
-    assert!(
-        warning.says.starts_with("Opens a gap: Release Deploy can then run on api / production"),
-        "{}",
-        warning.says
-    );
+    assert!(warning.says.starts_with("Opens a gap: Deploy can then run on api / production"), "{}", warning.says);
 }
 
 #[test]

@@ -42,8 +42,8 @@ async fn close_the_gaps_in_four_clicks(owner: &Page, rest: &Rest) {
     owner.open("/").await;
     owner.assert_contains("12 production environments can deploy without approval");
     owner.follow("View environments").await;
-    assert_eq!(rows.containing("Weekends only").count(), 12);
-    rows.nth(12).assert_contains("Weekends only");
+    assert_eq!(rows.containing("No approval Mon–Fri").count(), 12);
+    rows.nth(12).assert_contains("No approval Mon–Fri");
     owner.save_for_axe();
 
     owner.follow("Close these 12 gaps…").await;

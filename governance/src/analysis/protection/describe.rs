@@ -114,10 +114,12 @@ impl ProtectionAnalysis<'_> {
         let has_dangers = gaps.iter().any(|gap| self.opening(profile, &gap.dangerous).is_none());
 
         let label = match (hours, !schedules.is_empty(), has_dangers) {
-            (Some((week, _)), false, false) => label_for_gap(week),
-            (None, true, false) => t!(coverage.some_dates),
-            (None, false, true) => t!(coverage.dangers_only),
-            _ => t!(coverage.partly),
+            (Some((week, _)), false, false) => {
+                label_for_gap(week).unwrap_or_else(|| t!(coverage.some_hours).to_owned())
+            }
+            (None, true, false) => t!(coverage.some_dates).to_owned(),
+            (None, false, true) => t!(coverage.dangers_only).to_owned(),
+            _ => t!(coverage.partly).to_owned(),
         };
         let subject = if has_dangers { t!(coverage.routine_change) } else { t!(coverage.any_request) };
         let (count, schedules) = (schedules.len(), join_with_conjunction(&Vec::from_iter(schedules), t!(policy.and)));
@@ -129,23 +131,30 @@ impl ProtectionAnalysis<'_> {
             }
             None => t!(coverage.gap, subject, during),
         };
-        (label.to_owned(), says)
+        (label, says)
     }
 }
 
-/// Names the hours outside a gap.
-fn label_for_gap(gap: Week) -> &'static str {
-    let on_weekdays = |hours: &dyn Fn(u8) -> bool| Week::from_fn(|day, hour| day < Weekday::Saturday && hours(hour));
-    let is_office = |start: u8, end: u8| gap == on_weekdays(&|hour| (start..end).contains(&hour));
-    if is_office(0, 24) {
-        t!(coverage.weekends_only)
-    } else if gap == Week::from_fn(|day, _| day >= Weekday::Saturday) {
-        t!(coverage.weekdays_only)
-    } else if (5..=10).any(|start| (15..=22).any(|end| is_office(start, end))) {
-        t!(coverage.off_hours_only)
-    } else {
-        t!(coverage.some_hours)
+/// Names a gap that is one range of hours on consecutive days: "No approval Mon–Fri 9–18".
+fn label_for_gap(gap: Week) -> Option<String> {
+    let has_gap = |day: &Weekday| (0..24).any(|hour| gap.covers(*day, hour));
+    let (first, last) = (Weekday::ALL.into_iter().find(has_gap)?, Weekday::ALL.into_iter().rfind(has_gap)?);
+    let is_open = |hour: &u8| gap.covers(first, *hour);
+    let (start, end) = ((0..24_u8).find(is_open)?, (0..24_u8).rfind(is_open)? + 1);
+    if gap != Week::from_fn(|day, hour| (first..=last).contains(&day) && (start..end).contains(&hour)) {
+        return None;
     }
+    let abbreviate = |day: Weekday| day.title().chars().take(3).collect::<String>();
+    let days = match (first, last) {
+        (Weekday::Monday, Weekday::Sunday) => t!(coverage.daily).to_owned(),
+        _ if first == last => abbreviate(first),
+        _ => t!(coverage.day_range, first = abbreviate(first), last = abbreviate(last)),
+    };
+    Some(if end - start == 24 {
+        t!(coverage.gap_days, days)
+    } else {
+        t!(coverage.gap_days_and_hours, days, start, end)
+    })
 }
 
 /// Returns what several policies need together, with `count` as the number of people.

@@ -25,7 +25,7 @@ pub enum ApprovalNeed {
 #[non_exhaustive]
 pub struct Protection {
     pub needs_approval: ApprovalNeed,
-    /// A few words for a table: "2 approvals", "Weekends only", "Test mode", "Unprotected".
+    /// A few words for a table: "2 approvals", "No approval Mon–Fri", "Test mode", "Unprotected".
     pub label: String,
     /// The fewest approvals of a request that needs someone else's. 0 if none does.
     pub approvals: usize,

@@ -7,6 +7,7 @@ use crate::people::Permission;
 use crate::policy::{Policy, TicketRule};
 use crate::queue::Predecessor;
 use crate::resources::{Environment, Freeze};
+use crate::schedule::Schedule;
 use crate::sessions::OwedReview;
 use crate::state::StateName;
 use crate::time::{instant_in_words, length_in_words};
@@ -73,6 +74,18 @@ impl Violation {
             None => t!(timing.window_never_opens, schedule),
         };
         Self { schedule: Some(schedule.to_owned()), until, ..Self::new("window-closed", message, None) }
+    }
+
+    /// Like [`Self::window_closed`], but says "frozen" unless the schedule has open hours.
+    pub(crate) fn for_closed_schedule(closed: &Schedule, until: Option<Timestamp>, zone: Tz) -> Self {
+        let schedule = closed.name.as_str();
+        let violation = Self::window_closed(schedule, until, zone);
+        let message = match until {
+            _ if closed.has_open_hours() => return violation,
+            Some(until) => t!(timing.frozen, schedule, until = instant_in_words(until, zone)),
+            None => t!(timing.frozen_without_end, schedule),
+        };
+        Self { message, ..violation }
     }
 
     /// The request's planned start hasn't come.

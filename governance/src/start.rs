@@ -106,7 +106,7 @@ impl<'a> Coverage<'a> {
                 None if schedule.is_closed(from) => None,
                 None => return None,
             };
-            Some(Violation::window_closed(&schedule.name, until, zone))
+            Some(Violation::for_closed_schedule(schedule, until, zone))
         };
         schedules.into_iter().filter_map(closure).collect()
     }

@@ -45,6 +45,10 @@ impl Schedule {
         self.actions.contains(&action) || self.except_actions.contains(&action)
     }
 
+    pub(crate) fn has_open_hours(&self) -> bool {
+        self.windows.iter().any(|window| window.kind == WindowKind::Allow)
+    }
+
     /// Whether an action waits while the schedule is closed.
     pub fn covers(&self, action: Action, blocked_by_freeze: bool) -> bool {
         if self.actions.is_empty() {

@@ -143,7 +143,7 @@ async fn freeze_denies_without_a_policy_and_during_a_permit() {
     gate.replay("scale.try2-allowed").await.expect_allowed();
     gate.freeze_default_namespace().await;
     for name in ["scale.try2-allowed", "delete.try1-denied"] {
-        gate.replay(name).await.expect_denied("because production is frozen: Quarter end. Run it again");
+        gate.replay(name).await.expect_denied("this change: production is frozen: Quarter end. Run it again");
     }
 }
 

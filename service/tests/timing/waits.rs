@@ -32,7 +32,9 @@ async fn approval_on_friday_evening_survives_a_restart_and_runs_once_on_monday()
     let id = deploy(&world, &cast.el, OptionsBody::default()).await.id;
     world.clock.set(january("09T19:00"));
     let approved = approve(&world, &cast.ana, id).await;
-    assert_eq!((approved.state, approved.start.unwrap().at), (StateName::Approved, Some(january("12T08:00"))));
+    let start = approved.start.unwrap();
+    assert_eq!((approved.state, start.at), (StateName::Approved, Some(january("12T08:00"))));
+    assert!(start.reasons[0].message.starts_with("frozen (Weekend freeze) until "), "{start:?}");
     assert_eq!(leased_count(&world).await, 0);
 
     let store = Store::connect(&world.database.url).await.unwrap();

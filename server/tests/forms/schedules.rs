@@ -89,6 +89,7 @@ async fn planned_request_shows_its_start_its_ticket_and_the_way_of_its_artifact(
     owner.press("Open request").await;
     assert_eq!(owner.link("CHG-77").attribute("href"), "https://tracker.example/CHG-77");
     let timing = owner.card("When it runs").text();
+    assert!(timing.contains("Must run in staging"), "{timing}");
     assert!(timing.split_once("Not met: staging").is_some_and(|(_, next)| next.contains("production")), "{timing}");
     owner.find("#request-head").assert_contains("api:1.4.2");
     owner.save_for_axe();

@@ -175,7 +175,7 @@ async fn release_after_failures_is_compared_with_the_last_that_succeeded() {
     let next = gate.ask(&release(4, &[deployment("3", 1)]).start()).await;
     assert_eq!(next.admission.unwrap().other_actions, [Action::ClusterScale, Action::ResourceDelete]);
     let next = next.payload.summary.unwrap();
-    assert_eq!(next.headline, "Changes 1");
+    assert_eq!(next.headline, "1 change");
     assert!(next.notes[1].contains("A later one failed"), "{:?}", next.notes);
 }
 

@@ -39,9 +39,12 @@ pub fn TimingCard(request: RequestView, moment: Moment) -> impl IntoView {
     );
     let destination = target.body().environment.unwrap_or(target.name);
     let way = (!promotion.is_empty()).then(|| {
+        let environments = promotion.iter().map(|step| step.environment.as_str()).collect::<Vec<_>>().join(", ");
+        let has_run = promotion.iter().all(|step| step.met);
+        let term = if has_run { t!(timing.ran_in, environments) } else { t!(timing.must_run_in, environments) };
         let steps = promotion.into_iter().map(|step| promotion_step(step, moment)).collect_view();
         view! {
-            <Fact term=t!(timing.way)>
+            <Fact term>
                 <ol class="flex flex-wrap items-center gap-x-2 gap-y-1">{steps} <li class="font-medium">{destination}</li></ol>
             </Fact>
         }

@@ -61,7 +61,10 @@ impl PayloadChanges {
             (moves, t!(reader.moves, count = moves)),
             (forget, t!(reader.forgets, count = forget)),
         ];
-        let parts: Vec<String> = parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, part)| part).collect();
+        let mut parts: Vec<String> = parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, part)| part).collect();
+        if parts.len() == 1 && change > 0 && !has_values {
+            parts[0] = t!(reader.only_changes, count = change);
+        }
         match (parts.is_empty(), self.notes.is_empty()) {
             (false, true) => capital(&parts.join(", ")),
             (false, false) => t!(reader.partly_read, counts = capital(&parts.join(", "))),

@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { choices } from "./locators";
 
-/** The sections under "Add a condition". */
+/** The sections under "Conditions", "Approvers" and "More options". */
 type Section = "Environments" | "Labels" | "Kinds of change" | "Days and hours" | "Who can approve" | "Who must approve" | "How people approve" | "Requirements for requests" | "Reminders";
 
 /** Expands the given sections, if they're collapsed. */

@@ -45,6 +45,10 @@ async fn preview_updates_as_the_form_changes() {
     );
     assert_eq!(preview.link("Name").attribute("href"), "#name");
 
+    owner.card("Conditions").assert_contains("Days and hours");
+    owner.card("More options").assert_contains("Reminders");
+    assert!(!owner.card("Conditions").text().contains("Who can approve"));
+
     owner.fill("Name", "Production nights");
     bind_later(&owner, "Environment");
     choose_actions(&owner, &["Release Deploy"]);

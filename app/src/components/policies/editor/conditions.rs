@@ -1,4 +1,4 @@
-//! The editor's optional rows. Those in use start expanded, and the others are offered below them.
+//! The editor's optional rows. In each card, those in use start expanded, and the others are offered below them.
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
@@ -34,6 +34,10 @@ const ROWS: [(&str, &[&str]); ROW_COUNT] = [
     (t!(timing.section), &["stage", "waitMinutes", "requireSuccessIn"]),
     (t!(editor.reminders_section), &["reminders"]),
 ];
+
+/// Each card's title, and how many of the [`ROWS`] it takes.
+const CARDS: [(&str, usize); 3] =
+    [(t!(editor.conditions_title), 5), (t!(editor.approvers_title), 3), (t!(editor.more_title), 3)];
 
 /// Returns which of the [`ROWS`] have values or errors. Uses the submitted form if there is one, or else the stored
 /// policy.
@@ -79,14 +83,17 @@ pub(super) fn ConditionsCard(
         view! { <TimingFields form stored=stored.clone() /> }.into_any(),
         view! { <ReminderFields form stored options /> }.into_any(),
     ];
-    let (mut used, mut offered) = (Vec::new(), Vec::new());
-    for ((fields, (summary, _)), open) in conditions.into_iter().chain(approvers).chain(others).zip(ROWS).zip(in_use) {
-        let list = if open { &mut used } else { &mut offered };
-        list.push(view! { <Disclosure summary open>{fields}</Disclosure> });
-    }
-    let used = (!used.is_empty())
-        .then(|| view! { <Card title=t!(editor.conditions_title)><div class="policy-conditions">{used}</div></Card> });
-    let offered = (!offered.is_empty())
-        .then(|| view! { <Card title=t!(editor.add_condition)><div class="policy-conditions policy-offered">{offered}</div></Card> });
-    (used, offered)
+    let mut rows = conditions.into_iter().chain(approvers).chain(others).zip(ROWS).zip(in_use);
+    let card = |(title, count): (&'static str, usize)| {
+        let (mut used, mut offered) = (Vec::new(), Vec::new());
+        for ((fields, (summary, _)), open) in rows.by_ref().take(count) {
+            let list = if open { &mut used } else { &mut offered };
+            list.push(view! { <Disclosure summary open>{fields}</Disclosure> });
+        }
+        let used = (!used.is_empty()).then(|| view! { <div class="policy-conditions">{used}</div> });
+        let offered =
+            (!offered.is_empty()).then(|| view! { <div class="policy-conditions policy-offered">{offered}</div> });
+        view! { <Card title>{used} {offered}</Card> }.into_any()
+    };
+    CARDS.into_iter().map(card).collect::<Vec<_>>()
 }

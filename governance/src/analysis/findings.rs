@@ -15,7 +15,7 @@ use crate::nearest::nearest;
 use crate::people::summarize_names;
 use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::production::PRODUCTION;
-use crate::policy::{Conditions, Mode, Place, Policy, Scope, Template, UnknownTrigger};
+use crate::policy::{Approvers, Conditions, Mode, Place, Policy, Scope, Template, UnknownTrigger};
 use crate::resources::{Directory, Environment};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -322,6 +322,7 @@ fn shadows(
         && shadow_template.conditions.schedule_beyond(&shadowed_template.conditions).is_none()
         && shadowed_template.holds_back_more_than(Some(shadow_template)).is_none()
         && shadow_template.stage == shadowed_template.stage
+        && approvals_subsume(shadow_template, shadowed_template)
         && (delegates(shadowed) || !delegates(shadow))
         && (shadowed_template.accepts_chat_approvals() || !shadow_template.accepts_chat_approvals())
         && UnknownTrigger::covers(unknown_trigger, shadowed.policy.template.conditions.unknown_trigger)
@@ -334,6 +335,39 @@ fn shadows(
             let (shadow, shadowed) = (shadow.prepared(facts, budget), shadowed.prepared(facts, budget));
             implies(shadow, shadowed, cell.action, &facts.roster, budget) == Implication::Proven
         })
+}
+
+/// Whether `strict` names everything that `lax` requires, and no other approvers. Otherwise it could cover `lax` only
+/// because of who is in which team or role today.
+fn approvals_subsume(strict: &Template, lax: &Template) -> bool {
+    let (quorum, other) = (&strict.quorum, &lax.quorum);
+    let people = (quorum.min_approvals.max(quorum.min_distinct_teams) as usize).max(quorum.required_user_ids.len());
+    let own = usize::from(strict.requester_can_approve && !lax.requester_can_approve);
+    let has_no_other_approvers = match (named_approvers(strict), named_approvers(lax)) {
+        (_, None) => true,
+        (None, Some(_)) => false,
+        (Some(named), Some(allowed)) => {
+            named.users.is_subset(&allowed.users)
+                && named.teams.is_subset(&allowed.teams)
+                && named.org_roles.is_subset(&allowed.org_roles)
+        }
+    };
+    has_no_other_approvers
+        && other.min_approvals as usize <= people.max(usize::from(!quorum.asks_for_nothing())).saturating_sub(own)
+        && other.min_distinct_teams <= quorum.min_distinct_teams
+        && other.required_user_ids.is_subset(&quorum.required_user_ids)
+        && other.required_team_ids.is_subset(&quorum.required_team_ids)
+        && other.required_org_roles.is_subset(&quorum.required_org_roles)
+}
+
+/// Returns a policy's approvers, including the required ones. `None` if everyone who can review can approve.
+fn named_approvers(template: &Template) -> Option<Approvers> {
+    let (approvers, quorum) = (template.approvers.as_ref()?, &template.quorum);
+    Some(Approvers {
+        users: &approvers.users | &quorum.required_user_ids,
+        teams: &approvers.teams | &quorum.required_team_ids,
+        org_roles: &approvers.org_roles | &quorum.required_org_roles,
+    })
 }
 
 /// Whether `conditions` hold for every target that `others` hold for, even if targets are relabelled later. Returns

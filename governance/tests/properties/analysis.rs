@@ -22,6 +22,29 @@ fn now() -> Timestamp {
     "2026-02-03T10:20:30Z".parse().unwrap()
 }
 
+/// Whether the approvals of `strict` cover those of `lax` by their wording, without a look at the members.
+fn names_cover(strict: &Template, lax: &Template) -> bool {
+    let (quorum, other) = (&strict.quorum, &lax.quorum);
+    let required_people = u32::try_from(quorum.required_user_ids.len()).unwrap();
+    let counts =
+        [quorum.min_approvals, quorum.min_distinct_teams, required_people, u32::from(!quorum.asks_for_nothing())];
+    let own = u32::from(strict.requester_can_approve && !lax.requester_can_approve);
+    let approvers_cover = lax.approvers.as_ref().is_none_or(|allowed| {
+        strict.approvers.as_ref().is_some_and(|named| {
+            (&named.users | &quorum.required_user_ids).is_subset(&(&allowed.users | &other.required_user_ids))
+                && (&named.teams | &quorum.required_team_ids).is_subset(&(&allowed.teams | &other.required_team_ids))
+                && (&named.org_roles | &quorum.required_org_roles)
+                    .is_subset(&(&allowed.org_roles | &other.required_org_roles))
+        })
+    });
+    approvers_cover
+        && counts.into_iter().any(|count| count.saturating_sub(own) >= other.min_approvals)
+        && quorum.min_distinct_teams >= other.min_distinct_teams
+        && quorum.required_user_ids.is_superset(&other.required_user_ids)
+        && quorum.required_team_ids.is_superset(&other.required_team_ids)
+        && quorum.required_org_roles.is_superset(&other.required_org_roles)
+}
+
 /// Returns `template` with the fields that the bit mask `fields` selects copied from `other`.
 fn with_fields_from(template: &Template, other: &Template, fields: u8) -> Template {
     let mut edited = template.clone();
@@ -309,6 +332,7 @@ proptest! {
                 && gated[one].contains(&true)
                 && conditions_cover(&policies[shadow].template.conditions, &policies[one].template.conditions)
                 && gated[one].iter().zip(&gated[shadow]).all(|(one, shadow)| *shadow || !*one)
+                && names_cover(&policies[shadow].template, &policies[one].template)
                 && oracle::can_be_satisfied(&policies[shadow], None, &facts.roster)
                 && !is_weaker(&policies[shadow], &policies[one], &applicability(one), &facts)
         };

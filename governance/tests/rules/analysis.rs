@@ -7,7 +7,7 @@ use governance::ids::{BindingId, ClusterId};
 use governance::policy::{Approvers, Conditions, Hours, Quorum, TimeMatch, UnknownTrigger, Weekday};
 use governance::resources::Cluster;
 use governance::samples::{
-    ANA, API, BO, CY, DI, EU_1, PRODUCTION, SRE, STAGING, TECH_LEAD, binding, facts_with, noon, policy,
+    ANA, API, BO, CY, DI, EU_1, PRODUCTION, SECURITY, SRE, STAGING, TECH_LEAD, binding, facts_with, noon, policy,
 };
 use governance::{Action, Directory, Facts, Mode, Place, Policy, Scope, Template};
 use std::collections::BTreeSet;
@@ -197,19 +197,26 @@ fn laxer_policy_is_shadowed_if_a_stricter_one_covers_all_its_requests() {
 
 #[test]
 fn only_one_of_two_mutually_shadowing_policies_is_reported() {
-    // With this roster, the default approvers and the two listed roles are the same people.
-    let everyone = Approvers {
-        org_roles: [governance::samples::MEMBER, governance::samples::OWNER].into(),
-        ..Approvers::default()
-    };
+    // Both need Bo's approval and nothing else.
+    let by_bo = |approvals| Quorum { required_user_ids: [BO].into(), ..quorum_of(approvals) };
     let facts = facts_with([
-        (policy(1, "A", Scope::Project, quorum_of(1)), Place::Project(API)),
-        (
-            edit_policy(policy(2, "B", Scope::Project, quorum_of(1)), |t| t.approvers = Some(everyone)),
-            Place::Project(API),
-        ),
+        (policy(1, "A", Scope::Project, by_bo(1)), Place::Project(API)),
+        (policy(2, "B", Scope::Project, by_bo(0)), Place::Project(API)),
     ]);
     assert_eq!(finding_summaries(&facts), pair_finding(PolicyFlaw::Shadowed, "B", "A"));
+}
+
+#[test]
+fn policy_is_not_shadowed_because_two_teams_have_the_same_members() {
+    let by_team = |team| Quorum { required_team_ids: [team].into(), ..quorum_of(1) };
+    let mut facts = facts_with([
+        (policy(1, "SRE", Scope::Project, by_team(SRE)), Place::Project(API)),
+        (policy(2, "Security", Scope::Project, by_team(SECURITY)), Place::Project(API)),
+    ]);
+    for member in [ANA, BO, DI] {
+        change_member(&mut facts, member, |member| member.teams = [SRE, SECURITY].into());
+    }
+    assert_eq!(finding_summaries(&facts), []);
 }
 
 #[test]
@@ -248,7 +255,7 @@ fn edit_that_narrows_the_conditions_is_weaker() {
         (
             Change::Weaker,
             some_text(
-                "Ana requests Release Deploy on api / production on Saturday at 00:00 (Europe/Istanbul): the old version needs 2 approvals, the new one doesn't apply."
+                "Ana requests Deploy on api / production on Saturday at 00:00 (Europe/Istanbul): the old version needs 2 approvals, the new one doesn't apply."
             ),
             None
         )
@@ -265,7 +272,7 @@ fn edit_that_raises_the_quorum_is_stronger() {
             Change::Stronger,
             None,
             some_text(
-                "Ana requests Release Deploy on api / production, and Cy approves: the old version allows it, the new one still needs 1 approval from SRE."
+                "Ana requests Deploy on api / production, and Cy approves: the old version allows it, the new one still needs 1 approval from SRE."
             )
         )
     );
@@ -311,7 +318,7 @@ fn dropping_the_required_reason_or_allowing_self_approval_is_weaker() {
     assert_eq!(
         weaker,
         some_text(
-            "Bo requests Release Deploy on api / production without a reason, and Ana approves: the old version blocks it, the new one allows it."
+            "Bo requests Deploy on api / production without a reason, and Ana approves: the old version blocks it, the new one allows it."
         )
     );
     let new = edit_policy(old.clone(), |t| t.requester_can_approve = true);
@@ -320,7 +327,7 @@ fn dropping_the_required_reason_or_allowing_self_approval_is_weaker() {
     assert_eq!(
         weaker,
         some_text(
-            "Ana requests Release Deploy on api / production, and Ana approves: the old version still needs 1 approval, the new one allows it."
+            "Ana requests Deploy on api / production, and Ana approves: the old version still needs 1 approval, the new one allows it."
         )
     );
 }
@@ -334,7 +341,7 @@ fn requiring_step_up_makes_a_policy_stronger() {
     assert_eq!(
         stronger,
         some_text(
-            "Bo requests Release Deploy on api / production, and Ana approves without a passkey or a code: the old version allows it, the new one blocks it."
+            "Bo requests Deploy on api / production, and Ana approves without a passkey or a code: the old version allows it, the new one blocks it."
         )
     );
     assert_eq!(compare_versions(&new, &old, Place::Environment(PRODUCTION)).0, Change::Weaker);
@@ -351,7 +358,7 @@ fn a_policy_is_stronger_if_jobs_must_prove_who_started_them() {
     assert_eq!(
         stronger,
         some_text(
-            "A job without an ID token requests Release Deploy on api / production, and Ana approves: the old version allows it, the new one blocks it."
+            "A job without an ID token requests Deploy on api / production, and Ana approves: the old version allows it, the new one blocks it."
         )
     );
 }
@@ -366,7 +373,7 @@ fn a_policy_that_accepts_delegates_is_weaker() {
     assert_eq!(
         weaker,
         some_text(
-            "Bo requests Release Deploy on api / production, and Ana approves through a delegate: the old version still needs 1 approval, the new one allows it."
+            "Bo requests Deploy on api / production, and Ana approves through a delegate: the old version still needs 1 approval, the new one allows it."
         )
     );
     assert_eq!(compare_versions(&new, &old, place).0, Change::Stronger);
@@ -377,7 +384,7 @@ fn allowing_slack_makes_a_policy_weaker_unless_it_requires_step_up() {
     let (old, place) = (policy(1, "Gate", Scope::Environment, quorum_of(1)), Place::Environment(PRODUCTION));
     let new = edit_policy(old.clone(), |t| t.allow_chat_approval = true);
     let (change, weaker, _) = compare_versions(&old, &new, place);
-    let example = "Bo requests Release Deploy on api / production, and Ana approves in Slack: the old version accepts no approvals from Slack, the new one allows it.";
+    let example = "Bo requests Deploy on api / production, and Ana approves in Slack: the old version accepts no approvals from Slack, the new one allows it.";
     assert_eq!((change, weaker), (Change::Weaker, some_text(example)));
     assert_eq!(compare_versions(&new, &old, place).0, Change::Stronger);
     let [old, new] = [old, new].map(|policy| edit_policy(policy, |t| t.require_step_up = true));

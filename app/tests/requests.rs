@@ -23,7 +23,10 @@ use governance::samples::{ANA, BO, DI, EL, SRE, facts, noon, request_input};
 use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::events::EventView;
-use governance::wire::requests::{PolicyProgress, RequestRef, RequestView, UncountedApproval, UpcomingView, Viewer};
+use governance::wire::requests::{
+    PolicyProgress, RequestContext, RequestProgress, RequestRef, RequestView, RequestWithContext, UncountedApproval,
+    UpcomingView, Viewer,
+};
 use governance::{Gate, Payload, Request, Violation};
 use leptos::prelude::*;
 use proptest::prelude::{prop_assert, prop_assert_eq, proptest};
@@ -36,13 +39,21 @@ fn moment() -> Moment {
 
 /// Returns the sample member El's request for production, as `member` sees it after `approvals`.
 fn request_view_for(member: MemberId, approvals: &[MemberId]) -> RequestView {
+    with_progress(member, approvals).view
+}
+
+/// Like [`request_view_for`], with the progress in its context.
+fn with_progress(member: MemberId, approvals: &[MemberId]) -> RequestWithContext {
     let facts = facts();
     let mut request = Request::open(request_input(), &facts, noon()).unwrap().request;
     for by in approvals {
         request = request.review(&facts, *by, Verdict::Approve, "Read it.", noon()).unwrap().request;
     }
     let viewer = Viewer { member, token: false };
-    RequestView::new(&request, None, &facts, viewer, "https://countersign.example", moment().now)
+    let view = RequestView::new(&request, None, &facts, viewer, "https://countersign.example", moment().now);
+    let mut context = RequestContext::default();
+    context.progress = RequestProgress::new(&request, None, &facts.roster);
+    RequestWithContext::new(view, context)
 }
 
 #[test]
@@ -74,7 +85,7 @@ fn earlier_request_for_changes_is_shown_once_the_author_of_a_later_one_approves(
 
 #[test]
 fn inbox_row_shows_action_target_requester_progress_and_eligibility() {
-    let row = html(|| view! { <RequestRow request=request_view_for(ANA, &[BO]) me=ANA moment=moment() /> });
+    let row = html(|| view! { <RequestRow request=with_progress(ANA, &[BO]) me=ANA moment=moment() /> });
     insta::assert_snapshot!(row);
 }
 
@@ -146,9 +157,9 @@ fn policy_card_warns_if_the_policy_is_unsatisfiable() {
 #[test]
 fn superseded_request_with_full_quorum_needs_a_new_approval() {
     let needs_new_approval = |satisfied: bool, replaced: bool| {
-        let mut request = request_view_for(ANA, &[BO]);
-        request.superseded_by = replaced.then_some(RequestRef { id: request.id, number: 43 });
-        for policy in &mut request.policies {
+        let mut request = with_progress(ANA, &[BO]);
+        request.view.superseded_by = replaced.then_some(RequestRef { id: request.id, number: 43 });
+        for policy in &mut request.view.policies {
             policy.satisfied = satisfied;
         }
         html(|| view! { <ApprovalsLine request /> }).contains("needs a new approval")
@@ -183,24 +194,29 @@ fn upcoming_reminder_or_escalation_is_shown_with_its_time() {
 #[test]
 fn enough_approvals_without_a_required_role_are_not_shown_as_done() {
     // Bo and Di give two approvals from two teams, including SRE. The required org role tech-lead is still missing.
-    let request = request_view_for(ANA, &[BO, DI]);
+    let request = with_progress(ANA, &[BO, DI]);
     let standing = ApprovalProgress::from_request(&request).unwrap();
-    assert_eq!((standing.done, standing.total), (2, 3));
+    assert_eq!((standing.done, standing.total), (1, 2), "only one of the two brought it closer");
     assert_eq!(standing.needs, "needs 1 approval from a tech-lead");
-    assert_eq!(standing.brief, "waiting for a tech-lead");
+    let slots = Vec::from_iter(standing.slots.iter().map(|slot| (slot.name.as_str(), slot.met)));
+    assert_eq!(slots, [("SRE", true), ("tech-lead", false)]);
     assert!(!request.policies[0].satisfied);
 }
 
 #[test]
 fn missing_approvals_are_listed_per_policy() {
-    let request = request_view_for(ANA, &[]);
+    let request = with_progress(ANA, &[]);
     let policy = |name: &str, missing: Option<&str>| PolicyProgress {
         name: name.into(),
         missing: missing.map(str::to_owned).into_iter().collect(),
         satisfied: missing.is_none(),
         ..request.policies[0].clone()
     };
-    let needs = |policies| ApprovalProgress::from_request(&RequestView { policies, ..request.clone() }).unwrap().needs;
+    let needs = |policies| {
+        let mut request = request.clone();
+        request.view.policies = policies;
+        ApprovalProgress::from_request(&request).unwrap().needs
+    };
     let sre = Some("2 approvals, including 1 from SRE");
     let same = "needs 2 approvals, including 1 from SRE";
     assert_eq!(needs(vec![policy("Deploys", sre), policy("Hours", None)]), same);
@@ -214,24 +230,6 @@ fn missing_approvals_are_listed_per_policy() {
         needs(vec![policy("Deploys", sre), security, one]),
         "needs 2 approvals, including 1 from SRE (Deploys), 1 approval from security (Security) and 1 more"
     );
-}
-
-#[test]
-fn policies_without_a_common_approver_need_different_people() {
-    let request = request_view_for(EL, &[]);
-    let policy = |name: &str, whose: &str, eligible: &[MemberId]| PolicyProgress {
-        name: name.into(),
-        required: 1,
-        missing: vec![format!("1 approval from {whose}")],
-        eligible: eligible.iter().map(|id| Ref::new(id.0, whose)).collect(),
-        ..request.policies[0].clone()
-    };
-    let standing = |policies| ApprovalProgress::from_request(&RequestView { policies, ..request.clone() }).unwrap();
-    let apart = standing(vec![policy("One", "SRE", &[ANA, BO]), policy("Two", "security", &[DI])]);
-    assert_eq!((apart.done, apart.total), (0, 2));
-    assert_eq!(apart.needs, "needs 1 approval from SRE (One) and 1 approval from security (Two)");
-    let together = standing(vec![policy("One", "SRE", &[ANA, BO]), policy("Two", "platform", &[BO])]);
-    assert_eq!((together.done, together.total), (0, 1));
 }
 
 #[test]

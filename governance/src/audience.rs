@@ -66,6 +66,10 @@ pub fn audience(
     participants: &BTreeSet<MemberId>,
     roster: &Roster,
 ) -> Audience {
+    if let Some(approver) = outcome.asked {
+        let ask = PlannedNotification { kind: NotificationKind::Waiting, event: 0, to: [approver].into() };
+        return Audience { news: vec![ask], waiting: None };
+    }
     let after = &outcome.request;
     let should_notify = |id: &MemberId| !acting.contains(id) && roster.active(*id).is_some();
     let reviewers = after.reviews.iter().flat_map(|review| [review.by, review.attribution().of]);
@@ -131,6 +135,9 @@ pub fn expiry_warning_recipients(
     }
     let remaining = request.state.deadline()? - now;
     (remaining < expiry_warning_period(settings.request_ttl)).then(|| {
+        if request.overtaken_by().is_some() {
+            return BTreeSet::new();
+        }
         let requester = roster.active(request.requester).map(|member| member.id);
         request.awaited_approvers(roster).into_iter().chain(requester).collect()
     })

@@ -31,6 +31,13 @@ pub enum PayloadFormat {
     Text,
 }
 
+impl PayloadFormat {
+    /// Whether a payload says how things should be. Plans, diffs and SQL say what to do instead.
+    pub const fn describes_state(self) -> bool {
+        matches!(self, Self::Kubernetes | Self::Values)
+    }
+}
+
 /// The number of objects that are affected in each way. A replaced object is both destroyed and added.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

@@ -15,6 +15,7 @@
 //! | [`changes`], [`impact`] | the effects of policy and membership changes, including unsatisfiable quorums |
 //! | [`gate`] | the decision on a newly opened request |
 //! | [`schedule`], [`options`], [`start`], [`queue`] | freeze calendars, planned starts, and when and in which order requests can run |
+//! | [`comparison`] | a release, compared with its target's last deployment |
 //! | [`analysis`] | exhaustive policy analysis: findings, and whether an edit is weaker or stronger |
 //! | [`break_glass`] | sessions that bypass the gate, their limits and their mandatory review |
 //! | [`request`] | the request lifecycle: review, supersede, nudge, cancel, expire, claim, result |
@@ -67,6 +68,7 @@ pub mod break_glass;
 pub mod cases;
 pub mod change_summary;
 pub mod changes;
+pub mod comparison;
 pub mod danger;
 #[rustfmt::skip]
 mod deprecated;

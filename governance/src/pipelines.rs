@@ -2,8 +2,10 @@
 //! trusts, and who started them. The ID token itself is verified elsewhere.
 
 mod claims;
+mod origin;
 
 pub use claims::{JobClaims, NameKind, NamedId};
+pub use origin::{Origin, RunClaims};
 
 use crate::fields::{FieldErrors, required_line};
 use crate::glob::matches_glob;

@@ -2,8 +2,9 @@
 
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::pipelines::JobClaims;
+use governance::pipelines::{JobClaims, RunClaims};
 use openidconnect::core::CoreJwsSigningAlgorithm;
+use serde::Deserialize;
 use service::service_accounts::job;
 use service::{Error, System};
 
@@ -24,7 +25,7 @@ impl JobTokenVerifier {
     }
 
     /// Verifies an ID token's issuer, audience, signature and expiry. Returns the job's claims and the expiry time.
-    pub async fn verify(&self, system: &System, text: &str) -> Result<(JobClaims, Timestamp), Problem> {
+    pub async fn verify(&self, system: &System, text: &str) -> Result<(JobClaims, RunClaims, Timestamp), Problem> {
         let unreadable = || rejection(t!(problems.not_an_id_token).to_owned());
         let invalid = |why: InvalidToken| rejection(t!(problems.id_token_invalid, why));
         let token = Jwt::parse(text.trim()).map_err(|_| unreadable())?;
@@ -52,7 +53,9 @@ impl JobTokenVerifier {
             return Err(invalid(InvalidToken::Signature));
         }
         let expires_at = token.check_time(now, TimeDelta::zero()).map_err(invalid)?;
-        Ok((serde_json::from_value(token.claims.into()).map_err(|_| unreadable())?, expires_at))
+        let claims = serde_json::Value::from(token.claims);
+        let job = JobClaims::deserialize(&claims).map_err(|_| unreadable())?;
+        Ok((job, RunClaims::deserialize(&claims).map_err(|_| unreadable())?, expires_at))
     }
 }
 

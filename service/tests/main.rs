@@ -50,6 +50,7 @@ mod preview;
 mod private_requests;
 mod protected_actions;
 mod races;
+mod releases;
 mod reminders;
 mod replay_plans;
 mod request_export;

@@ -1,11 +1,12 @@
 //! Short descriptions of a request's state, for progress output.
 
-use crate::output::{RED, format_detail, format_duration, join_names, sanitize};
+use crate::output::{RED, YELLOW, format_detail, format_duration, join_names, sanitize};
+use governance::comparison::Comparison;
 use governance::execution::ExecutionState;
 use governance::gate::Gate;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutionView;
-use governance::wire::requests::{CancellationView, RequestView, ReviewView};
+use governance::wire::requests::{CancellationView, PolicyProgress, RequestView, RequestWithContext, ReviewView};
 use governance::{StateName, Timestamp};
 use std::time::Duration;
 
@@ -72,11 +73,22 @@ pub fn changes_between(before: &RequestView, after: &RequestView) -> Vec<Progres
     changes
 }
 
-/// Returns the summary of the payload, with dangerous changes in red.
-pub fn change_lines(request: &RequestView) -> Vec<String> {
-    let lines = request.payload.summary.iter().flat_map(|summary| summary.to_text(MAX_CHANGE_LINES));
+/// Returns the changes since the last deployment, or else those of the payload, with dangerous ones in red.
+pub fn change_lines(request: &RequestWithContext) -> Vec<String> {
+    let comparison = request.context.comparison.as_ref();
+    let summary = comparison.map(Comparison::shown_summary).or_else(|| request.payload.summary.clone());
+    let heading = comparison.map(|comparison| comparison.heading(false));
+    let lines = heading.into_iter().chain(summary.iter().flat_map(|summary| summary.to_text(MAX_CHANGE_LINES)));
     let highlight = |line: String| if line.starts_with('[') { format!("{RED}{line}{RED:#}") } else { line };
-    lines.map(|line| highlight(sanitize(&line))).collect()
+    let later_runs =
+        request.context.later_runs.iter().map(|run| format!("{YELLOW}{}{YELLOW:#}", run.describe_as_later()));
+    lines.map(|line| highlight(sanitize(&line))).chain(later_runs).collect()
+}
+
+/// Says why a policy applies, if the changes since the last deployment don't show it.
+pub fn whole_payload_note(request: &RequestWithContext, policy: &PolicyProgress) -> Option<String> {
+    let note = request.context.policy_notes.iter().find(|note| note.id == policy.id)?;
+    note.applies_to_whole_payload.as_deref().map(sanitize)
 }
 
 /// Says why a request won't run at once when it's approved.

@@ -4,7 +4,7 @@ use crate::client::{CliFailure, Client};
 use crate::output::{YELLOW, sanitize};
 use governance::ids::RequestId;
 use governance::wire::Page;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use std::io::{self, Write};
 use std::str::FromStr;
 
@@ -39,7 +39,7 @@ pub fn resolve_request_id(client: &Client, selector: RequestSelector) -> Result<
 }
 
 /// Fetches a page of requests without the `eligible` field, which can list thousands of members.
-pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestView>, CliFailure> {
+pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestWithContext>, CliFailure> {
     let mut without_eligible = query.to_vec();
     without_eligible.push(("eligible", "false"));
     match client.get("/requests", &without_eligible) {

@@ -3,18 +3,33 @@
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_duration, join_names, quote_line, sanitize, sanitize_lines};
 use crate::progress::{
     blocked_reason, change_lines, describe_execution, describe_state, start_notice, superseded_notice,
-    token_not_covered_notice,
+    token_not_covered_notice, whole_payload_note,
 };
 use anstyle::Style;
+use governance::change_summary::ChangeSummary;
+use governance::markdown::strip_markdown;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutorRef;
-use governance::wire::requests::{PolicyProgress, RequestView, ReviewView};
+use governance::wire::requests::{
+    PolicyProgress, ProgressSlot, RequestProgress, RequestView, RequestWithContext, ReviewView,
+};
 use governance::{StateName, Timestamp};
 use std::io::{self, Write};
 
-pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
+/// Like [`print_request`], without advice about the payload. Only the job that sent it can follow that.
+pub fn print_for_reader(
+    mut request: RequestWithContext,
+    now: Option<Timestamp>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let compared = request.context.comparison.as_mut().map(|comparison| &mut comparison.summary);
+    request.view.payload.summary.iter_mut().chain(compared).for_each(ChangeSummary::remove_advice);
+    print_request(&request, now, out)
+}
+
+pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
     print_heading(request, out)?;
-    let RequestView { reason, requester, opened_by, via_token, payload, url, .. } = request;
+    let RequestView { reason, requester, opened_by, via_token, payload, url, .. } = &request.view;
     if !reason.is_empty() {
         writeln!(out, "  {}", sanitize(reason))?;
     }
@@ -46,19 +61,22 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
         )?;
     }
     print_options(request, out)?;
+    print_source(request, out)?;
     change_lines(request).iter().try_for_each(|line| writeln!(out, "  {line}"))?;
     for policy in &request.policies {
         print_policy(policy, out)?;
+        whole_payload_note(request, policy).iter().try_for_each(|text| writeln!(out, "    {DIM}{text}{DIM:#}"))?;
+        let note = request.context.policy_notes.iter().find(|note| note.id == policy.id);
+        let description = note.map(|note| strip_markdown(&note.description)).unwrap_or_default();
+        description.lines().try_for_each(|line| writeln!(out, "    {DIM}{}{DIM:#}", sanitize(line)))?;
         policy.history().try_for_each(|line| writeln!(out, "    {}", sanitize(line)))?;
     }
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
+    request.context.progress.iter().try_for_each(|progress| print_progress(progress, out))?;
     if let Some(finish) = request.finish.as_ref().filter(|finish| !finish.members.is_empty()) {
         writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)))?;
     }
-    let is_late = request.not_before.zip(now).is_some_and(|(start, now)| (request.created_at..now).contains(&start));
-    if is_late && request.state == StateName::Pending && request.start.is_none() {
-        writeln!(out, "{YELLOW}{}{YELLOW:#}", t!(requests.late_start))?;
-    }
+    print_warnings(request, out)?;
     if let Some(notice) = token_not_covered_notice(request) {
         writeln!(out, "  {YELLOW}{notice}{YELLOW:#}")?;
     }
@@ -79,6 +97,51 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
         writeln!(out, "  {DIM}{reason}{DIM:#}")?;
     }
     writeln!(out, "  {url}")
+}
+
+/// Prints "1 of 2 approvals · Search ✓ · Payments: waiting".
+fn print_progress(progress: &RequestProgress, out: &mut dyn Write) -> io::Result<()> {
+    let slot = |slot: &ProgressSlot| {
+        let name = sanitize(&slot.name);
+        if slot.met { format!("{name} ✓") } else { t!(requests.slot_waiting, name) }
+    };
+    let mut parts = vec![t!(requests.progress, done = progress.received, count = progress.required)];
+    parts.extend(progress.slots.iter().map(slot));
+    writeln!(out, "  {}", parts.join(" · "))?;
+    if progress.you_cannot_help {
+        writeln!(out, "  {DIM}{}{DIM:#}", t!(requests.you_cannot_help))?;
+    }
+    Ok(())
+}
+
+/// Prints the job's commit and run, and the artifact's runs in other environments.
+fn print_source(request: &RequestWithContext, out: &mut dyn Write) -> io::Result<()> {
+    let (context, mut lines) = (&request.context, Vec::new());
+    if let Some(origin) = &context.origin {
+        lines.extend(origin.commit_url.as_ref().map(|url| t!(requests.commit, url)));
+        lines.extend(origin.run_url.as_ref().map(|url| t!(requests.run, url)));
+    }
+    let compare_url = context.comparison.as_ref().and_then(|comparison| comparison.compare_url.as_ref());
+    lines.extend(compare_url.map(|url| t!(requests.compare, url)));
+    for run in &context.runs_elsewhere {
+        lines.push(t!(
+            requests.ran_elsewhere,
+            state = run.state.word(),
+            environment = run.environment,
+            number = run.number
+        ));
+    }
+    lines.iter().try_for_each(|line| writeln!(out, "  {DIM}{}{DIM:#}", sanitize(line)))
+}
+
+fn print_warnings(request: &RequestWithContext, out: &mut dyn Write) -> io::Result<()> {
+    let context = &request.context;
+    let mut lines = context.warnings.clone();
+    lines.extend(context.overtaken_by.as_ref().map(|newer| t!(requests.overtaken, number = newer.number)));
+    if let Some(rejection) = &context.earlier_rejection {
+        lines.push(format!("{} {}", rejection.describe(), rejection.review.comment));
+    }
+    lines.iter().try_for_each(|line| writeln!(out, "  {YELLOW}{}{YELLOW:#}", sanitize(line.trim_end())))
 }
 
 /// Prints the planned start and end, the tickets, and the artifact with its way.
@@ -122,14 +185,19 @@ fn print_execution(
 }
 
 /// Prints a short list entry: the heading, the requester, any superseding request and the missing approvals.
-pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
+pub fn print_summary(request: &RequestWithContext, out: &mut dyn Write) -> io::Result<()> {
     print_heading(request, out)?;
     let reason = if request.reason.is_empty() { String::new() } else { format!(": {}", sanitize(&request.reason)) };
     writeln!(out, "  {DIM}{}{DIM:#}{reason}", sanitize(&request.requester.name))?;
-    if !request.payload.dangers.is_empty() {
-        writeln!(out, "  {RED}[{}]{RED:#}", request.payload.dangers.words().join(", "))?;
+    let comparison = request.context.comparison.as_ref();
+    if let Some(found) = comparison {
+        writeln!(out, "  {}", t!(requests.since, number = found.base.number, changes = sanitize(&found.gist())))?;
     }
-    if request.payload.is_unclear() {
+    let dangers = comparison.map_or(request.payload.dangers, |found| found.shown_summary().dangers);
+    if !dangers.is_empty() {
+        writeln!(out, "  {RED}[{}]{RED:#}", dangers.words().join(", "))?;
+    }
+    if request.context.unclear {
         writeln!(out, "  {YELLOW}[{}]{YELLOW:#}", t!(requests.unclear))?;
     }
     print_superseded(request, out)?;

@@ -6,7 +6,7 @@ use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::Page;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::RequestWithContext;
 use std::io;
 
 #[derive(clap::Args)]
@@ -79,19 +79,21 @@ impl ListingArgs {
     }
 
     /// Fetches up to `--limit` requests, and returns whether there are more.
-    fn fetch(&self, client: &Client, filters: &[(&str, &str)]) -> Result<(Vec<RequestView>, bool), CliFailure> {
+    fn fetch(&self, client: &Client, filters: &[(&str, &str)]) -> Result<(Vec<RequestWithContext>, bool), CliFailure> {
         let limit = self.limit.clamp(1, 200).to_string();
+        let is_inbox = filters.contains(&("canApprove", "true"));
         let (mut all, mut after) = (Vec::new(), None::<String>);
         loop {
             let mut query = filters.to_vec();
             query.push(("limit", &limit));
             query.extend(after.as_deref().map(|after| ("after", after)));
-            let page: Page<RequestView> = if self.output == OutputFormat::Json {
+            let page: Page<RequestWithContext> = if self.output == OutputFormat::Json {
                 client.get("/requests", &query)?
             } else {
                 list_without_approvers(client, &query)?
             };
-            all.extend(page.items);
+            // As in the inbox on the web, a request that a newer release has overtaken needs no one.
+            all.extend(page.items.into_iter().filter(|request| !is_inbox || request.context.overtaken_by.is_none()));
             let more = page.next.is_some() || all.len() > self.limit;
             if all.len() >= self.limit || page.next.is_none() {
                 all.truncate(self.limit);

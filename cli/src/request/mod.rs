@@ -12,7 +12,7 @@ mod show;
 mod wait;
 
 pub use find::{RequestSelector, list_without_approvers, resolve_request_id, warn_of_unknown_names};
-pub use human::{print_request, print_summary};
+pub use human::{print_for_reader, print_request, print_summary};
 pub use list::ListingArgs;
 pub use poll::poll;
 pub use wait::is_temporarily_blocked;

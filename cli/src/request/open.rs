@@ -5,7 +5,7 @@ use crate::client::{CliFailure, Client, Retrier, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::request_args::RequestArgs;
 use crate::{Streams, exit, value_or_status};
-use governance::wire::requests::RequestView;
+use governance::wire::requests::RequestWithContext;
 use std::io;
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::SUCCESS)
 }
 
-fn open_request(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, CliFailure> {
+fn open_request(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestWithContext, CliFailure> {
     let inputs = args.request.read_inputs(Vec::new())?;
     if let Some(warning) = inputs.payload.warning() {
         // Continue even if the warning can't be written.

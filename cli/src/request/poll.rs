@@ -2,7 +2,7 @@
 
 use crate::client::{CliFailure, Client};
 use governance::StateName;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -18,14 +18,18 @@ const MIN_POLL_INTERVAL: Duration = Duration::from_secs(1);
 ///
 /// Retries don't long-poll. So a recovered server is noticed at once, and a proxy that always cuts long polls can't
 /// block progress.
-pub fn poll(client: &Client, known: &RequestView, max_wait: Option<Duration>) -> Result<RequestView, CliFailure> {
+pub fn poll(
+    client: &Client,
+    known: &RequestView,
+    max_wait: Option<Duration>,
+) -> Result<RequestWithContext, CliFailure> {
     let started_at = Instant::now();
     let reviews = known.reviews.len().to_string();
     let needs_short_poll = known.state == StateName::Executing || !known.blocked_by.is_empty();
     let timeout = if needs_short_poll { SHORT_POLL_TIMEOUT } else { LONG_POLL_TIMEOUT };
     let timeout = max_wait.map_or(timeout, |max_wait| max_wait.min(timeout)).as_secs().to_string();
     let query = [("wait", timeout.as_str()), ("while", known.state.word()), ("reviews", reviews.as_str())];
-    let request: RequestView = client.get_with_retry_query(&format!("/requests/{}", known.id), &query, &[])?;
+    let request: RequestWithContext = client.get_with_retry_query(&format!("/requests/{}", known.id), &query, &[])?;
     if request.state == known.state && request.reviews == known.reviews {
         thread::sleep(
             max_wait

@@ -1,11 +1,11 @@
 //! `countersign request show REQUEST`: prints a request.
 
-use super::{RequestSelector, print_request, resolve_request_id};
+use super::{RequestSelector, print_for_reader, resolve_request_id};
 use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{OutputFormat, sanitize, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::payload::{BoundFile, BoundInputs};
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use std::io;
 
 /// The arguments of `request show`.
@@ -28,7 +28,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         Err(status) => return Ok(status),
         Ok((request, _)) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
         Ok((request, client)) => {
-            print_request(&request, client.now(), streams.out)?;
+            print_for_reader(request.clone(), client.now(), streams.out)?;
             print_bound_inputs(&client, &request, streams.out)?;
         }
     }
@@ -46,6 +46,6 @@ fn print_bound_inputs(client: &Client, request: &RequestView, out: &mut dyn io::
     bound.files.iter().try_for_each(|file| writeln!(out, "  {}", line(file)))
 }
 
-fn fetch_request(args: &Args, client: &Client) -> Result<RequestView, CliFailure> {
+fn fetch_request(args: &Args, client: &Client) -> Result<RequestWithContext, CliFailure> {
     client.get(&format!("/requests/{}", resolve_request_id(client, args.request)?), &[])
 }

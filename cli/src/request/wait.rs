@@ -8,7 +8,7 @@ use crate::progress::{
     status_summary, superseded_notice,
 };
 use crate::{Streams, exit, value_or_status};
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use governance::{StateName, Violation};
 use std::io;
 use std::time::{Duration, Instant};
@@ -56,9 +56,9 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     })
 }
 
-fn wait_for_request(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, CliFailure> {
+fn wait_for_request(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestWithContext, CliFailure> {
     let mut progress = ProgressWriter::new(&mut *streams.err, false);
-    let mut request: RequestView =
+    let mut request: RequestWithContext =
         client.get(&format!("/requests/{}", resolve_request_id(client, args.request)?), &[])?;
     let deadline = args.timeout.map(|timeout| Instant::now() + timeout);
     if request.state == StateName::Pending {

@@ -3,10 +3,10 @@
 use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::login::with_step_up;
 use crate::output::{OutputFormat, write_json};
-use crate::request::{RequestSelector, print_request, resolve_request_id};
+use crate::request::{RequestSelector, print_for_reader, resolve_request_id};
 use crate::{Streams, exit, value_or_status};
 use governance::request::Verdict;
-use governance::wire::requests::{RequestView, ReviewBody};
+use governance::wire::requests::{RequestWithContext, ReviewBody};
 use std::io;
 
 /// The arguments of `review approve` and `review reject`.
@@ -47,17 +47,22 @@ pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u
             return Ok(status);
         }
         Ok((request, _)) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
-        Ok((request, now)) => print_request(&request, now, streams.out)?,
+        Ok((request, now)) => print_for_reader(request, now, streams.out)?,
     }
     Ok(exit::SUCCESS)
 }
 
-fn submit_review(verdict: Verdict, args: &Args, client: &Client) -> Result<RequestView, CliFailure> {
+fn submit_review(verdict: Verdict, args: &Args, client: &Client) -> Result<RequestWithContext, CliFailure> {
     let body = ReviewBody {
         superseded_by: args.superseded_by,
         on_behalf_of: args.on_behalf_of.clone(),
         ..ReviewBody::new(verdict, args.comment.clone())
     };
-    let path = format!("/requests/{}/reviews", resolve_request_id(client, args.request)?);
-    with_step_up(client, || client.post(&path, &body))
+    let path = format!("/requests/{}", resolve_request_id(client, args.request)?);
+    let reviewed = with_step_up(client, || client.post(&format!("{path}/reviews"), &body))?;
+    if args.output == OutputFormat::Json {
+        return Ok(reviewed);
+    }
+    // The answer has no context. The review is recorded, so a failure to get that isn't an error.
+    Ok(client.get(&path, &[]).unwrap_or(reviewed))
 }

@@ -19,7 +19,7 @@ use crate::request_args::{RequestArgs, RequestInputs};
 use crate::{Streams, exit, value_or_status};
 use clap::ValueEnum;
 use governance::wire::executors::ExecutorRef;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::RequestWithContext;
 use governance::{Executor, Violation};
 use interrupts::Interrupts;
 use std::ffi::OsString;
@@ -86,7 +86,7 @@ struct RunContext<'a> {
     interrupts: Interrupts,
     progress: ProgressWriter<'a>,
     /// The latest known state of the request.
-    request: Option<RequestView>,
+    request: Option<RequestWithContext>,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {

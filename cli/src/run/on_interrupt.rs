@@ -5,7 +5,7 @@ use super::{OnInterrupt, RunContext};
 use crate::client::Retrier;
 use crate::exit;
 use governance::StateName;
-use governance::wire::requests::{CommentBody, RequestView};
+use governance::wire::requests::{CommentBody, RequestView, RequestWithContext};
 use signal_hook::consts::SIGINT;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
@@ -54,7 +54,8 @@ impl RunContext<'_> {
         let client = self.client.with_retrier(&Retrier::new(CANCEL_RETRY_TIMEOUT));
         let body = CommentBody { comment: t!(run.cancel_comment).to_owned() };
         let path = format!("/requests/{id}/cancellation");
-        let task = self.interrupts.spawn(move || client.post_retrying_conflicts::<RequestView>(&path, None, &body));
+        let task =
+            self.interrupts.spawn(move || client.post_retrying_conflicts::<RequestWithContext>(&path, None, &body));
         let started_at = Instant::now();
         let response = loop {
             match self.interrupts.wait(&task, None, || {}) {
@@ -83,7 +84,7 @@ impl RunContext<'_> {
     }
 
     fn leave_request_open(&mut self, signal: ReceivedSignal) -> u8 {
-        if let Some(RequestView { number, url, state, .. }) = &self.request {
+        if let Some(RequestView { number, url, state, .. }) = self.request.as_deref() {
             let state_label = if *state == StateName::Pending { t!(run.still_waiting) } else { state.word() };
             let message = t!(run.interrupted, number, state = state_label, url);
             self.progress.log(&message);

@@ -5,10 +5,10 @@ use super::interrupts::WaitResult;
 use crate::client::CliFailure;
 use crate::exit;
 use crate::output::{BOLD, YELLOW, sanitize};
-use crate::progress::{change_lines, start_notice, superseded_notice, token_not_covered_notice};
+use crate::progress::{change_lines, start_notice, superseded_notice, token_not_covered_notice, whole_payload_note};
 use governance::StateName;
 use governance::request::ACCESS_MEDIA_TYPE;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 
 impl RunContext<'_> {
     /// Opens the request, or finds the one with the same idempotency key, and prints its URL.
@@ -26,10 +26,11 @@ impl RunContext<'_> {
         Ok(())
     }
 
-    fn find_or_open(&mut self, key: String) -> Result<RequestView, u8> {
+    fn find_or_open(&mut self, key: String) -> Result<RequestWithContext, u8> {
         let (client, retrier) = self.retrying_client();
         let body = self.args.request.body(&self.inputs, &client);
-        let task = self.interrupts.spawn(move || client.post_idempotent::<RequestView>("/requests", &key, &body));
+        let task =
+            self.interrupts.spawn(move || client.post_idempotent::<RequestWithContext>("/requests", &key, &body));
         let progress = &mut self.progress;
         let event = self.interrupts.wait(&task, None, || {
             progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.opening).to_owned()));
@@ -55,14 +56,16 @@ impl RunContext<'_> {
         }
     }
 
-    fn handle_opened(&mut self, request: RequestView) {
-        let RequestView { number, url, action, target, finish, state, .. } = &request;
+    fn handle_opened(&mut self, request: RequestWithContext) {
+        let RequestView { number, url, action, target, finish, state, .. } = &request.view;
         let is_access = request.payload.media_type.as_deref() == Some(ACCESS_MEDIA_TYPE);
         let action = if is_access { t!(run.access) } else { action.key() };
         self.progress.log(&t!(run.opened, number, action, target = sanitize(&target.name), BOLD, url));
         change_lines(&request).iter().for_each(|line| self.progress.log(line));
         for policy in &request.policies {
-            if let Some(reason) = &policy.applies_because {
+            if let Some(text) = whole_payload_note(&request, policy) {
+                self.progress.log(&text);
+            } else if let Some(reason) = &policy.applies_because {
                 self.progress.log(&t!(run.policy_applies, policy = sanitize(&policy.name), reason = sanitize(reason)));
             }
         }

@@ -7,7 +7,7 @@ use crate::client::{CliFailure, Client};
 use crate::output::{GREEN, RED};
 use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
-use governance::wire::requests::{ClaimState, RequestView, ResultBody, ResultStatus};
+use governance::wire::requests::{ClaimState, RequestWithContext, ResultBody, ResultStatus};
 
 impl RunContext<'_> {
     /// Reports the result, with retries. If that fails, prints an error but keeps the exit status, because COMMAND has
@@ -51,9 +51,9 @@ impl RunContext<'_> {
     }
 
     /// Returns the request if it's for access that ended before COMMAND did.
-    fn find_ended_access(&self, id: RequestId) -> Option<RequestView> {
+    fn find_ended_access(&self, id: RequestId) -> Option<RequestWithContext> {
         self.request.as_ref()?.admission.as_ref()?;
-        let latest = self.client.get::<RequestView>(&format!("/requests/{id}"), &[]).ok()?;
+        let latest = self.client.get::<RequestWithContext>(&format!("/requests/{id}"), &[]).ok()?;
         latest.state.is_final().then_some(latest)
     }
 
@@ -70,7 +70,7 @@ fn accept_if_already_reported(
     id: RequestId,
     sent: &ResultBody,
     failure: CliFailure,
-) -> Result<RequestView, CliFailure> {
+) -> Result<RequestWithContext, CliFailure> {
     if !matches!(failure, CliFailure::Refused(_)) {
         return Err(failure);
     }
@@ -79,7 +79,7 @@ fn accept_if_already_reported(
         ResultStatus::Failed => StateName::Failed,
     };
     let is_same_result = |claim: &ClaimState| claim.claim_id == sent.claim_id && claim.state == expected_state;
-    match client.get::<RequestView>(&format!("/requests/{id}"), &[]) {
+    match client.get::<RequestWithContext>(&format!("/requests/{id}"), &[]) {
         // Access also gets a result when it ends.
         Ok(latest)
             if latest.admission.is_some()

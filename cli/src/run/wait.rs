@@ -10,7 +10,7 @@ use crate::progress::{
     ProgressChange, blocked_reason, changes_between, describe_state, describe_timeout, status_summary,
 };
 use crate::request::{exit_status_for, is_temporarily_blocked, poll};
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use governance::{StateName, Violation};
 use std::time::{Duration, Instant};
 
@@ -27,6 +27,11 @@ impl RunContext<'_> {
             let is_blocked = self.must_wait(&request) || (self.args.wait_only && is_temporarily_blocked(&request));
             if request.state != StateName::Pending && !is_blocked {
                 return self.handle_decision(&request);
+            }
+            if let Some(newer) = request.context.overtaken_by.as_ref().filter(|_| !self.args.allow_older) {
+                self.progress.log(&t!(run.overtaken, RED, number = request.number, newer = newer.number));
+                self.progress.log(t!(run.overtaken_hint));
+                return Err(exit::REFUSED);
             }
             let timed_out_after = self.args.timeout.filter(|timeout| started_at.elapsed() >= *timeout);
             let ending = match (timed_out_after, self.start_beyond(&request, deadline)) {
@@ -93,8 +98,12 @@ impl RunContext<'_> {
     }
 
     /// Stores the latest state of the request and prints the changes.
-    pub(super) fn update_request(&mut self, latest: RequestView) {
+    pub(super) fn update_request(&mut self, latest: RequestWithContext) {
         let before = self.request.replace(latest.clone());
+        let was_overtaken = before.as_ref().is_some_and(|before| before.context.overtaken_by.is_some());
+        if let Some(newer) = latest.context.overtaken_by.as_ref().filter(|_| self.args.allow_older && !was_overtaken) {
+            self.progress.log(&t!(run.overtaken_but_waiting, newer = newer.number));
+        }
         for change in before.map(|before| changes_between(&before, &latest)).unwrap_or_default() {
             match change {
                 ProgressChange::Message(message) => self.progress.log(&message),

@@ -290,6 +290,24 @@ fn inbox_marks_a_superseded_request() {
 }
 
 #[test]
+fn inbox_leaves_out_an_overtaken_request_unless_it_lists_all() {
+    let stub = Stub::new(|call| {
+        if call.matches_route("POST", "/session") {
+            let me = json!({ "member": { "id": REQUEST_ID, "name": "Ana" }, "permissions": [],
+                "organization": { "id": REQUEST_ID, "slug": "acme", "name": "Acme" } });
+            return Reply::with_header("201 Created", "set-cookie: countersign=s3cret", me);
+        }
+        let mut older = request_json();
+        older["overtakenBy"] = json!({ "id": REQUEST_ID, "number": 48 });
+        Reply::json("200 OK", json!({ "items": [older, request_json()] }))
+    });
+    let sandbox = Sandbox::new();
+    sandbox.without_token(&stub, &["login", "--email", "ana@example.com"]).finish_with_input("pw\n").expect(0, &[]);
+    sandbox.without_token(&stub, &["inbox"]).finish().expect(0, &["1 request"]);
+    sandbox.without_token(&stub, &["inbox", "--all"]).finish().expect(0, &["2 requests"]);
+}
+
+#[test]
 fn inbox_falls_back_if_the_server_lacks_the_eligible_parameter() {
     let stub = Stub::new(|call| {
         if query_string(call).contains("eligible=") {

@@ -81,9 +81,8 @@ fn review_uses_the_saved_session() {
     assert!(!sandbox.read(CREDENTIALS_PATH).unwrap().contains("correct horse"));
     let review = ["review", "approve", crate::fake_server::REQUEST_ID, "--comment", "fine"];
     sandbox.with_token(&stub, &review).finish().expect(0, &["#42"]);
-    let call = stub.calls().pop().unwrap();
+    let call = stub.calls().into_iter().rfind(|call| call.line.ends_with("/reviews")).unwrap();
     assert_eq!((call.header("cookie"), call.header("authorization")), (Some("countersign=s3cret"), None));
-    assert!(call.line.ends_with("/reviews"));
     assert_eq!(serde_json::from_str::<Value>(&call.body).unwrap(), json!({ "verdict": "approve", "comment": "fine" }));
     sandbox.without_token(&stub, &["logout", "--output", "json"]).finish().expect(0, &["\"wasSignedIn\": true"]);
     assert_eq!(stub.calls().last().unwrap().line, "DELETE /api/v1/session");

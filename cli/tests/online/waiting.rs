@@ -239,3 +239,23 @@ fn start_beyond_the_timeout_ends_the_run_at_once_and_says_how_to_resume() {
     done.expect(20, &["can't start within --timeout", "Weekend is closed", "run the same command again"]);
     assert_eq!(server.request().polls, 0);
 }
+
+#[test]
+fn overtaken_request_ends_the_run_unless_older_ones_are_allowed() {
+    let overtaken_then_approved = || {
+        FakeServer::new(|call, request| {
+            if call.is_poll() {
+                request.view["overtakenBy"] = json!({ "id": REQUEST_ID, "number": 45 });
+                request.view["state"] = json!(if request.polls < 2 { "pending" } else { "approved" });
+            }
+            None
+        })
+    };
+    let (server, sandbox) = (overtaken_then_approved(), Sandbox::new());
+    sandbox.run(&server, &[], "touch ran").finish().expect(13, &["#45 is newer and has succeeded", "--allow-older"]);
+    assert_eq!((sandbox.read("ran"), server.request().polls), (None, 1));
+    sandbox
+        .run(&overtaken_then_approved(), &["--allow-older"], "touch ran")
+        .finish()
+        .expect(0, &["Send one of them the link", "reported"]);
+}

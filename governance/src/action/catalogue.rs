@@ -86,7 +86,7 @@ impl Actions {
 
     /// Returns an action's name for sentences and tables: "Deploy". Pickers and filters use [`Self::name`].
     pub fn short_name(&self, action: Action) -> Cow<'_, str> {
-        if action == Action::ReleaseDeploy { t!(actions.release_deploy_short_name).into() } else { self.name(action) }
+        self.definition(action).map_or_else(|| self.name(action), |definition| definition.short_name().into())
     }
 
     /// Returns the actions available to requests, policies and sessions: built-in actions first, then unarchived custom

@@ -51,6 +51,11 @@ impl Definition {
         BUILT_IN.iter().find(|definition| definition.action == action)
     }
 
+    /// Returns the name for sentences and tables: "Deploy".
+    pub fn short_name(&self) -> &str {
+        if self.action == Action::ReleaseDeploy { t!(actions.release_deploy_short_name) } else { &self.name }
+    }
+
     /// Builds a stand-in for an action without a definition, using its key as the name.
     pub fn placeholder(action: Action) -> Self {
         Self {

@@ -4,11 +4,12 @@ use super::counted_approvals;
 use crate::people::{Requesters, Roster};
 use crate::policy::Approval;
 use crate::request::Request;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
 /// The basis of an approved request. Unlike [`Basis`](crate::request::Basis), it says who approved.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum ApprovalBasis {

@@ -27,6 +27,7 @@ use crate::event::EventKind;
 use crate::grants::AccessScope;
 use crate::ids::MemberId;
 use crate::payload::Digest;
+use crate::pipelines::Origin;
 use crate::policy_file::Planned;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
@@ -68,6 +69,9 @@ pub const CHANGE_KINDS: &[EventKind] = &[
 pub struct Evidence {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) request: Option<Opening>,
+    /// The repository, commit and run of the job that opened the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) origin: Option<Box<Origin>>,
     /// The digest of the request's payload and bound inputs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) digest: Option<Digest>,

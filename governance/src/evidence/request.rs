@@ -57,7 +57,14 @@ impl Evidence {
         let for_event = |event: &Event| match event.happening.kind() {
             EventKind::RequestOpened => {
                 let scope = scope().filter(|_| request.needs_grant() && request.session.is_none());
-                Self { request: Some(Opening::new(request, &facts.directory)), digest, scope, ..Self::default() }
+                let origin = outcome.origin().cloned().map(Box::new);
+                Self {
+                    request: Some(Opening::new(request, &facts.directory)),
+                    origin,
+                    digest,
+                    scope,
+                    ..Self::default()
+                }
             }
             EventKind::RequestApproved | EventKind::RequestClaimed | EventKind::RequestReevaluated => {
                 let quorums =

@@ -129,6 +129,26 @@ impl Payload {
         }
     }
 
+    pub const fn has_before(&self) -> bool {
+        matches!(self, Self::Json { before: Some(_), .. } | Self::Text { before: Some(_), .. })
+    }
+
+    /// Returns the payload with the content of `earlier` as its `before`. Returns `None` if their types differ, because
+    /// the secrets of `earlier` could then go unrecognized.
+    pub fn after(self, earlier: Self) -> Option<Self> {
+        match (self, earlier) {
+            (Self::Json { json, .. }, Self::Json { json: before, .. }) => {
+                Some(Self::Json { json, before: Some(before) })
+            }
+            (Self::Text { media_type, text, .. }, Self::Text { media_type: same, text: before, .. })
+                if media_type == same =>
+            {
+                Some(Self::Text { media_type, text, before: Some(before) })
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the SHA-256 of the text's UTF-8 bytes, or of the canonical JSON (docs/payload-digest.md). The digest
     /// doesn't cover `before`.
     pub fn digest(&self) -> Digest {

@@ -134,7 +134,7 @@ pub struct NamedId {
 }
 
 /// Deserializes an ID that is either a string or a number.
-fn id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+pub(super) fn id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     Ok(match Value::deserialize(deserializer)? {
         Value::String(id) if !id.is_empty() => Some(id),
         Value::Number(id) => Some(id.to_string()),

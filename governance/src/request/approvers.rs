@@ -1,6 +1,6 @@
 //! The approvers that a request waits for, and on whose behalf they can review it (docs/rules.md, sections 5 and 7).
 
-use super::{Request, Review, StateName, Verdict};
+use super::{Request, Review, Verdict};
 use crate::Timestamp;
 use crate::evaluation::{ApprovalNeedCheck, can_contribute, evaluate, feasibility, open_stage, possible_contributors};
 use crate::ids::MemberId;
@@ -84,16 +84,16 @@ impl Request {
             .get_or_compute(key, |(requesters, approved, _)| work(policies, approved, *requesters, roster))
     }
 
-    /// Returns [`Request::remaining_approvers`] while the request is pending, and no one otherwise.
+    /// Returns [`Request::remaining_approvers`] while the request is pending and not overtaken, and no one otherwise.
     pub fn awaited_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
-        if self.state.name() == StateName::Pending { self.remaining_approvers(roster) } else { BTreeSet::new() }
+        if self.awaits_decision() { self.remaining_approvers(roster) } else { BTreeSet::new() }
     }
 
     /// Returns whether the request is pending and the member's approval, their own or as a delegate, would bring it
     /// closer to being approved ([`ApprovalNeedCheck`]). A member's inbox and its count are based on this check.
     pub fn needs_member(&self, member: MemberId, roster: &Roster) -> bool {
         let mut names = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
-        self.state.name() == StateName::Pending && names.any(|name| self.needs_approval(name, roster))
+        self.awaits_decision() && names.any(|name| self.needs_approval(name, roster))
     }
 
     fn needs_approval(&self, approval: Approval, roster: &Roster) -> bool {

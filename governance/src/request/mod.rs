@@ -11,6 +11,7 @@
 
 mod access;
 mod approvers;
+mod ask;
 mod bulk_review;
 mod bypass;
 mod cancel;
@@ -24,6 +25,7 @@ mod let_through;
 mod nudge;
 mod open;
 mod outcome;
+mod overtake;
 mod promotion;
 mod queue;
 mod readers;
@@ -46,7 +48,7 @@ pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
 pub use open::RequestInput;
 pub use outcome::Outcome;
-pub use promotion::{ArtifactHistory, ArtifactRun, PromotionStep};
+pub use promotion::{ArtifactHistory, ArtifactRun, PromotionStep, RELEASE_ACTIONS};
 pub use readers::ReadLimit;
 pub use reminders::{DueReminder, ReminderStage, UpcomingReminder};
 pub use resubmission::{MatchedPolicyDiff, ResubmissionChanges};
@@ -143,7 +145,8 @@ pub struct Request {
     /// when loading, and never stored.
     pub superseded_by: Option<(RequestId, u64)>,
     /// For an approved request, the id and number of the request that last made its approval outdated by
-    /// running. Derived when loading and never stored. Lists leave it out.
+    /// running. Derived when loading and never stored. Lists leave it out. For a pending request, see
+    /// [`Self::overtaken_by`].
     pub ran_since: Option<(RequestId, u64)>,
     /// The time of the last nudge.
     pub nudged_at: Option<Timestamp>,

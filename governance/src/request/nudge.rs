@@ -22,6 +22,9 @@ impl Request {
     ///
     /// Fails with [`Refusal::NobodyToNudge`] and an explanation if no one is left.
     pub fn nudge_recipients(&self, by: MemberId, roster: &Roster) -> Result<Vec<MemberId>, Refusal> {
+        if let Some((_, newer)) = self.overtaken_by() {
+            return Err(Refusal::NobodyToNudge(t!(refusals.overtaken, newer)));
+        }
         let roster = &self.narrow(roster);
         let mut recipients: Vec<MemberId> = self.remaining_approvers(roster).into_iter().collect();
         if recipients == [by] {
@@ -59,6 +62,18 @@ impl Request {
         }
     }
 
+    pub(super) fn check_can_nudge(&self, facts: &Facts, by: MemberId, now: Timestamp) -> Result<(), Refusal> {
+        let state = self.state_at(now);
+        if state == StateName::Cancelled {
+            return Err(Refusal::RequestNotFound);
+        }
+        self.check_can_manage(by, facts)?;
+        if state != StateName::Pending {
+            return Err(Refusal::Closed(state));
+        }
+        Ok(())
+    }
+
     /// Nudges `recipients`, the result of [`Request::nudge_recipients`]. Only the requester and members with
     /// `requests.manage` can nudge, and not with an API token. The request must be stale, and can be nudged at most
     /// once per [`NUDGE_PAUSE`].
@@ -69,14 +84,7 @@ impl Request {
         recipients: Result<Vec<MemberId>, Refusal>,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
-        let state = self.state_at(now);
-        if state == StateName::Cancelled {
-            return Err(Refusal::RequestNotFound);
-        }
-        self.check_can_manage(by, facts)?;
-        if state != StateName::Pending {
-            return Err(Refusal::Closed(state));
-        }
+        self.check_can_nudge(facts, by, now)?;
         self.check_nudge_timing(now)?;
         let recipients = recipients?;
         let named = recipients.iter().take(MAX_NAMED_MEMBERS);

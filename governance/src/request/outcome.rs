@@ -7,6 +7,7 @@ use crate::event::{Actor, Event, Happening};
 use crate::execution::GiveUpReason;
 use crate::ids::{ClaimId, MemberId};
 use crate::payload::Digest;
+use crate::pipelines::Origin;
 use crate::resources::Target;
 
 /// A request in its new state, with the events that record the change.
@@ -18,11 +19,25 @@ pub struct Outcome {
     events: Vec<Event>,
     /// The digest that came with a claim. Recording it lets an auditor repeat the comparison.
     pub(crate) claimed_digest: Option<Digest>,
+    /// The source of a new request.
+    origin: Option<Box<Origin>>,
+    /// The only member whom a nudge notifies.
+    pub(crate) asked: Option<MemberId>,
 }
 
 impl Outcome {
     pub fn new(request: Request, actor: Actor, at: Timestamp, happening: Happening) -> Self {
-        Self { request, events: Vec::new(), claimed_digest: None }.and(actor, at, happening)
+        Self { request, events: Vec::new(), claimed_digest: None, origin: None, asked: None }.and(actor, at, happening)
+    }
+
+    /// Records the source of a new request.
+    #[must_use]
+    pub fn with_origin(self, origin: Option<Origin>) -> Self {
+        Self { origin: origin.map(Box::new), ..self }
+    }
+
+    pub fn origin(&self) -> Option<&Origin> {
+        self.origin.as_deref()
     }
 
     /// Gives a new request its own definition, on which the subject of its events depends.
@@ -112,6 +127,6 @@ impl Outcome {
     #[must_use]
     pub fn then(mut self, next: Self) -> Self {
         self.events.extend(next.events);
-        Self { request: next.request, events: self.events, claimed_digest: self.claimed_digest.or(next.claimed_digest) }
+        Self { request: next.request, claimed_digest: self.claimed_digest.or(next.claimed_digest), ..self }
     }
 }

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The actions that put an artifact in place of the one that runs.
-const RELEASE_ACTIONS: [Action; 3] = [Action::ReleaseDeploy, Action::PromotionExecute, Action::RollbackExecute];
+pub const RELEASE_ACTIONS: &[Action] = &[Action::ReleaseDeploy, Action::PromotionExecute, Action::RollbackExecute];
 
 /// What is known about a request's artifact from other requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -71,6 +71,11 @@ impl Request {
     pub fn artifact(&self) -> Option<String> {
         let digest = || (self.digest != payload::digest(None)).then(|| self.digest.to_string());
         self.options.artifact.clone().or_else(digest)
+    }
+
+    /// Whether the request deploys, promotes or rolls back. A cluster's gate opens no such request.
+    pub fn is_release(&self) -> bool {
+        RELEASE_ACTIONS.contains(&self.action) && self.admission.is_none()
     }
 
     /// Returns the actions whose artifacts take each other's place on a target, this request's included.

@@ -49,10 +49,11 @@ impl Request {
         self.reopened_at.unwrap_or(self.opened_at)
     }
 
-    /// Returns the stages that haven't fired yet, each with its policy and due time.
+    /// Returns the stages that haven't fired yet, each with its policy and due time. An overtaken request has none.
     fn unsent_stages(&self) -> impl Iterator<Item = (&PolicyMatch, ReminderStage, Timestamp)> {
         let since = self.pending_since();
-        let stages = self.enforced().flat_map(move |matched| {
+        let policies = self.overtaken_by().is_none().then(|| self.enforced()).into_iter().flatten();
+        let stages = policies.flat_map(move |matched| {
             let stages = matched.policy.template.reminders.iter().flat_map(Reminders::stages);
             stages.map(move |(stage, after)| {
                 let reminded = ReminderStage { policy: matched.policy.id, version: matched.policy.version, stage };

@@ -136,6 +136,8 @@ impl Request {
         }
         let basis = if self.enforced().next().is_some() { Basis::Quorum } else { Basis::NoPolicy };
         self.state = approved_state(basis, &self.options, facts, now);
+        // The last approver has confirmed that they want this request despite the newer one.
+        self.ran_since = None;
         let happening = Happening::RequestApproved { basis };
         Some(Outcome::new(self, Actor::System, now, happening))
     }

@@ -1,5 +1,6 @@
 //! Tests of the reader of payloads. `tests/payloads` has the output of real tools.
 
+mod comparison;
 mod diffs;
 mod documents;
 mod limits;

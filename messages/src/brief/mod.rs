@@ -87,7 +87,7 @@ impl RequestBrief {
             id: request.id,
             number: request.number,
             action: request.action,
-            action_name: request.definition.name.to_string(),
+            action_name: request.definition.short_name().to_owned(),
             verb: request.definition.verb.to_string(),
             risk: request.definition.risk,
             target,

@@ -50,7 +50,22 @@ impl PayloadBrief {
 
     /// Returns `None` if there is nothing to list.
     pub fn from_summary(summary: &ChangeSummary) -> Option<Self> {
-        Some(summary.to_text(MAX_DIFFERENCES)).filter(|lines| !lines.is_empty()).map(Self::Difference)
+        Self::from_summary_below(Vec::new(), Some(summary))
+    }
+
+    /// Like [`Self::from_summary`], below lines such as "Since #35, the last deployment:". Each takes a change's place.
+    pub fn from_summary_below(headings: Vec<String>, summary: Option<&ChangeSummary>) -> Option<Self> {
+        let lines = summary.map(|summary| summary.to_text(MAX_DIFFERENCES.saturating_sub(headings.len())));
+        Self::with_headings(lines.filter(|lines| !lines.is_empty()).map(Self::Difference), headings)
+    }
+
+    /// Puts lines above the changes of a summary.
+    pub fn with_headings(brief: Option<Self>, headings: Vec<String>) -> Option<Self> {
+        match brief {
+            Some(Self::Difference(lines)) => Some(Self::Difference([headings, lines].concat())),
+            None if !headings.is_empty() => Some(Self::Difference(headings)),
+            other => other,
+        }
     }
 
     /// Summarizes a requested session or policy change as of `now`. Returns `None` if there is nothing to list.

@@ -22,8 +22,8 @@ const MAX_CHANGE_CHARS: usize = 250;
 const MAX_QUOTE_CHARS: usize = 600;
 const MAX_DETAIL_CHARS: usize = 500;
 
-/// The lines of a summary besides its changes: the headline, "and 2 more" and a note.
-const SUMMARY_FRAME_LINES: usize = 3;
+/// The lines of a summary besides its changes: a rejection, later runs, the base, the headline, "and 2 more" and a note.
+const SUMMARY_FRAME_LINES: usize = 6;
 
 /// Sets the changes that a direct message lists, and returns whether they include every danger. `summary` is `None`
 /// if the request has none, or if the organization keeps changes out of messages.

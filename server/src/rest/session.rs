@@ -155,13 +155,13 @@ async fn sign_in_job(
     Json(body): Json<PipelineSessionBody>,
 ) -> Result<Response, Problem> {
     let exchanged = async {
-        let (mut claims, until) = id_tokens.verify(&system, &body.id_token).await?;
+        let (mut claims, run, until) = id_tokens.verify(&system, &body.id_token).await?;
         claims.triggered_by = body.triggered_by;
         let selector = RequestedServiceAccount {
             organization: body.organization.as_deref(),
             service_account: body.service_account.as_deref(),
         };
-        Ok::<_, Problem>(job::sign_in(&system, &claims, until, selector).await?)
+        Ok::<_, Problem>(job::sign_in_with_run(&system, &claims, &run, until, selector).await?)
     };
     // Rate-limit only failures, because valid jobs can share an IP address with a job that keeps failing.
     match exchanged.await {

@@ -37,6 +37,7 @@ mod policy_editor;
 mod policy_versions;
 mod privacy;
 mod refused_input;
+mod releases;
 mod restores;
 mod reviews;
 mod running;

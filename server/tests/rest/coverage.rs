@@ -97,6 +97,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         ("POST", "/requests") => deployment(),
         ("POST", "/requests/{id}/reviews") => json!({ "verdict": "approve" }),
         ("POST", "/requests/{id}/comments") => json!({ "comment": "Why now?" }),
+        ("POST", "/requests/{id}/asks") => json!({ "approver": Uuid::now_v7() }),
         ("POST", "/requests/{id}/cancellation") => json!({ "comment": "Not needed" }),
         ("POST", "/requests/{id}/bypass") => json!({ "allowOlder": false }),
         ("POST", "/requests/{id}/claim") => json!({ "payloadDigest": format!("sha256:{}", "0".repeat(64)) }),

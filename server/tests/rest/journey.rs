@@ -154,6 +154,13 @@ async fn deployment_is_opened_approved_twice_claimed_once_and_reported() {
             "version": 1
           }
         ],
+        "policyNotes": [
+          {
+            "description": "Two people look at every deployment.",
+            "id": "[id]",
+            "name": "Production Deploy Gate"
+          }
+        ],
         "reason": "Fix checkout",
         "requester": {
           "id": "[id]",

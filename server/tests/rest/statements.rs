@@ -18,8 +18,9 @@ async fn common_reads_run_few_sql_statements() {
         api.get(&reader, path).await.expect(200);
         store.statement_count() - before
     };
+    // Three of these load the context: the warnings, the artifact's runs elsewhere, and an earlier rejection.
     let one = cost(&format!("/requests/{request}")).await;
-    assert!((1..=4).contains(&one), "reading a request takes {one} statements");
+    assert!((1..=7).contains(&one), "reading a request takes {one} statements");
     let list = cost("/requests?status=pending").await;
     assert!((1..=9).contains(&list), "listing what is pending takes {list} statements");
 

@@ -9,6 +9,14 @@ pub struct Model {
     pub request_id: Uuid,
     /// The summary, as JSON.
     pub summary: String,
+    /// Whether the request deploys, promotes or rolls back, with a payload that describes a state.
+    pub is_release: bool,
+    /// The last such request that succeeded on the target before this one was claimed or ended.
+    pub base_id: Option<Uuid>,
+    /// Set until the payload has been compared with that of the base: the time from which a worker does so.
+    pub compare_at: Option<DateTimeUtc>,
+    /// The comparison, as JSON. `None` if the payloads can't be compared.
+    pub comparison: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -60,6 +60,7 @@ pub mod provider_links;
 pub mod quiet_hours;
 pub mod recovery_codes;
 pub mod removed_payloads;
+pub mod request_origins;
 pub mod request_places;
 pub mod request_policies;
 pub mod request_reminders;

@@ -78,6 +78,9 @@ pub struct Model {
     pub waited_until: Option<DateTimeUtc>,
     /// The time at which someone let the request run without waiting for its turn.
     pub skipped_turn_at: Option<DateTimeUtc>,
+    /// The first newer release that succeeded while this one was open.
+    pub overtaken_by_id: Option<Uuid>,
+    pub overtaken_by_number: Option<i64>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -2,17 +2,16 @@
 
 use super::reject_api_token;
 use super::start::open_start_request;
-use crate::requests::execute::RequestAndFacts;
 use crate::requests::gated::authorize_end_of_bindings;
 use crate::requests::{commit_with_view, record_outcome};
-use crate::store::requests::LoadedRequest;
-use crate::store::{Tx, break_glass, facts, queue, requests, superseding};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, break_glass, superseding};
 use crate::{Caller, Error, System};
 use governance::break_glass::Session;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::wire::break_glass::{LetThroughBody, ScopeBody, StartBody};
 use governance::wire::requests::{RequestRef, RequestView};
-use governance::{Facts, Permission, Place, Request, Timestamp};
+use governance::{Permission, Place, Request, Timestamp};
 
 /// The caller's way to use break-glass on a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,29 +33,38 @@ pub struct LetThroughOffer {
 #[operation]
 pub async fn offer(system: &System, caller: &Caller, id: RequestId) -> Result<Option<LetThroughOffer>, Error> {
     reject_api_token(caller)?;
-    let (tx, now, organization) = (system.store.read().await?, system.now(), caller.organization);
-    let can_start = tx.permissions(caller).await?.contains(&Permission::BreakGlassInitiate);
-    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, now).await?;
-    let facts = queue::attach(&tx, organization, &request, &hints, facts::load(&tx, organization).await?, now).await?;
-    if !can_start
-        || !request.can_be_let_through(&facts, now)
-        || request.check_could_open(caller.member, &facts).is_err()
+    let (tx, now) = (system.store.read().await?, system.now());
+    tx.permissions(caller).await?;
+    find_offer(&tx, caller, &RequestWithFacts::read(&tx, caller.reader(), id, now).await?, now).await
+}
+
+/// Like [`offer`], for a request that is loaded. Needs no query if there is no offer.
+pub(crate) async fn find_offer(
+    tx: &Tx,
+    caller: &Caller,
+    current: &RequestWithFacts,
+    now: Timestamp,
+) -> Result<Option<LetThroughOffer>, Error> {
+    let (request, facts) = (&current.loaded.request, &current.facts);
+    let can_start =
+        caller.token.is_none() && facts.roster.has_permission(caller.member, Permission::BreakGlassInitiate);
+    if !can_start || !request.can_be_let_through(facts, now) || request.check_could_open(caller.member, facts).is_err()
     {
         return Ok(None);
     }
     let session = facts.sessions.for_holder(caller.member, now);
-    let ran_since = superseding::find_newer_run(&tx, organization, &request, Some(request.opened_at)).await?;
+    let ran_since = superseding::find_newer_run(tx, caller.organization, request, Some(request.opened_at)).await?;
     let mut involved: Vec<MemberId> =
         [caller.member, request.requester].into_iter().chain(request.opener().member_id()).collect();
-    let earlier = break_glass::bypassed_requesters(&tx, session.map(|session| session.id)).await?;
+    let earlier = break_glass::bypassed_requesters(tx, session.map(|session| session.id)).await?;
     involved.extend(earlier.into_values().flatten());
     let mut reviewers =
         facts.roster.members().filter(|member| facts.roster.has_permission(member.id, Permission::BreakGlassReview));
     Ok(Some(LetThroughOffer {
         reviewable: reviewers.any(|member| !Session::involves(member.id, &involved, &facts.roster)),
-        session: session.map(|session| (session.id, request.is_within(session, &facts))),
-        start: narrowest_session(&request),
-        waits: request.skipped_waits(&facts, now),
+        session: session.map(|session| (session.id, request.is_within(session, facts))),
+        start: narrowest_session(request),
+        waits: request.skipped_waits(facts, now),
         ran_since: ran_since.map(|(id, number)| RequestRef { id, number }),
     }))
 }
@@ -92,16 +100,15 @@ pub async fn let_through(
     reject_api_token(caller)?;
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::BreakGlassInitiate).await?;
-    let (loaded, facts) = load_waiting(&tx, caller, id, system.now()).await?;
+    let current = load_waiting(&tx, caller, id, system.now()).await?;
     let done = match start {
-        None => approve(&tx, system, caller, loaded, body, facts).await?,
-        Some(start) => match open_start_request(&tx, system, caller, start, facts).await? {
-            started if started.request.state.name().is_open() => started,
+        None => approve(&tx, system, caller, current, body).await?,
+        Some(start) => match open_start_request(&tx, system, caller, start, current.facts).await? {
+            started if started.loaded.request.state.name().is_open() => started,
             // Only these facts have the new session. The transaction's snapshot is from before it.
-            RequestAndFacts { facts, .. } => {
-                let LoadedRequest { request, hints, .. } = &loaded;
-                let facts = queue::attach(&tx, caller.organization, request, hints, facts, system.now()).await?;
-                approve(&tx, system, caller, loaded, body, facts).await?
+            RequestWithFacts { facts, .. } => {
+                let current = RequestWithFacts::new(&tx, current.loaded, facts, system.now()).await?;
+                approve(&tx, system, caller, current, body).await?
             }
         },
     };
@@ -113,28 +120,22 @@ async fn approve(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    loaded: LoadedRequest,
+    current: RequestWithFacts,
     body: LetThroughBody,
-    facts: Facts,
-) -> Result<RequestAndFacts, Error> {
-    let (request, now) = (&loaded.request, system.now());
+) -> Result<RequestWithFacts, Error> {
+    let (request, facts, now) = (&current.loaded.request, &current.facts, system.now());
     let session = facts.sessions.for_holder(caller.member, now);
     let session = session.ok_or_else(|| Error::Conflict(t!(break_glass.no_session).to_owned()))?;
-    if !request.is_within(session, &facts) {
+    if !request.is_within(session, facts) {
         return Err(Error::Conflict(t!(break_glass.outside_session, request = request.subject())));
     }
-    let outcome = request.clone().let_through(session, body.allow_older, &facts, now)?;
-    record_outcome(tx, system, &loaded, &outcome, facts).await
+    let outcome = request.clone().let_through(session, body.allow_older, facts, now)?;
+    record_outcome(tx, system, current, &outcome).await
 }
 
 /// Loads a request that the caller can let through, with any run that has changed its target since its opening.
-async fn load_waiting(
-    tx: &Tx,
-    caller: &Caller,
-    id: RequestId,
-    now: Timestamp,
-) -> Result<(LoadedRequest, Facts), Error> {
-    let (mut loaded, facts) = requests::load_with_facts(tx, caller.reader(), id, now).await?;
+async fn load_waiting(tx: &Tx, caller: &Caller, id: RequestId, now: Timestamp) -> Result<RequestWithFacts, Error> {
+    let RequestWithFacts { mut loaded, facts } = RequestWithFacts::load(tx, caller.reader(), id, now).await?;
     let request = &mut loaded.request;
     request.check_could_open(caller.member, &facts)?;
     authorize_end_of_bindings(tx, caller, request.action, &request.target, &facts).await?;
@@ -146,5 +147,5 @@ async fn load_waiting(
         )));
     }
     request.ran_since = superseding::find_newer_run(tx, caller.organization, request, Some(request.opened_at)).await?;
-    Ok((loaded, facts))
+    Ok(RequestWithFacts { loaded, facts })
 }

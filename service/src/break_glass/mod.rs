@@ -19,6 +19,7 @@ pub(crate) mod upkeep;
 pub(crate) use ending::end_sessions_before_restore;
 pub use filter::{BreakGlassFilter, SessionFilter};
 pub use follow_up::finish_follow_up;
+pub(crate) use let_through::find_offer;
 pub use let_through::{LetThroughOffer, let_through, offer};
 pub use limits::{limits, set_limits};
 pub use list::{count, find, list};

@@ -1,9 +1,9 @@
 //! Starts a break-glass session. Like any other protected action, this can require approval.
 
 use super::{reject_api_token, session_view};
-use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in_transaction};
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, break_glass, events, facts, requests, tokens};
 use crate::{Caller, Error, Idempotency, OrInternal, System, input};
 use chrono::TimeDelta;
@@ -40,7 +40,8 @@ pub async fn start(
             let request = requests::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
             return start_outcome(&tx, system, caller, &request, &facts).await;
         }
-        let RequestAndFacts { request, facts, .. } = open_start_request(&tx, system, caller, body, facts).await?;
+        let RequestWithFacts { loaded, facts } = open_start_request(&tx, system, caller, body, facts).await?;
+        let request = loaded.request;
         record_created(&tx, caller, key, request.id.0, system.now()).await?;
         let response = start_outcome(&tx, system, caller, &request, &facts).await?;
         tx.commit().await?;
@@ -57,7 +58,7 @@ pub(super) async fn open_start_request(
     caller: &Caller,
     body: &StartBody,
     facts: Facts,
-) -> Result<RequestAndFacts, Error> {
+) -> Result<RequestWithFacts, Error> {
     let (new_session, token_refs, reason) = validate_start(tx, system, caller, body, &facts).await?;
     check_limits(tx, system, caller, &facts).await?;
     facts.settings.break_glass.check_step_up(caller.confirmed, system.now())?;
@@ -75,6 +76,7 @@ pub(super) async fn open_start_request(
         resubmission_of: None,
         triggered_by: None,
         admission: None,
+        origin: None,
     };
     open_in_transaction(tx, system, caller, new, facts).await
 }

@@ -158,13 +158,14 @@ pub(super) async fn open(
         resubmission_of: None,
         triggered_by: None,
         admission: Some((draft.id, Admission { other_actions: others.to_vec() })),
+        origin: None,
     };
     let caller = as_caller(draft.organization, draft.member, facts);
     let opened = open_in_transaction(tx, system, &caller, new, facts.clone()).await?;
     if draft.count == 1
         && proposal.actions.iter().any(|action| matches!(action, Action::ClusterSync | Action::ClusterRollback))
     {
-        syncs::replace_older(tx, &draft, &opened.request, facts, system.now()).await?;
+        syncs::replace_older(tx, &draft, &opened.loaded.request, facts, system.now()).await?;
     }
     changes::clear_proposals(tx, draft.id).await?;
     let permit = Permit { stage: Stage::Requested, due_at: system.now() + RECHECK_INTERVAL, ..draft };

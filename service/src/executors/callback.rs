@@ -1,5 +1,6 @@
 //! Handles the status reports that executors send to their callback URL.
 
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, executions, requests};
 use crate::{Error, System};
 use governance::execution::{ExecutionState, ReportEffect};
@@ -20,8 +21,8 @@ pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Resul
     let found = executions::find_by_callback_hash(&system.store.read().await?, &hash).await?.ok_or_else(unknown)?;
     let now: Timestamp = system.now();
     let tx = system.store.write_in(found.organization).await?;
-    let (loaded, facts) =
-        requests::load_with_facts(&tx, Reader::system(found.organization), found.request, now).await?;
+    let RequestWithFacts { loaded, facts } =
+        RequestWithFacts::load(&tx, Reader::system(found.organization), found.request, now).await?;
     let mut execution = executions::lock(&tx, found.id).await?.ok_or_else(unknown)?;
     let state = match execution.progress().on_report(body.status, now).map_err(|_| Refusal::CallbackSpent)? {
         ReportEffect::Running(progress) => {

@@ -135,7 +135,7 @@ impl RecipientContext {
             return Ok(None);
         };
         let request = requests::read(tx, Reader::system(self.organization.id), request.id, system.now()).await?;
-        load_brief(tx, system, self.organization.id, request, &self.facts).await.map(Some)
+        load_brief(tx, system, self.organization.id, Some(self.member), &request, &self.facts).await.map(Some)
     }
 
     async fn load_request_updates(
@@ -164,7 +164,7 @@ impl RecipientContext {
                 sentence: view.sentence,
                 explanation: why_notified(&request, self.member, view.kind, handled, &self.facts.roster, now),
                 text,
-                request: load_brief(tx, system, self.organization.id, request, &self.facts).await?,
+                request: load_brief(tx, system, self.organization.id, Some(self.member), &request, &self.facts).await?,
             });
         }
         Ok(updates)

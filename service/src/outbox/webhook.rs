@@ -3,8 +3,9 @@
 use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
 use crate::requests::{load_brief, load_session_brief};
 use crate::store::deliveries::{self, Delivery};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::webhooks::{self, Webhook};
-use crate::store::{Attempted, Reader, Tx, events, facts, log, organizations, queue, requests};
+use crate::store::{Attempted, Reader, Tx, events, facts, log, organizations, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Facts;
@@ -267,18 +268,17 @@ async fn compose_chat_message(
     let (mut timing, mut found) = (TimingBrief::default(), None);
     if let Some(request) = &event.request {
         found =
-            Some(requests::read_with_hints(tx, Reader::system(delivery.organization), request.id, system.now()).await?);
+            Some(RequestWithFacts::read(tx, Reader::system(delivery.organization), request.id, system.now()).await?);
     }
-    found.take_if(|(request, _)| {
-        !webhook.targets.can_read(webhook.format, &EventTargets::for_request(request, &facts.roster))
+    found.take_if(|current| {
+        !webhook.targets.can_read(webhook.format, &EventTargets::for_request(&current.loaded.request, &facts.roster))
     });
     // Without its request, the message of a bypass links to the session.
     event.request.take_if(|_| found.is_none());
     let request = match found {
-        Some((request, hints)) => {
-            let facts = queue::attach(tx, delivery.organization, &request, &hints, facts.clone(), system.now()).await?;
-            timing = TimingBrief::new(&request, &facts, system.now());
-            let mut brief = load_brief(tx, system, delivery.organization, request, &facts).await?;
+        Some(RequestWithFacts { loaded, facts }) => {
+            timing = TimingBrief::new(&loaded.request, &facts, system.now());
+            let mut brief = load_brief(tx, system, delivery.organization, None, &loaded.request, &facts).await?;
             // Only channels that subscribe to rejections get the rejection's reason.
             if !webhook.events.matches(EventKind::RequestRejected) {
                 brief.rejection_comment.clear();

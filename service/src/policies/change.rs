@@ -6,7 +6,6 @@
 
 use super::ChangeReason;
 use crate::blocking::blocking;
-use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in_transaction};
 use crate::store::idempotency::{find_created, record_created};
 use crate::store::{Tx, actions, cluster_gates, events, facts, policies, requests, schedules};
@@ -103,7 +102,7 @@ pub(super) async fn change_in_transaction(
         return Ok(Some(Gated::Done { request: None }));
     }
     let new = build_policy_update_request(&set, affected_targets, reason, &facts)?;
-    let RequestAndFacts { request, .. } = open_in_transaction(tx, system, caller, new, facts).await?;
+    let request = open_in_transaction(tx, system, caller, new, facts).await?.loaded.request;
     Ok(Some(Gated::from_request(&request)))
 }
 
@@ -143,6 +142,7 @@ fn build_policy_update_request(
         resubmission_of: None,
         triggered_by: None,
         admission: None,
+        origin: None,
     })
 }
 

@@ -1,49 +1,108 @@
 //! Builds the summaries of requests and break-glass sessions for emails and chat messages.
 
+use super::comparison::keep_visible;
 use crate::blocking::blocking;
-use crate::store::{Tx, break_glass, message_settings, payloads, requests, tokens};
-use crate::{Error, System};
+use crate::store::{Reader, Tx, break_glass, message_settings, other_requests, payloads, requests, tokens};
+use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::change_summary::ChangeSummary;
-use governance::ids::{OrganizationId, RequestId};
-use governance::request::Request;
+use governance::comparison::{Comparison, Recipient};
+use governance::ids::{MemberId, OrganizationId};
+use governance::request::{Request, StateName};
 use governance::wire::events::EventView;
+use governance::wire::requests::{EarlierRejection, RunView};
 use messages::brief::{PayloadBrief, RequestBrief, SessionBrief};
 
-/// Builds the current summary of a request that was loaded in this transaction.
+/// The runs since the base that fit into one line of a message.
+const MAX_LATER_RUNS: usize = 2;
+
+/// The changes of a request, as one recipient of a message can see them.
+#[derive(Default)]
+pub(crate) struct ShownChanges {
+    /// `None` if the request has none, or if the organization keeps changes out of messages.
+    summary: Option<ChangeSummary>,
+    comparison: Option<Comparison>,
+    rejection: Option<String>,
+    later_runs: Vec<RunView>,
+}
+
+impl ShownChanges {
+    /// `recipient` is `None` for a chat channel.
+    pub async fn load(
+        tx: &Tx,
+        system: &System,
+        organization: OrganizationId,
+        recipient: Option<MemberId>,
+        request: &Request,
+        facts: &Facts,
+    ) -> Result<Self, Error> {
+        let mut shown = Self::default();
+        if PayloadBrief::is_required_for(request.action) {
+            return Ok(shown);
+        }
+        if let Some(member) = recipient.filter(|_| request.state.name() == StateName::Pending) {
+            let reader = Caller::for_member(organization, member, &facts.roster).reader();
+            let rejected = other_requests::find_rejected(tx, reader, request, system.now()).await?;
+            let rejection = rejected.and_then(|rejected| EarlierRejection::new(&rejected, &facts.roster));
+            shown.rejection = rejection.as_ref().map(EarlierRejection::describe);
+        }
+        if !message_settings::read(tx, organization).await?.show_changes {
+            return Ok(shown);
+        }
+        let Some(stored) = payloads::changes(tx, &[request.id]).await?.remove(&request.id) else { return Ok(shown) };
+        let recipient = recipient.map_or(Recipient::CHANNEL, Recipient::member);
+        let found = Vec::from_iter(stored.comparison.map(|comparison| (request, comparison)));
+        shown.comparison =
+            keep_visible(tx, organization, recipient, found, facts, system.now()).await?.remove(&request.id);
+        shown.summary = Some(stored.summary);
+        if let Some(comparison) = shown.comparison.as_ref().filter(|_| request.state.name().is_open()) {
+            // A message names only the numbers and states of these runs, on a target that its recipient can read.
+            let (reader, now) = (Reader::system(organization), system.now());
+            let runs = other_requests::runs_since(tx, reader, request, comparison.base.id, now).await?;
+            shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::new(run, "", now)).collect();
+        }
+        Ok(shown)
+    }
+
+    /// Returns the lines above the changes, and the changes. Advice about the payload is left out.
+    pub fn describe(self, request: &Request, lists_all_dangers: bool) -> (Vec<String>, Option<ChangeSummary>) {
+        let Self { summary, comparison, rejection, later_runs } = self;
+        let later = Vec::from_iter(later_runs.iter().map(RunView::describe_as_later)).join(" ");
+        let since = comparison.as_ref().map(|found| found.heading(lists_all_dangers));
+        let headings = [rejection, Some(later).filter(|later| !later.is_empty()), since].into_iter().flatten();
+        let mut summary = match &comparison {
+            Some(found) if lists_all_dangers => Some(found.summary_with_all_dangers(request.assessment)),
+            Some(found) => Some(found.shown_summary()),
+            None => summary,
+        };
+        summary.iter_mut().for_each(ChangeSummary::remove_advice);
+        (headings.collect(), summary)
+    }
+}
+
+/// Builds the current summary of a request that was loaded in this transaction. `recipient` is `None` for a channel.
 pub(crate) async fn load_brief(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
-    request: Request,
+    recipient: Option<MemberId>,
+    request: &Request,
     facts: &Facts,
 ) -> Result<RequestBrief, Error> {
-    let uses_summary = !PayloadBrief::is_required_for(request.action);
-    let summary = if uses_summary { load_shown_summary(tx, organization, request.id).await? } else { None };
-    load_brief_with_summary(tx, system, organization, request, facts, summary.as_ref()).await
+    let changes = ShownChanges::load(tx, system, organization, recipient, request, facts).await?;
+    let (headings, summary) = changes.describe(request, false);
+    let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
+    brief.payload = brief.payload.or_else(|| PayloadBrief::from_summary_below(headings, summary.as_ref()));
+    Ok(brief)
 }
 
-/// Returns the summary of a request's changes, unless the organization keeps changes out of messages.
-pub(crate) async fn load_shown_summary(
-    tx: &Tx,
-    organization: OrganizationId,
-    id: RequestId,
-) -> Result<Option<ChangeSummary>, Error> {
-    if message_settings::read(tx, organization).await?.show_changes {
-        payloads::summary(tx, id).await
-    } else {
-        Ok(None)
-    }
-}
-
-/// Like [`load_brief`], for a caller that has the result of [`load_shown_summary`].
-pub(crate) async fn load_brief_with_summary(
+/// Like [`load_brief`], but describes the payload only if it's a session or a change of policies.
+pub(crate) async fn load_brief_without_changes(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
     request: Request,
     facts: &Facts,
-    summary: Option<&ChangeSummary>,
 ) -> Result<RequestBrief, Error> {
     let token = match request.token {
         Some(id) => tokens::names(tx, organization, [id]).await?.remove(&id),
@@ -51,8 +110,7 @@ pub(crate) async fn load_brief_with_summary(
     };
     let (base_url, now) = (system.base_url().to_owned(), system.now());
     if !PayloadBrief::is_required_for(request.action) {
-        let payload = summary.and_then(PayloadBrief::from_summary);
-        return Ok(RequestBrief { payload, ..RequestBrief::new(&request, None, token, facts, &base_url, now) });
+        return Ok(RequestBrief::new(&request, None, token, facts, &base_url, now));
     }
     let payload = requests::payload(tx, request.id).await?;
     let facts = facts.clone();

@@ -2,8 +2,9 @@
 
 use super::payload_digest::PresentedDigest;
 use super::{execute, waits};
+use crate::store::executions;
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{executions, requests};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::{ClaimId, RequestId};
 use governance::wire::directory::TokenScope;
@@ -31,7 +32,8 @@ pub async fn claim(
     let allow_older = body.allow_older;
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
-        let (loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, system.now()).await?;
+        let mut current = RequestWithFacts::load(&tx, caller.reader(), id, system.now()).await?;
+        let RequestWithFacts { loaded, facts } = &current;
         if let Some(claimed) = find_created(&tx, caller, key).await? {
             return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }
@@ -43,30 +45,24 @@ pub async fn claim(
             return Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()));
         }
         if let Some(execution) = executions::find_if_hinted(&tx, id, &loaded.hints).await? {
-            loaded.request.check_can_manage(caller.member, &facts)?;
+            loaded.request.check_can_manage(caller.member, facts)?;
             return Err(Refusal::ExecutorInCharge(execution.executor_label).into());
         }
-        let loaded = if allow_older {
-            let allowed = loaded.request.clone().allow_older(&facts, caller.actor(), system.now())?;
-            match allowed {
-                Some(outcome) => requests::record(&tx, &loaded, &outcome, &facts).await?,
-                None => loaded,
-            }
+        if allow_older && let Some(outcome) = loaded.request.clone().allow_older(facts, caller.actor(), system.now())? {
+            current = current.record(&tx, &outcome, system.now()).await?;
+        }
+        let (claim_id, request): (ClaimId, _) = (system.new_id(), &current.loaded.request);
+        let runs_in_countersign = request.action.executor() == Executor::Countersign;
+        let answer = if runs_in_countersign && presented.digest == request.digest {
+            execute::claim_and_run(&tx, system, current, caller.actor(), claim_id).await?.1
         } else {
-            loaded
-        };
-        let claim_id: ClaimId = system.new_id();
-        let runs_in_countersign = loaded.request.action.executor() == Executor::Countersign;
-        let answer = if runs_in_countersign && presented.digest == loaded.request.digest {
-            execute::claim_and_run(&tx, system, loaded, facts, caller.actor(), claim_id).await?.1
-        } else {
-            let request = loaded.request.clone();
-            let decision = request.claim(&facts, caller.actor(), claim_id, presented.digest, system.now())?;
-            let recorded = requests::record(&tx, &loaded, &decision.outcome, &facts).await?;
-            if decision.answer.is_ok() && recorded.request.is_access() {
-                crate::cluster_gates::access::start(&tx, caller, &recorded.request, system.now()).await?;
+            let decision =
+                request.clone().claim(&current.facts, caller.actor(), claim_id, presented.digest, system.now())?;
+            let recorded = current.record(&tx, &decision.outcome, system.now()).await?;
+            if decision.answer.is_ok() && recorded.loaded.request.is_access() {
+                crate::cluster_gates::access::start(&tx, caller, &recorded.loaded.request, system.now()).await?;
             }
-            waits::update(&tx, recorded, &facts, system.now()).await?;
+            waits::update(&tx, recorded, system.now()).await?;
             decision.answer.map(|_| ()).map_err(|refusal| presented.add_advice(refusal).into())
         };
         if answer.is_ok() {

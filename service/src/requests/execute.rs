@@ -9,8 +9,8 @@ use super::gated::{belongs_to, frozen_environment};
 use super::waits;
 use crate::break_glass;
 use crate::policies::change::{ChangeAuthor, write_changes};
-use crate::store::requests::{self, LoadedRequest};
-use crate::store::{RelatedRowHints, Tx, effects, events, facts, policies, queue, schedules};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, effects, events, facts, policies, requests, schedules};
 use crate::{Error, System};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
@@ -19,35 +19,20 @@ use governance::request::{Request, StateName};
 use governance::resources::{Environment, Target};
 use governance::{Action, Executor, Facts, Payload, payload};
 
-/// A request and the facts, as they are after Countersign has run the request or left it unchanged.
-pub(crate) struct RequestAndFacts {
-    pub request: Request,
-    pub hints: RelatedRowHints,
-    pub facts: Facts,
-}
-
-impl RequestAndFacts {
-    fn new(loaded: LoadedRequest, facts: Facts) -> Self {
-        Self { request: loaded.request, hints: loaded.hints, facts }
-    }
-}
-
 /// Records whether an approved request has to wait. If it doesn't and Countersign is its executor, runs it.
 #[boxed]
 pub(crate) async fn run_if_approved(
     tx: &Tx,
     system: &System,
-    loaded: LoadedRequest,
-    facts: Facts,
-) -> Result<RequestAndFacts, Error> {
-    let facts = queue::attach(tx, loaded.organization, &loaded.request, &loaded.hints, facts, system.now()).await?;
-    let loaded = waits::update(tx, loaded, &facts, system.now()).await?;
-    let request = &loaded.request;
+    current: RequestWithFacts,
+) -> Result<RequestWithFacts, Error> {
+    let current = waits::update(tx, current, system.now()).await?;
+    let request = &current.loaded.request;
     let is_ready = request.state_at(system.now()) == StateName::Approved && request.wait.is_none();
     if request.action.executor() != Executor::Countersign || !is_ready {
-        return Ok(RequestAndFacts::new(loaded, facts));
+        return Ok(current);
     }
-    claim_and_run(tx, system, loaded, facts, Actor::System, system.new_id()).await.map(|(done, _)| done)
+    claim_and_run(tx, system, current, Actor::System, system.new_id()).await.map(|(done, _)| done)
 }
 
 /// Claims a request on behalf of `actor` and runs it. The second value holds the refusal if the claim is refused.
@@ -55,27 +40,26 @@ pub(crate) async fn run_if_approved(
 pub(super) async fn claim_and_run(
     tx: &Tx,
     system: &System,
-    loaded: LoadedRequest,
-    facts: Facts,
+    current: RequestWithFacts,
     actor: Actor,
     claim: ClaimId,
-) -> Result<(RequestAndFacts, Result<(), Error>), Error> {
+) -> Result<(RequestWithFacts, Result<(), Error>), Error> {
     let now = system.now();
-    let organization = loaded.organization;
-    let stored = requests::payload(tx, loaded.request.id).await?;
-    let digest = payload::digest_to_compare(loaded.request.digest, payload::digest(stored.as_ref()), stored.as_ref());
-    let decision = loaded.request.clone().claim(&facts, actor, claim, digest, now)?;
-    let claimed = requests::record(tx, &loaded, &decision.outcome, &facts).await?;
+    let (organization, request) = (current.loaded.organization, &current.loaded.request);
+    let stored = requests::payload(tx, request.id).await?;
+    let digest = payload::digest_to_compare(request.digest, payload::digest(stored.as_ref()), stored.as_ref());
+    let decision = request.clone().claim(&current.facts, actor, claim, digest, now)?;
+    let claimed = current.record(tx, &decision.outcome, now).await?;
     if let Err(refusal) = decision.answer {
-        return Ok((RequestAndFacts::new(claimed, facts), Err(refusal.into())));
+        return Ok((claimed, Err(refusal.into())));
     }
     // The action can change permissions, policies and resources, which makes the snapshots stale.
     tx.clear_snapshots();
-    let execution = ActionRunner { tx, system, organization, request: &claimed.request, facts: &facts };
-    let result = execution.run().await?;
-    let outcome = claimed.request.clone().report(&facts, Actor::System, claim, result, now)?;
-    let ended = requests::record(tx, &claimed, &outcome, &facts).await?;
-    Ok((RequestAndFacts::new(ended, facts::load(tx, organization).await?), Ok(())))
+    let (request, facts) = (&claimed.loaded.request, &claimed.facts);
+    let result = ActionRunner { tx, system, organization, request, facts }.run().await?;
+    let outcome = request.clone().report(facts, Actor::System, claim, result, now)?;
+    let ended = claimed.record(tx, &outcome, now).await?;
+    Ok((RequestWithFacts { facts: facts::load(tx, organization).await?, ..ended }, Ok(())))
 }
 
 /// The context in which Countersign runs a claimed request's action.

@@ -1,7 +1,8 @@
 //! The gate check that pipelines poll before they claim a request.
 
 use super::show::require_read_or_open_scope;
-use crate::store::{executions, facts, queue, requests};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{executions, facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::requests::GateAnswer;
@@ -14,16 +15,17 @@ pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<Gat
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let now = system.now();
-    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, now).await?;
-    let state = request.state_at(now);
+    let loaded = requests::read_loaded(&tx, caller.reader(), id, now).await?;
+    let state = loaded.request.state_at(now);
     if state != StateName::Approved {
         return Ok(GateAnswer::new(state, Vec::new()));
     }
-    let violations = match executions::find_if_hinted(&tx, id, &hints).await? {
+    let violations = match executions::find_if_hinted(&tx, id, &loaded.hints).await? {
         Some(execution) => vec![Violation::executor_in_charge(&execution.executor_label)],
         None => {
             let facts = facts::load(&tx, caller.organization).await?;
-            request.claim_violations(&queue::attach(&tx, caller.organization, &request, &hints, facts, now).await?, now)
+            let current = RequestWithFacts::new(&tx, loaded, facts, now).await?;
+            current.loaded.request.claim_violations(&current.facts, now)
         }
     };
     Ok(GateAnswer::new(state, violations))

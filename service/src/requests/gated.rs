@@ -1,7 +1,6 @@
 //! Operations on resources that go through the gate like any protected action, and that Countersign runs itself. They
 //! run immediately if no policy applies, and otherwise once they're approved.
 
-use super::execute::RequestAndFacts;
 use super::open::{NewRequest, open_in_transaction};
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
@@ -123,8 +122,9 @@ async fn open_resource_request(
         resubmission_of: None,
         triggered_by: None,
         admission: None,
+        origin: None,
     };
-    let RequestAndFacts { request, .. } = open_in_transaction(&tx, system, caller, new, facts).await?;
+    let request = open_in_transaction(&tx, system, caller, new, facts).await?.loaded.request;
     tx.commit().await?;
     Ok(Gated::from_request(&request))
 }

@@ -1,15 +1,21 @@
 //! Lists requests for the inbox.
 
+use super::comparison::keep_visible;
+use super::context::progress;
 use super::filter::{OpenedIn, RequestDate, RequestListFilter, RequestQuery};
 use crate::blocking::blocking_if_many_members;
 use crate::page::PageRequest;
 use crate::store::cache::open_requests::{ApprovablePolicies, OpenRequests, with_open_requests};
 use crate::store::search::{self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter};
-use crate::store::{Tx, facts, request_history, requests};
+use crate::store::{Tx, facts, payloads, request_history, requests};
 use crate::{Caller, Error, System};
+use governance::change_summary::ChangeSummary;
+use governance::comparison::{Comparison, Recipient};
+use governance::danger::Doubt;
+use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
-use governance::wire::requests::{RequestView, Viewer};
+use governance::wire::requests::{RequestContext, RequestView, RequestWithContext, Viewer};
 use governance::{Facts, Request, Timestamp};
 use std::collections::BTreeMap;
 
@@ -40,6 +46,38 @@ pub async fn list_matching(
     query: &RequestQuery,
     seek: &PageRequest,
 ) -> Result<Page<RequestView>, Error> {
+    let Page { items, next } = load_page(system, caller, query, seek, Extras::None).await?;
+    Ok(Page { items: items.into_iter().map(|request| request.view).collect(), next })
+}
+
+/// Like [`list_matching`], with the part of each context that needs no query, and the comparisons of open requests. A
+/// web page also gets what its rows show: the progress, all comparisons, and the summary of a dangerous payload.
+#[operation]
+pub async fn list_with_context(
+    system: &System,
+    caller: &Caller,
+    query: &RequestQuery,
+    seek: &PageRequest,
+) -> Result<Page<RequestWithContext>, Error> {
+    load_page(system, caller, query, seek, if caller.on_page { Extras::ForRows } else { Extras::OpenComparisons }).await
+}
+
+/// The stored parts that a list adds to its views.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Extras {
+    None,
+    OpenComparisons,
+    ForRows,
+}
+
+#[boxed]
+async fn load_page(
+    system: &System,
+    caller: &Caller,
+    query: &RequestQuery,
+    seek: &PageRequest,
+    extras: Extras,
+) -> Result<Page<RequestWithContext>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -50,17 +88,64 @@ pub async fn list_matching(
     let ids = found.iter().map(|request| request.id);
     let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
     let mut histories = request_history::for_views(&tx, caller.organization, &found).await?;
+    let mut changes = RowChanges::load(&tx, caller, &found, extras, &facts, now).await?;
     drop(tx);
     let (viewer, base_url) = (caller.viewer(), system.base_url().to_owned());
     let roster = facts.roster.clone();
-    let view = move || {
-        let view = |request: &Request| {
+    let build = move || {
+        let build = |request: &Request| {
             let live = view_of(request, media_types.remove(&request.id), &facts, viewer, &base_url, now);
-            histories.entry(request.id).or_default().apply(live, request, &facts)
+            let mut view = histories.entry(request.id).or_default().apply(live, request, &facts);
+            let mut context = RequestContext::new(request, now);
+            context.comparison = changes.comparisons.remove(&request.id);
+            if extras == Extras::ForRows {
+                view.payload.summary = changes.summaries.remove(&request.id);
+                context.progress = progress(request, &view, viewer.member, &facts.roster);
+            }
+            RequestWithContext::new(view, context)
         };
-        found.iter().map(view).collect()
+        found.iter().map(build).collect()
     };
-    Ok(Page { items: blocking_if_many_members(&roster, view).await?, next })
+    Ok(Page { items: blocking_if_many_members(&roster, build).await?, next })
+}
+
+/// The stored changes that the rows of a list show.
+struct RowChanges {
+    summaries: BTreeMap<RequestId, ChangeSummary>,
+    comparisons: BTreeMap<RequestId, Comparison>,
+}
+
+impl RowChanges {
+    async fn load(
+        tx: &Tx,
+        caller: &Caller,
+        requests: &[Request],
+        extras: Extras,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        let is_shown = |request: &&Request| {
+            let can_lack_before = matches!(request.assessment.doubt, Some(Doubt::NoBefore | Doubt::Unreadable));
+            let has_dangers = !request.assessment.dangers.is_empty();
+            let can_be_compared = request.is_release() && (has_dangers || can_lack_before);
+            match extras {
+                Extras::None => false,
+                Extras::OpenComparisons => can_be_compared && request.state_at(now).is_open(),
+                Extras::ForRows => can_be_compared || has_dangers,
+            }
+        };
+        let ids: Vec<RequestId> = requests.iter().filter(is_shown).map(|request| request.id).collect();
+        let mut stored = payloads::changes(tx, &ids).await?;
+        let (mut summaries, mut found) = (BTreeMap::new(), Vec::new());
+        for request in requests {
+            let Some(changes) = stored.remove(&request.id) else { continue };
+            summaries.insert(request.id, changes.summary);
+            found.extend(changes.comparison.map(|comparison| (request, comparison)));
+        }
+        let comparisons =
+            keep_visible(tx, caller.organization, Recipient::member(caller.member), found, facts, now).await?;
+        Ok(Self { summaries, comparisons })
+    }
 }
 
 /// Loads one page of the stored requests that match the filter.

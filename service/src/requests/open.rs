@@ -1,22 +1,27 @@
 //! Opens a request.
 
 use super::checked_payload::{CheckedPayload, schema_for};
+use super::comparison::{self, EarlyComparison};
+use super::context::load_stored_context;
 use super::execute;
 use super::gated::authorize_end_of_bindings;
 use super::summarize::summarize;
 use super::superseding::supersede;
+use super::transition::commit_with_view;
 use super::trigger::RequesterAttribution;
-use super::view::ViewContext;
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{Tx, bound_inputs, events, executors, facts, queue, requests};
-use crate::{Caller, Error, Idempotency, OrInternal, System};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, bound_inputs, events, executors, facts, pipeline_sessions, requests};
+use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
+use governance::comparison::Comparison;
 use governance::ids::RequestId;
 use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::{self, BoundInputs, Payload};
+use governance::pipelines::Origin;
 use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
-use governance::wire::requests::{OpenBody, RequestView, check_text};
+use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
 use governance::{Action, Executor, Facts, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
@@ -28,7 +33,40 @@ pub struct OpenedRequest {
     pub created: bool,
 }
 
-/// The short form of [`open_with_options`], without bound inputs or options.
+/// The input of [`submit`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Submission {
+    pub body: OpenBody,
+    /// The files or the command line that the approval also covers.
+    pub bound: BoundInputs,
+    /// The planned start, the artifact and the ticket.
+    pub options: OptionsBody,
+    secret_hash: Option<String>,
+}
+
+impl Submission {
+    pub fn new(body: OpenBody) -> Self {
+        Self { body, bound: BoundInputs::default(), options: OptionsBody::default(), secret_hash: None }
+    }
+
+    /// Names the secret that authenticated the caller. If a job got it for its ID token, the request records that job's
+    /// repository, commit and run.
+    #[must_use]
+    pub fn with_token_secret(self, token_secret: Option<&str>) -> Self {
+        Self { secret_hash: token_secret.map(secret::fingerprint), ..self }
+    }
+}
+
+/// Like [`OpenedRequest`], with the part of the context that is stored with the request.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct SubmittedRequest {
+    pub request: RequestWithContext,
+    pub created: bool,
+}
+
+/// The short form of [`submit`], without bound inputs or options.
 #[operation]
 pub async fn open(
     system: &System,
@@ -39,11 +77,7 @@ pub async fn open(
     open_with_options(system, caller, body, &BoundInputs::default(), &OptionsBody::default(), key).await
 }
 
-/// Opens a request on behalf of the caller, who needs `requests.open`. Its approval also covers the files or the
-/// command line in `bound`. `options` has its planned start, artifact and ticket.
-///
-/// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
-/// idempotency key was used for a different call.
+/// Like [`submit`], without an origin and a context.
 #[operation]
 pub async fn open_with_options(
     system: &System,
@@ -53,13 +87,39 @@ pub async fn open_with_options(
     options: &OptionsBody,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
+    let submission = Submission { bound: bound.clone(), options: options.clone(), ..Submission::new(body) };
+    let SubmittedRequest { request, created } = submit(system, caller, submission, key).await?;
+    Ok(OpenedRequest { request: request.view, created })
+}
+
+/// Opens a request on behalf of the caller, who needs `requests.open`.
+///
+/// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
+/// idempotency key was used for a different call.
+#[operation]
+pub async fn submit(
+    system: &System,
+    caller: &Caller,
+    submission: Submission,
+    key: Option<&Idempotency>,
+) -> Result<SubmittedRequest, Error> {
+    let Submission { body, bound, options, secret_hash } = &submission;
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
-    let (summary, _memory) = summarize(system, body.payload.as_ref(), authorize).await?;
-    let call = OpenCall { system, caller, body: &body, bound, options, summary: summary.as_ref(), key };
+    let (summary, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
+    let origin = load_origin(system, caller, secret_hash.as_deref()).await?;
+    let (summary, origin) = (summary.as_ref(), origin.as_ref());
+    let early = comparison::compare_new(system, caller, body, summary, origin, &mut memory).await?;
+    let call = OpenCall { system, caller, body, bound, options, summary, origin, early: early.as_ref(), key };
     retry_on_conflict(key, || Box::pin(validate_and_open(call))).await
 }
 
-/// The arguments of [`open_with_options`], with the summary of the payload.
+async fn load_origin(system: &System, caller: &Caller, secret_hash: Option<&str>) -> Result<Option<Origin>, Error> {
+    let job = caller.token.as_ref().filter(|token| token.started_by.is_some());
+    let Some((job, secret_hash)) = job.zip(secret_hash) else { return Ok(None) };
+    pipeline_sessions::origin(&system.store.read_autocommit().await?, job.id, secret_hash).await
+}
+
+/// The arguments of [`submit`], with what was worked out before the transaction.
 #[derive(Clone, Copy)]
 struct OpenCall<'a> {
     system: &'a System,
@@ -68,11 +128,13 @@ struct OpenCall<'a> {
     bound: &'a BoundInputs,
     options: &'a OptionsBody,
     summary: Option<&'a ChangeSummary>,
+    origin: Option<&'a Origin>,
+    early: Option<&'a EarlyComparison>,
     key: Option<&'a Idempotency>,
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
-async fn validate_and_open(call: OpenCall<'_>) -> Result<OpenedRequest, Error> {
+async fn validate_and_open(call: OpenCall<'_>) -> Result<SubmittedRequest, Error> {
     let OpenCall { system, caller, body, key, .. } = call;
     let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
     loop {
@@ -86,17 +148,19 @@ async fn validate_and_open(call: OpenCall<'_>) -> Result<OpenedRequest, Error> {
 /// Signals that the action's schema changed after the payload was validated. Holds the new schema.
 struct SchemaChanged(Option<String>);
 
-async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result<OpenedRequest, SchemaChanged>, Error> {
+async fn try_open(
+    call: OpenCall<'_>,
+    payload: &CheckedPayload,
+) -> Result<Result<SubmittedRequest, SchemaChanged>, Error> {
     let OpenCall { system, caller, body, key, .. } = call;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = find_created(&tx, caller, key).await? {
-        let (request, hints) = requests::read_with_hints(&tx, caller.reader(), RequestId(id), system.now()).await?;
-        let facts = queue::attach(&tx, caller.organization, &request, &hints, facts, system.now()).await?;
-        let context = ViewContext::load(&tx, system, caller, &request, hints, &facts).await?;
-        drop(tx);
-        return Ok(Ok(OpenedRequest { request: requester_view(context, request, facts).await?, created: false }));
+        let current = RequestWithFacts::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
+        let comparison = current.loaded.hints.comparison()?;
+        let request = commit_for_requester(tx, call, current, comparison).await?;
+        return Ok(Ok(SubmittedRequest { request, created: false }));
     }
     let schema = schema_for(body, &facts.directory);
     if schema != payload.schema.as_deref() {
@@ -110,16 +174,24 @@ async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result
     }
     authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
     let done = open_in_transaction(&tx, system, caller, new, facts).await?;
-    record_created(&tx, caller, key, done.request.id.0, system.now()).await?;
-    let context = ViewContext::load(&tx, system, caller, &done.request, done.hints, &done.facts).await?;
-    tx.commit().await?;
-    Ok(Ok(OpenedRequest { request: requester_view(context, done.request, done.facts).await?, created: true }))
+    let comparison = comparison::store_new(&tx, &done.loaded, call.early, system.now()).await?;
+    record_created(&tx, caller, key, done.loaded.request.id.0, system.now()).await?;
+    Ok(Ok(SubmittedRequest { request: commit_for_requester(tx, call, done, comparison).await?, created: true }))
 }
 
-/// Builds the requester's view, which also names their break-glass session if it doesn't cover their token.
-async fn requester_view(context: ViewContext, request: Request, facts: Facts) -> Result<RequestView, Error> {
-    let session = request.session_without_token(&facts, context.now).map(|session| session.id);
-    Ok(RequestView { token_not_covered_by: session, ..context.build_view_async(request, facts).await? })
+/// Commits, and builds the requester's view. That also names their break-glass session if it doesn't cover their token.
+#[boxed]
+async fn commit_for_requester(
+    tx: Tx,
+    call: OpenCall<'_>,
+    current: RequestWithFacts,
+    comparison: Option<Comparison>,
+) -> Result<RequestWithContext, Error> {
+    let now = call.system.now();
+    let session = current.loaded.request.session_without_token(&current.facts, now).map(|session| session.id);
+    let context = load_stored_context(&tx, call.caller, &current, comparison, now).await?;
+    let view = commit_with_view(tx, call.system, call.caller, current).await?;
+    Ok(RequestWithContext::new(RequestView { token_not_covered_by: session, ..view }, context))
 }
 
 /// The validated input for opening a request.
@@ -140,6 +212,7 @@ pub(crate) struct NewRequest {
     pub triggered_by: Option<String>,
     /// Set if a cluster's gate opens the request, with the ID that its denials have linked to.
     pub admission: Option<(RequestId, Admission)>,
+    pub origin: Option<Origin>,
 }
 
 async fn validate(
@@ -213,6 +286,7 @@ async fn validate(
             resubmission_of,
             triggered_by,
             admission: None,
+            origin: call.origin.cloned(),
         }),
         _ => Err(Error::internal("a validated request lacks a required field")),
     }
@@ -243,7 +317,7 @@ pub(crate) async fn open_in_transaction(
     caller: &Caller,
     new: NewRequest,
     facts: Facts,
-) -> Result<execute::RequestAndFacts, Error> {
+) -> Result<RequestWithFacts, Error> {
     let number = events::next_request_number(tx, caller.organization).await?;
     let RequesterAttribution { requester, opened_by, triggered_by } =
         RequesterAttribution::resolve(caller, new.triggered_by.as_deref(), &facts.roster)?;
@@ -270,9 +344,10 @@ pub(crate) async fn open_in_transaction(
         let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
         (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now())?, summary)
     };
+    let outcome = outcome.with_origin(new.origin);
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;
     supersede(tx, &recorded, &facts, system.now()).await?;
-    execute::run_if_approved(tx, system, recorded, facts).await
+    execute::run_if_approved(tx, system, RequestWithFacts::new(tx, recorded, facts, system.now()).await?).await
 }

@@ -2,6 +2,7 @@
 
 use crate::blocking::blocking;
 use crate::outbox::postpone_delay;
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, reminders as store, requests};
 use crate::{Error, System};
 use governance::ids::{OrganizationId, RequestId};
@@ -36,7 +37,7 @@ async fn postpone(system: &System, id: RequestId, error: &Error) -> Result<(), E
 async fn remind(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, now).await?;
+    let RequestWithFacts { loaded, facts } = RequestWithFacts::load(&tx, Reader::system(organization), id, now).await?;
     let (request, roster) = (loaded.request.clone(), facts.roster.clone());
     let outcome = blocking(move || request.remind(&roster, now)).await?;
     match &outcome {

@@ -1,8 +1,9 @@
 //! Lets an approved request go on that waits for its turn, or that couldn't be handed to its executor.
 
 use super::transition::{commit_with_view, record_outcome};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::requests::LoadedRequest;
-use crate::store::{Tx, executions, queue, requests};
+use crate::store::{Tx, executions, queue};
 use crate::{Caller, Error, System};
 use governance::execution::{ExecutionProgress, ExecutionState};
 use governance::ids::RequestId;
@@ -18,7 +19,7 @@ use governance::{Executor, StateName, Timestamp};
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     let (tx, now) = (system.store.write_as(caller).await?, system.now());
-    let (mut loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, now).await?;
+    let RequestWithFacts { mut loaded, facts } = RequestWithFacts::load(&tx, caller.reader(), id, now).await?;
     let skipped = loaded.request.clone().skip_turn(&facts, caller.actor(), now)?;
     let outcome = match skipped {
         _ if retry_execution(&tx, &loaded, now).await? => loaded.request.clone().resume(&facts, caller.actor(), now)?,
@@ -33,7 +34,7 @@ pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<R
             return Err(Error::Conflict(message.to_owned()));
         }
     };
-    let done = record_outcome(&tx, system, &loaded, &outcome, facts).await?;
+    let done = record_outcome(&tx, system, RequestWithFacts { loaded, facts }, &outcome).await?;
     commit_with_view(tx, system, caller, done).await
 }
 

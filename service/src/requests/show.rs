@@ -2,6 +2,7 @@
 
 use super::view::ViewContext;
 use crate::blocking::blocking;
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, bound_inputs, executors, facts, log, requests, tokens};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
@@ -23,7 +24,7 @@ use governance::wire::delegations::Absence;
 use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
 use governance::wire::executors::ExecutorRef;
-use governance::wire::requests::{FinishView, RequestRef, RequestView, TargetBody};
+use governance::wire::requests::{FinishView, RequestContext, RequestRef, RequestView, RequestWithContext, TargetBody};
 use governance::{Action, Facts, Policy, StateName, Target, Timestamp, Violation};
 use std::collections::BTreeSet;
 
@@ -67,14 +68,24 @@ pub struct ResubmittedRequest {
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
+    Ok(read_for_poll(system, caller, id).await?.view)
+}
+
+/// Reads a request with the part of its context that needs no query.
+#[boxed]
+pub(super) async fn read_for_poll(
+    system: &System,
+    caller: &Caller,
+    id: RequestId,
+) -> Result<RequestWithContext, Error> {
     require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, system.now()).await?;
-    let facts = facts::load(&tx, caller.organization).await?;
-    let context = ViewContext::load(&tx, system, caller, &request, hints, &facts).await?;
+    let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+    let parts = ViewContext::load(&tx, system, caller, &current).await?;
     drop(tx);
-    context.build_view_async(request, facts).await
+    let context = RequestContext::new(&current.loaded.request, parts.now);
+    Ok(RequestWithContext::new(parts.build_view_async(current).await?, context))
 }
 
 /// Requires the scope `requests.read` or `requests.open`, because a token that opens requests can follow their outcome.
@@ -89,54 +100,76 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<R
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, system.now()).await?;
-    let facts = facts::load(&tx, caller.organization).await?;
-    let payload = requests::payload(&tx, id).await?;
-    let bound = bound_inputs::read(&tx, id).await?;
-    let timeline = log::for_request(&tx, caller.organization, id, &facts.roster).await?;
-    let earlier = load_resubmitted_request(&tx, caller, &request, system.now()).await?;
-    let resubmissions = requests::resubmissions(&tx, caller.organization, id).await?;
-    let silent_since = pipeline_idle_since(&tx, &request, system.now()).await?;
-    let context = ViewContext::load(&tx, system, caller, &request, hints, &facts).await?;
+    let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+    let view_parts = ViewContext::load(&tx, system, caller, &current).await?;
+    let parts = DetailParts::load(&tx, caller, &current, view_parts.now).await?;
     drop(tx);
-    let compose = move || RequestDetail {
-        changes: planned_policy_changes(&request, payload.as_ref(), &facts, context.now)
-            .unwrap_or_else(|| timeline.iter().filter_map(EventView::policy_change).collect()),
-        request: context.build_view(&request, &facts),
-        payload,
-        bound,
-        timeline,
-        earlier,
-        resubmissions: resubmissions.into_iter().map(|(id, number)| RequestRef { id, number }).collect(),
-        silent_since,
-    };
-    blocking(compose).await
+    blocking(move || parts.build(view_parts, &current)).await
 }
 
-async fn pipeline_idle_since(tx: &Tx, request: &Request, now: Timestamp) -> Result<Option<Timestamp>, Error> {
-    let pending = request.state_at(now) == StateName::Pending;
-    let Some(token) = request.token.filter(|_| pending) else { return Ok(None) };
+/// The data needed for a [`RequestDetail`], besides that for the request's view.
+pub(super) struct DetailParts {
+    payload: Option<Payload>,
+    bound: BoundInputs,
+    timeline: Vec<EventView>,
+    earlier: Option<ResubmittedRequest>,
+    pub can_reveal_earlier_secrets: bool,
+    resubmissions: Vec<(RequestId, u64)>,
+    silent_since: Option<Timestamp>,
+}
+
+impl DetailParts {
+    #[boxed]
+    pub async fn load(tx: &Tx, caller: &Caller, current: &RequestWithFacts, now: Timestamp) -> Result<Self, Error> {
+        let (request, roster) = (&current.loaded.request, &current.facts.roster);
+        let earlier_ids = Vec::from_iter(request.resubmission_of.map(|(id, _)| id.0));
+        let earlier = requests::read_many(tx, caller.reader(), earlier_ids, now).await?.pop();
+        let is_pending = request.state_at(now) == StateName::Pending;
+        Ok(Self {
+            payload: requests::payload(tx, request.id).await?,
+            bound: bound_inputs::read(tx, request.id).await?,
+            timeline: log::for_request(tx, caller.organization, request.id, roster).await?,
+            can_reveal_earlier_secrets: earlier
+                .as_ref()
+                .is_some_and(|one| one.can_reveal_secrets(caller.member, roster)),
+            earlier: match earlier {
+                Some(earlier) => Some(load_resubmitted_request(tx, request, earlier).await?),
+                None => None,
+            },
+            resubmissions: requests::resubmissions(tx, caller.organization, request.id).await?,
+            silent_since: if is_pending { token_idle_since(tx, request, now).await? } else { None },
+        })
+    }
+
+    /// Can be slow, so don't call this while holding a lock.
+    pub fn build(self, view_parts: ViewContext, current: &RequestWithFacts) -> RequestDetail {
+        let Self { payload, bound, timeline, earlier, resubmissions, silent_since, .. } = self;
+        RequestDetail {
+            changes: planned_policy_changes(&current.loaded.request, payload.as_ref(), &current.facts, view_parts.now)
+                .unwrap_or_else(|| timeline.iter().filter_map(EventView::policy_change).collect()),
+            request: view_parts.build_view(current),
+            payload,
+            bound,
+            timeline,
+            earlier,
+            resubmissions: resubmissions.into_iter().map(|(id, number)| RequestRef { id, number }).collect(),
+            silent_since,
+        }
+    }
+}
+
+/// Returns the last use of the API token that opened the request, if its pipeline seems to have stopped.
+pub(super) async fn token_idle_since(tx: &Tx, request: &Request, now: Timestamp) -> Result<Option<Timestamp>, Error> {
+    let Some(token) = request.token else { return Ok(None) };
     Ok(tokens::last_used(tx, token).await?.filter(|last| now - *last > PIPELINE_IDLE_TIMEOUT))
 }
 
-async fn load_resubmitted_request(
-    tx: &Tx,
-    caller: &Caller,
-    request: &Request,
-    now: Timestamp,
-) -> Result<Option<ResubmittedRequest>, Error> {
-    let Some((id, number)) = request.resubmission_of else {
-        return Ok(None);
-    };
-    let earlier = match requests::read(tx, caller.reader(), id, now).await {
-        Err(Error::Refused(governance::Refusal::RequestNotFound)) => return Ok(None),
-        found => found?,
-    };
-    let payload = requests::payload(tx, id).await?;
-    let bound = bound_inputs::read(tx, id).await?;
+async fn load_resubmitted_request(tx: &Tx, request: &Request, earlier: Request) -> Result<ResubmittedRequest, Error> {
+    let payload = requests::payload(tx, earlier.id).await?;
+    let bound = bound_inputs::read(tx, earlier.id).await?;
     let since = request.changes_since(&earlier);
-    let Request { action, target_name, reason, .. } = earlier;
-    Ok(Some(ResubmittedRequest {
+    let Request { id, number, action, target_name, reason, .. } = earlier;
+    Ok(ResubmittedRequest {
         request: RequestRef { id, number },
         action,
         target: target_name,
@@ -144,7 +177,7 @@ async fn load_resubmitted_request(
         payload,
         bound,
         since,
-    }))
+    })
 }
 
 /// Returns a request's number and its stored payload. Fails if the payload has secrets that the caller

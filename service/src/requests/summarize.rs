@@ -20,8 +20,7 @@ pub(crate) async fn summarize(
     authorize: impl Future<Output = Result<(), Error>>,
 ) -> Result<(Option<ChangeSummary>, Reservation), Error> {
     let Some(body) = body else { return Ok((None, Reservation::default())) };
-    let json = body.json.iter().chain(&body.before).map(ExactJson::as_str);
-    let size = json.chain(body.text.as_deref()).map(str::len).sum();
+    let size = size(body);
     if size > MAX_UNAUTHORIZED_BYTES {
         authorize.await?;
     }
@@ -29,4 +28,10 @@ pub(crate) async fn summarize(
     let body = body.clone();
     let read = move || Some(read_changes(&body.check().ok()?).summary());
     Ok((if size <= MAX_INLINE_BYTES { read() } else { memory.run(read).await? }, memory))
+}
+
+/// Returns the bytes of the payload and its `before`.
+pub(super) fn size(body: &PayloadBody) -> usize {
+    let json = body.json.iter().chain(&body.before).map(ExactJson::as_str);
+    json.chain(body.text.as_deref()).map(str::len).sum()
 }

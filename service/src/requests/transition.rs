@@ -1,12 +1,12 @@
 //! The steps shared by all operations on an existing request: load it with the facts, decide, record the outcome, run
 //! it if it's approved and Countersign is its executor, and commit.
 
-use super::execute::{self, RequestAndFacts};
+use super::execute;
 use super::view::ViewContext;
 use crate::store::Reader;
 use crate::store::Tx;
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::requests::{self, LoadedRequest};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, Idempotency, System};
 use governance::Facts;
 use governance::ids::{OrganizationId, RequestId};
@@ -43,14 +43,14 @@ async fn attempt_transition(
     decide: impl FnOnce(Request, &Facts) -> Result<Outcome, Error>,
 ) -> Result<RequestView, Error> {
     let tx = system.store.write_as(caller).await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, system.now()).await?;
+    let current = RequestWithFacts::load(&tx, caller.reader(), id, system.now()).await?;
     if find_created(&tx, caller, key).await?.is_some() {
-        let context = ViewContext::load(&tx, system, caller, &loaded.request, loaded.hints, &facts).await?;
+        let context = ViewContext::load(&tx, system, caller, &current).await?;
         drop(tx);
-        return context.build_view_async(loaded.request, facts).await;
+        return context.build_view_async(current).await;
     }
-    let outcome = decide(loaded.request.clone(), &facts)?;
-    let done = record_outcome(&tx, system, &loaded, &outcome, facts).await?;
+    let outcome = decide(current.loaded.request.clone(), &current.facts)?;
+    let done = record_outcome(&tx, system, current, &outcome).await?;
     record_created(&tx, caller, key, id.0, system.now()).await?;
     commit_with_view(tx, system, caller, done).await
 }
@@ -60,11 +60,11 @@ pub(crate) async fn commit_with_view(
     tx: Tx,
     system: &System,
     caller: &Caller,
-    done: RequestAndFacts,
+    done: RequestWithFacts,
 ) -> Result<RequestView, Error> {
-    let context = ViewContext::load(&tx, system, caller, &done.request, done.hints, &done.facts).await?;
+    let context = ViewContext::load(&tx, system, caller, &done).await?;
     tx.commit().await?;
-    context.build_view_async(done.request, done.facts).await
+    context.build_view_async(done).await
 }
 
 /// Applies a transition without a caller, for deadlines and membership changes. Returns false if `decide` finds nothing
@@ -76,9 +76,9 @@ pub(super) async fn apply_system_transition(
     decide: impl FnOnce(Request, &Facts) -> Option<Outcome>,
 ) -> Result<bool, Error> {
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, system.now()).await?;
-    let Some(outcome) = decide(loaded.request.clone(), &facts) else { return Ok(false) };
-    record_outcome(&tx, system, &loaded, &outcome, facts).await?;
+    let current = RequestWithFacts::load(&tx, Reader::system(organization), id, system.now()).await?;
+    let Some(outcome) = decide(current.loaded.request.clone(), &current.facts) else { return Ok(false) };
+    record_outcome(&tx, system, current, &outcome).await?;
     tx.commit().await?;
     Ok(true)
 }
@@ -87,10 +87,9 @@ pub(super) async fn apply_system_transition(
 pub(crate) async fn record_outcome(
     tx: &Tx,
     system: &System,
-    loaded: &LoadedRequest,
+    current: RequestWithFacts,
     outcome: &Outcome,
-    facts: Facts,
-) -> Result<RequestAndFacts, Error> {
-    let recorded = requests::record(tx, loaded, outcome, &facts).await?;
-    execute::run_if_approved(tx, system, recorded, facts).await
+) -> Result<RequestWithFacts, Error> {
+    let recorded = current.record(tx, outcome, system.now()).await?;
+    execute::run_if_approved(tx, system, recorded).await
 }

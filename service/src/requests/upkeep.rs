@@ -2,7 +2,7 @@
 //! check the clock and the roster themselves. They depend on it only to pause an approval's time when a wait begins.
 
 use super::transition::apply_system_transition;
-use super::{reminders, waits};
+use super::{comparison, reminders, waits};
 use crate::store::cache::quorums;
 use crate::store::{Tx, facts, requests};
 use crate::{Error, System, break_glass, delegations, notifications};
@@ -23,6 +23,7 @@ const QUORUM_BATCH_SIZE: usize = 200;
 /// - approves requests whose quorum is met after a membership change
 /// - returns approved requests to pending if their quorum is no longer met
 /// - sends due reminders, and updates break-glass sessions, delegations and notifications
+/// - compares open releases with their new bases
 #[operation]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let (due, outdated) = {
@@ -50,6 +51,7 @@ pub async fn run(system: &System) -> Result<usize, Error> {
     break_glass::upkeep::run(system).await?;
     delegations::upkeep::run(system).await?;
     notifications::upkeep::run(system).await?;
+    comparison::run(system).await?;
     Ok(changed)
 }
 

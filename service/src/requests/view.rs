@@ -6,10 +6,10 @@ use crate::executors;
 use crate::store::executions::{self, Execution};
 use crate::store::executors::{self as store, Executor};
 use crate::store::request_history::{self, RequestHistory};
-use crate::store::{RelatedRowHints, Tx, log, queue, retention};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, log, retention};
 use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
-use governance::queue::QueuePosition;
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
 use governance::wire::privacy::PayloadRemoved;
@@ -28,8 +28,8 @@ pub(crate) struct ViewContext {
     cancellation_comment: String,
     /// The organization's executors, to predict which one will run a pending request.
     executors: Vec<Executor>,
-    history: RequestHistory,
-    position: QueuePosition,
+    /// Empty while the request is open, and if no policy applied.
+    pub(super) history: RequestHistory,
     viewer: Viewer,
     base_url: String,
     pub(crate) now: Timestamp,
@@ -41,10 +41,9 @@ impl ViewContext {
         tx: &Tx,
         system: &System,
         caller: &Caller,
-        request: &Request,
-        hints: RelatedRowHints,
-        facts: &Facts,
+        current: &RequestWithFacts,
     ) -> Result<Self, Error> {
+        let (request, hints) = (&current.loaded.request, &current.loaded.hints);
         let id = request.id;
         let payload_can_be_removed = hints.media_type.is_none() && request.state.name().is_final();
         let cancelled = match request.state.name() {
@@ -53,11 +52,10 @@ impl ViewContext {
         };
         let mut histories = request_history::for_views(tx, caller.organization, std::slice::from_ref(request)).await?;
         Ok(Self {
-            position: queue::position(tx, caller.organization, request, &hints, facts, system.now()).await?,
             payload_removal: if payload_can_be_removed { retention::find_removal(tx, id).await? } else { None },
-            execution: executions::find_if_hinted(tx, id, &hints).await?,
+            execution: executions::find_if_hinted(tx, id, hints).await?,
             summary: hints.summary()?,
-            media_type: hints.media_type,
+            media_type: hints.media_type.clone(),
             cancellation_comment: cancelled,
             executors: store::list(tx, caller.organization).await?,
             history: histories.remove(&id).unwrap_or_default(),
@@ -68,13 +66,14 @@ impl ViewContext {
     }
 
     /// Calls [`Self::build_view`], on a blocking thread if the organization is large.
-    pub(crate) async fn build_view_async(self, request: Request, facts: Facts) -> Result<RequestView, Error> {
-        blocking_if_many_members(&facts.roster.clone(), move || self.build_view(&request, &facts)).await
+    pub(crate) async fn build_view_async(self, current: RequestWithFacts) -> Result<RequestView, Error> {
+        blocking_if_many_members(&current.facts.roster.clone(), move || self.build_view(&current)).await
     }
 
     /// Builds the caller's view. Searching for suggested approvers can be slow, so don't call this while holding a
     /// lock.
-    pub(crate) fn build_view(self, request: &Request, facts: &Facts) -> RequestView {
+    pub(crate) fn build_view(self, current: &RequestWithFacts) -> RequestView {
+        let (request, facts) = (&current.loaded.request, &current.facts);
         let Self {
             media_type,
             summary,
@@ -83,13 +82,10 @@ impl ViewContext {
             cancellation_comment: cancelled,
             executors,
             history,
-            position,
             viewer,
             base_url,
             now,
         } = self;
-        let directory = facts.directory.clone().with_queue_position(request.id, position);
-        let facts = &Facts { directory, ..facts.clone() };
         let view = history.apply(RequestView::new(request, media_type, facts, viewer, &base_url, now), request, facts);
         let mut view = view.with_finish(request, viewer.member, &facts.roster).with_violations(request, facts, now);
         view.payload.removed = removed;

@@ -1,11 +1,11 @@
 //! Long polling for a change of a request's state.
 
-use super::show::{require_read_or_open_scope, show};
-use crate::store::watch;
+use super::show::{read_for_poll, require_read_or_open_scope};
+use crate::store::watch::{self, RequestStatus};
 use crate::{Caller, Error, System};
+use governance::StateName;
 use governance::ids::RequestId;
-use governance::wire::requests::RequestView;
-use governance::{StateName, Timestamp};
+use governance::wire::requests::{RequestView, RequestWithContext};
 use std::time::Duration;
 
 pub const MAX_WAIT: Duration = Duration::from_secs(60);
@@ -19,9 +19,7 @@ pub struct KnownState {
     pub reviews: Option<usize>,
 }
 
-/// Waits until the request differs from `known`, or until `max_wait` (capped at [`MAX_WAIT`]) has passed. Returns a
-/// finished request immediately. `shutdown` ends the wait early when the process is stopping. Fails if the token is
-/// revoked meanwhile.
+/// Like [`wait_with_context`], without the context.
 #[tracing::instrument(skip_all)]
 pub async fn wait(
     system: &System,
@@ -31,37 +29,47 @@ pub async fn wait(
     max_wait: Duration,
     shutdown: impl Future<Output = ()>,
 ) -> Result<RequestView, Error> {
+    Ok(wait_with_context(system, caller, id, known, max_wait, shutdown).await?.view)
+}
+
+/// Waits until the request differs from `known`, a newer release overtakes it, or `max_wait` (capped at [`MAX_WAIT`])
+/// has passed. Returns a finished request immediately. `shutdown` ends the wait early when the process is stopping.
+/// Fails if the token is revoked meanwhile. The context has only what needs no query.
+#[tracing::instrument(skip_all)]
+pub async fn wait_with_context(
+    system: &System,
+    caller: &Caller,
+    id: RequestId,
+    known: KnownState,
+    max_wait: Duration,
+    shutdown: impl Future<Output = ()>,
+) -> Result<RequestWithContext, Error> {
     let subscription = system.watcher().subscribe(system, caller, id);
     let mut status = read_status(system, caller, id).await?;
-    let known_state = known.state.unwrap_or(status.state);
+    let known_state = known.state.unwrap_or(status.state.name_at(system.now()));
+    let was_overtaken = status.is_overtaken;
     let timeout = tokio::time::sleep(max_wait.min(MAX_WAIT));
     tokio::pin!(timeout, shutdown);
-    while status.state == known_state
+    while status.state.name_at(system.now()) == known_state
         && !known_state.is_final()
         && known.reviews.is_none_or(|known| known == status.reviews)
+        && status.is_overtaken == was_overtaken
     {
         tokio::select! {
             () = &mut timeout => break,
             () = &mut shutdown => break,
-            () = subscription.wait_for_wakeup(status.deadline) => {}
+            () = subscription.wait_for_wakeup(status.state.deadline()) => {}
         }
         status = read_status(system, caller, id).await?;
     }
-    show(system, caller, id).await
+    read_for_poll(system, caller, id).await
 }
 
-/// The parts of a request that end a wait. The whole view costs more, so it's built once, at the end.
-struct RequestStatus {
-    state: StateName,
-    reviews: usize,
-    deadline: Option<Timestamp>,
-}
-
+/// The whole view costs more, so it's built once, at the end.
 async fn read_status(system: &System, caller: &Caller, id: RequestId) -> Result<RequestStatus, Error> {
     require_read_or_open_scope(caller)?;
     // No transaction is needed: a change in between wakes the poll again.
     let tx = system.store.read_autocommit().await?;
     tx.permissions(caller).await?;
-    let (state, reviews) = watch::status(&tx, caller.reader(), id, system.now()).await?;
-    Ok(RequestStatus { state: state.name_at(system.now()), reviews, deadline: state.deadline() })
+    watch::status(&tx, caller.reader(), id, system.now()).await
 }

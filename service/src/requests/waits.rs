@@ -2,12 +2,12 @@
 
 use super::execute;
 use crate::outbox::postpone_delay;
-use crate::store::requests::{self, LoadedRequest};
-use crate::store::{Reader, Tx, waits};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{Reader, Tx, requests, waits};
 use crate::{Error, System};
 use chrono::TimeDelta;
+use governance::Timestamp;
 use governance::ids::{OrganizationId, RequestId};
-use governance::{Facts, Timestamp};
 
 const BATCH_SIZE: u64 = 200;
 
@@ -15,16 +15,12 @@ const BATCH_SIZE: u64 = 200;
 const MAX_LATENESS: TimeDelta = TimeDelta::minutes(1);
 
 /// Records a change of the request's wait, if there is one.
-pub(crate) async fn update(
-    tx: &Tx,
-    loaded: LoadedRequest,
-    facts: &Facts,
-    now: Timestamp,
-) -> Result<LoadedRequest, Error> {
-    let is_approved = loaded.request.state.name() == governance::StateName::Approved;
-    match is_approved.then(|| loaded.request.clone().update_wait(facts, now)).flatten() {
-        Some(outcome) => requests::record(tx, &loaded, &outcome, facts).await,
-        None => Ok(loaded),
+pub(crate) async fn update(tx: &Tx, current: RequestWithFacts, now: Timestamp) -> Result<RequestWithFacts, Error> {
+    let request = &current.loaded.request;
+    let is_approved = request.state.name() == governance::StateName::Approved;
+    match is_approved.then(|| request.clone().update_wait(&current.facts, now)).flatten() {
+        Some(outcome) => current.record(tx, &outcome, now).await,
+        None => Ok(current),
     }
 }
 
@@ -50,19 +46,20 @@ pub(super) async fn run(system: &System) -> Result<usize, Error> {
 async fn check(system: &System, organization: OrganizationId, id: RequestId, due_at: Timestamp) -> Result<bool, Error> {
     let (tx, now) = (system.store.write().await?, system.now());
     if now - due_at > MAX_LATENESS {
-        let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, due_at).await?;
+        let RequestWithFacts { loaded, facts } =
+            RequestWithFacts::load(&tx, Reader::system(organization), id, due_at).await?;
         let unrecorded = Some(&loaded.request).filter(|request| request.wait.is_none());
         if let Some(outcome) = unrecorded.and_then(|request| request.clone().update_wait_as_of(&facts, due_at, now)) {
             requests::record(&tx, &loaded, &outcome, &facts).await?;
         }
     }
-    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, now).await?;
-    let before = loaded.request.wait;
-    let loaded = update(&tx, loaded, &facts, now).await?;
-    let after = loaded.request.wait;
-    waits::set_wake_time(&tx, id, loaded.request.next_wait_check(&facts, now)).await?;
+    let current = RequestWithFacts::load(&tx, Reader::system(organization), id, now).await?;
+    let before = current.loaded.request.wait;
+    let current = update(&tx, current, now).await?;
+    let after = current.loaded.request.wait;
+    waits::set_wake_time(&tx, id, current.loaded.request.next_wait_check(&current.facts, now)).await?;
     if before.is_some() && after.is_none() {
-        execute::run_if_approved(&tx, system, loaded, facts).await?;
+        execute::run_if_approved(&tx, system, current).await?;
     }
     tx.commit().await?;
     Ok(before != after)

@@ -1,7 +1,8 @@
 //! Lets a request run that a restore holds.
 
 use crate::requests::{commit_with_view, record_outcome, retry_execution};
-use crate::store::{facts, requests, restores};
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{facts, restores};
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;
@@ -15,7 +16,7 @@ use governance::wire::requests::RequestView;
 pub async fn confirm(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_in_person(t!(restore.confirm_action))?;
     let (tx, now) = (system.store.write_as(caller).await?, system.now());
-    let (loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, now).await?;
+    let RequestWithFacts { loaded, facts } = RequestWithFacts::load(&tx, caller.reader(), id, now).await?;
     let request = &loaded.request;
     let outcome = request.clone().confirm_after_restore(caller.member, &facts, now)?;
     let is_held = request.is_held_by_restore(&facts) && request.state_at(now) == StateName::Approved;
@@ -25,6 +26,7 @@ pub async fn confirm(system: &System, caller: &Caller, id: RequestId) -> Result<
     restore.confirmed.insert(request.number);
     restores::save(&tx, caller.organization, &restore).await?;
     retry_execution(&tx, &loaded, now).await?;
-    let done = record_outcome(&tx, system, &loaded, &outcome, facts::load(&tx, caller.organization).await?).await?;
+    let confirmed = RequestWithFacts { loaded, facts: facts::load(&tx, caller.organization).await? };
+    let done = record_outcome(&tx, system, confirmed, &outcome).await?;
     commit_with_view(tx, system, caller, done).await
 }

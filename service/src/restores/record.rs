@@ -1,6 +1,7 @@
 //! Records a restore. Only for the server's administrator.
 
 use crate::break_glass::end_sessions_before_restore;
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, Store, Tx, events, organizations, requests, restores};
 use crate::{Error, System};
 use governance::Timestamp;
@@ -57,7 +58,8 @@ async fn fail_unacknowledged(
     at: Timestamp,
 ) -> Result<(), Error> {
     for id in restores::list_unacknowledged(tx, organization, at).await? {
-        let (loaded, facts) = requests::load_with_facts(tx, Reader::system(organization), id, system.now()).await?;
+        let RequestWithFacts { loaded, facts } =
+            RequestWithFacts::load(tx, Reader::system(organization), id, system.now()).await?;
         let Some(claim) = loaded.request.state.claim() else { continue };
         let result = Err(t!(restore.not_sent_again).to_owned());
         let outcome = loaded.request.clone().report(&facts, Actor::System, claim, result, system.now())?;

@@ -8,7 +8,7 @@ use crate::store::{Tx, facts, organizations};
 use crate::tokens::new_secret;
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::pipelines::JobClaims;
+use governance::pipelines::{JobClaims, Origin, RunClaims};
 use governance::wire::Ref;
 use governance::wire::service_accounts::PipelineSession;
 use governance::{Timestamp, names};
@@ -42,16 +42,28 @@ pub struct RequestedServiceAccount<'a> {
     pub service_account: Option<&'a str>,
 }
 
-/// Issues an API token to a job, for the `requested` service account or the only one that trusts the job. `claims` must
-/// come from a verified ID token that expires at `until`. Each ID token works once.
+/// The short form of [`sign_in_with_run`]. The job's requests then name no commit and no run.
+#[operation]
+pub async fn sign_in(
+    system: &System,
+    claims: &JobClaims,
+    until: Timestamp,
+    requested: RequestedServiceAccount<'_>,
+) -> Result<PipelineSession, Error> {
+    sign_in_with_run(system, claims, &RunClaims::default(), until, requested).await
+}
+
+/// Issues an API token to a job, for the `requested` service account or the only one that trusts the job. `claims` and
+/// `run` must come from a verified ID token that expires at `until`. Each ID token works once.
 ///
 /// Fails with [`Error::IdToken`] if no service account trusts the job, a name in the claims is pinned to another id, or
 /// the ID token was already used. Fails with [`Error::Invalid`] on `organization` or `serviceAccount` if several trust
 /// the job.
 #[operation]
-pub async fn sign_in(
+pub async fn sign_in_with_run(
     system: &System,
     claims: &JobClaims,
+    run: &RunClaims,
     until: Timestamp,
     requested: RequestedServiceAccount<'_>,
 ) -> Result<PipelineSession, Error> {
@@ -73,6 +85,7 @@ pub async fn sign_in(
         id_token_hash,
         started_by,
         expires_at: until.max(now + MIN_TOKEN_TTL),
+        origin: token.pipeline.as_ref().and_then(|pipeline| Origin::from_claims(pipeline, claims, run)),
     };
     match pipeline_sessions::insert(&tx, &session, now).await {
         Err(Error::Conflict(_)) => return Err(id_token_used_error()),

@@ -1,12 +1,11 @@
 //! Loads what a direct message shows of a request. A click loads the same, so both agree on who can decide.
 
-use crate::requests::{load_brief_with_summary, load_discussions, load_shown_summary};
+use crate::requests::{ShownChanges, load_brief_without_changes, load_discussions};
 use crate::store::{Tx, bound_inputs, organizations};
-use crate::{Error, System};
+use crate::{Caller, Error, System};
 use governance::Facts;
-use governance::ids::OrganizationId;
 use governance::request::{ChatContext, Request};
-use messages::brief::RequestBrief;
+use messages::brief::{PayloadBrief, RequestBrief};
 use messages::slack_app::describe_changes;
 
 pub(crate) struct ChatView {
@@ -18,18 +17,23 @@ pub(crate) struct ChatView {
 pub(crate) async fn load_for_chat(
     tx: &Tx,
     system: &System,
-    organization: OrganizationId,
+    recipient: &Caller,
     request: &Request,
     facts: &Facts,
 ) -> Result<ChatView, Error> {
-    let summary = load_shown_summary(tx, organization, request.id).await?;
-    let mut brief = load_brief_with_summary(tx, system, organization, request.clone(), facts, summary.as_ref()).await?;
+    let organization = recipient.organization;
+    let changes = ShownChanges::load(tx, system, organization, Some(recipient.member), request, facts).await?;
+    // A click approves what the message shows, so it folds no danger.
+    let (headings, summary) = changes.describe(request, true);
+    let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
+    let shows_all_dangers = describe_changes(&mut brief, request.assessment, summary.as_ref());
+    brief.payload = PayloadBrief::with_headings(brief.payload, headings);
     let has_reviewed = |member| request.reviews.iter().any(|review| review.by == member);
     let discussion = load_discussions(tx, organization, &[request.id]).await?.remove(&request.id).unwrap_or_default();
     let bound = bound_inputs::read(tx, request.id).await?;
     let context = ChatContext {
         requires_second_factor: organizations::requires_second_factor(tx, organization).await?,
-        shows_all_dangers: describe_changes(&mut brief, request.assessment, summary.as_ref()),
+        shows_all_dangers,
         has_bound_command: !bound.command.is_empty(),
         has_open_change_request: discussion.awaits_changes(has_reviewed),
     };

@@ -2,9 +2,10 @@
 
 use super::load_for_chat;
 use crate::requests::record_outcome;
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::slack::users::{self, SlackAccount};
 use crate::store::slack::{connections, messages as stored_messages, queue};
-use crate::store::{Tx, facts, requests};
+use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::Refusal;
 use governance::ids::OrganizationId;
@@ -93,17 +94,17 @@ async fn review(
             return refused(&t!(slack.reason_invalid, problem = errors.message_for("reason").unwrap_or_default()));
         }
     };
-    let (loaded, facts) = match requests::load_with_facts(tx, caller.reader(), click.target.request, system.now()).await
-    {
+    let current = match RequestWithFacts::load(tx, caller.reader(), click.target.request, system.now()).await {
         Err(Error::Refused(Refusal::RequestNotFound)) => return refused(t!(slack.outdated)),
         found => found?,
     };
-    let (request, number, now) = (&loaded.request, loaded.request.number, system.now());
+    let (request, facts, now) = (&current.loaded.request, &current.facts, system.now());
+    let number = request.number;
     if request.digest != click.target.digest {
         return refused(t!(slack.outdated));
     }
-    let context = load_for_chat(tx, system, caller.organization, request, &facts).await?.context;
-    let outcome = match request.clone().review_in_chat(&facts, caller.member, verdict, &comment, context, now) {
+    let context = load_for_chat(tx, system, caller, request, facts).await?.context;
+    let outcome = match request.clone().review_in_chat(facts, caller.member, verdict, &comment, context, now) {
         Ok(outcome) => outcome,
         Err(ChatRefusal::Obstacle(obstacle)) => return refused(&t!(slack.obstacle, reason = obstacle.sentence())),
         Err(ChatRefusal::Rule(Refusal::AlreadyReviewed)) => return refused(&t!(slack.already_reviewed, number)),
@@ -112,7 +113,7 @@ async fn review(
         }
         Err(ChatRefusal::Rule(refusal)) => return refused(&t!(slack.review_refused, number, reason = refusal)),
     };
-    record_outcome(tx, system, &loaded, &outcome, facts).await?;
+    record_outcome(tx, system, current, &outcome).await?;
     Ok(ClickOutcome::Recorded(match outcome.request.state.name() {
         StateName::Rejected => t!(slack.you_rejected, number),
         StateName::Pending => t!(slack.you_approved_more_needed, number),

@@ -65,9 +65,12 @@ fn in_environment(environment: EnvironmentId, actions: &[Action]) -> Select<rows
 }
 
 fn finished(environment: EnvironmentId, artifact: &str, actions: &[Action]) -> Select<rows::Entity> {
+    in_environment(environment, actions).filter(is_finished_run_of(artifact))
+}
+
+pub(super) fn is_finished_run_of(artifact: &str) -> Expr {
     // SQLite uses a partial index only if the query repeats its condition without parameters.
-    let is_finished = Expr::cust("state IN ('succeeded', 'failed')");
-    in_environment(environment, actions).filter(artifact_column().eq(artifact)).filter(is_finished)
+    artifact_column().eq(artifact).and(Expr::cust("state IN ('succeeded', 'failed')"))
 }
 
 /// Returns the artifact's newest finished runs, with the runs that were claimed before and after each.

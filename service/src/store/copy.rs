@@ -71,6 +71,7 @@ tables! {
     removed_payloads,
     bound_inputs,
     change_summaries,
+    request_origins,
     request_policies,
     request_places,
     request_reminders,

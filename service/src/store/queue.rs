@@ -1,13 +1,13 @@
-//! Finds the requests that waited together with an approved one. The rules are in [`Request::queue_position`].
+//! Finds the requests that waited together with an approved one. The rules are in [`governance::Request::queue_position`].
 
 use super::entities::claims;
 use super::entities::requests::{self as rows, Column as C};
-use super::requests::from_rows;
-use super::{Reader, RelatedRowHints, Tx, artifacts, json, superseding};
+use super::requests::{LoadedRequest, from_rows};
+use super::{Reader, Tx, artifacts, json, superseding};
 use crate::{Error, OrInternal};
-use governance::ids::{OrganizationId, RequestId};
+use governance::ids::RequestId;
 use governance::queue::{QueuePosition, QueueRun};
-use governance::request::{Request, State};
+use governance::request::State;
 use governance::{Action, Executor, Facts, StateName, Target, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait};
@@ -21,30 +21,16 @@ const MAX_COMPARED_REQUESTS: usize = 20;
 /// claimed.
 type Entry = (Uuid, i64, String, String, Option<String>, Timestamp, Option<Timestamp>, Option<Timestamp>);
 
-/// Returns the facts with the request's position in its queue.
-pub async fn attach(
-    tx: &Tx,
-    organization: OrganizationId,
-    request: &Request,
-    hints: &RelatedRowHints,
-    facts: Facts,
-    now: Timestamp,
-) -> Result<Facts, Error> {
-    let position = position(tx, organization, request, hints, &facts, now).await?;
-    Ok(Facts { directory: facts.directory.with_queue_position(request.id, position), ..facts })
-}
-
 /// A request that never waited joins only the queue of its own action, and none if it replaces older ones. So an
 /// ordinary release costs no query.
 #[boxed]
-pub async fn position(
+pub(super) async fn position(
     tx: &Tx,
-    organization: OrganizationId,
-    request: &Request,
-    hints: &RelatedRowHints,
+    loaded: &LoadedRequest,
     facts: &Facts,
     now: Timestamp,
 ) -> Result<QueuePosition, Error> {
+    let (organization, request, hints) = (loaded.organization, &loaded.request, &loaded.hints);
     let can_queue = request.takes_turns() && (hints.has_waited || !request.definition.replaces_older);
     let approved_at = match request.state {
         State::Approved { at, .. } if can_queue && request.is_due(facts, now) => at,
@@ -98,7 +84,7 @@ pub async fn position(
 }
 
 /// An environment is one target, whichever cluster a request names with it.
-fn on_target(target: Target) -> Condition {
+pub(super) fn on_target(target: Target) -> Condition {
     let is = |column: C, id: Option<Uuid>| id.map_or(column.is_null(), |id| column.eq(id));
     let environment = Condition::all().add(is(C::EnvironmentId, target.environment.map(|id| id.0)));
     if target.environment.is_some() {

@@ -9,16 +9,17 @@
 //! | a freeze, a schedule or a run | approved requests check whether they wait | [`upkeep`](crate::requests::upkeep) |
 //! | an event of a request | notifications, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
 //! | an alert, a notification, an event of a request | direct messages in Slack, and their updates | [`outbox::SlackMessages`](crate::outbox::SlackMessages) |
+//! | a release succeeds | the target's open releases get a new base, and older ones are overtaken | [`upkeep`](crate::requests::upkeep) |
 //! | an event of a request | its execution starts, ends or is withdrawn | [`outbox::Executions`](crate::outbox::Executions) |
 
 use super::notifications::{self, OutcomeActors};
 use super::requests::LoadedRequest;
-use super::{Tx, alerts, deliveries, executions, slack, waits};
+use super::{Tx, alerts, deliveries, executions, overtaking, slack, waits};
 use crate::Error;
 use governance::Facts;
 use governance::event::Event;
 use governance::ids::{EventId, OrganizationId};
-use governance::request::Outcome;
+use governance::request::{Outcome, State, StateName};
 
 /// Reacts to events that were just appended to the audit log, from `first_sequence` on.
 pub(super) async fn on_events(
@@ -52,6 +53,12 @@ pub(super) async fn on_request_outcome(
     let previous = before.map(|loaded| &loaded.request);
     if let (Some(_), Some(event)) = (previous, outcome.events().last()) {
         slack::queue::updates_after_change(tx, organization, &outcome.request, event.at).await?;
+    }
+    if let (Some(before), State::Succeeded { at, .. }) = (before, &outcome.request.state)
+        && before.request.state.name() == StateName::Executing
+        && outcome.request.is_release()
+    {
+        overtaking::after_success(tx, before, &outcome.request, *at).await?;
     }
     notifications::notify(tx, organization, previous, outcome, event_ids, acting, facts).await?;
     executions::sync_with_request(tx, organization, before, outcome, facts).await

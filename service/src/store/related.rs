@@ -1,13 +1,15 @@
 //! Loads the data that other tables hold about requests. Uses one statement, because a round trip costs more than the
 //! joins.
 
-use super::entities::{change_summaries, executions, payloads, requests, reviews};
+use super::entities::{change_summaries, executions, payloads, request_origins, requests, reviews};
 use super::prepared::{PreparedQuery, parameter};
 use super::{Tx, json, superseding};
 use crate::Error;
 use governance::Timestamp;
 use governance::change_summary::ChangeSummary;
+use governance::comparison::Comparison;
 use governance::ids::{MemberId, RequestId};
+use governance::pipelines::Origin;
 use governance::request::Review;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, QueryResult};
@@ -36,11 +38,28 @@ pub struct RelatedRowHints {
     pub(crate) skipped_turn_at: Option<Timestamp>,
     /// The payload's summary as JSON. Most callers don't need it parsed.
     pub(super) summary: Option<String>,
+    /// Whether the request deploys, promotes or rolls back, with a payload that describes a state.
+    pub(crate) is_release: bool,
+    /// The comparison with the last deployment, as JSON.
+    pub(super) comparison: Option<String>,
+    /// Whether the request has a base that it wasn't compared with yet.
+    pub(crate) is_comparison_due: bool,
+    /// The job's repository, commit and run, as JSON.
+    pub(super) origin: Option<String>,
 }
 
 impl RelatedRowHints {
     pub fn summary(&self) -> Result<Option<ChangeSummary>, Error> {
         self.summary.as_deref().map(json::deserialize).transpose()
+    }
+
+    /// Check who can see it before you show it.
+    pub(crate) fn comparison(&self) -> Result<Option<Comparison>, Error> {
+        self.comparison.as_deref().map(json::deserialize).transpose()
+    }
+
+    pub(crate) fn origin(&self) -> Result<Option<Origin>, Error> {
+        self.origin.as_deref().map(json::deserialize).transpose()
     }
 }
 
@@ -67,9 +86,14 @@ pub(super) async fn load_one(
         select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
             .column((payloads::Entity, payloads::Column::MediaType))
             .column((change_summaries::Entity, change_summaries::Column::Summary))
+            .column((change_summaries::Entity, change_summaries::Column::IsRelease))
+            .column((change_summaries::Entity, change_summaries::Column::Comparison))
+            .column((change_summaries::Entity, change_summaries::Column::CompareAt))
+            .column((request_origins::Entity, request_origins::Column::Origin))
             .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
             .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
             .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
+            .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
             .left_join(executions::Entity, joins_request(executions::Column::RequestId))
             .take()
     });
@@ -79,6 +103,10 @@ pub(super) async fn load_one(
     let hints = RelatedRowHints {
         media_type: first.try_get_by("media_type")?,
         summary: first.try_get_by("summary")?,
+        is_release: first.try_get_by::<Option<bool>, _>("is_release")? == Some(true),
+        comparison: first.try_get_by("comparison")?,
+        is_comparison_due: first.try_get_by::<Option<Timestamp>, _>("compare_at")?.is_some(),
+        origin: first.try_get_by("origin")?,
         has_execution: execution.is_some(),
         has_waited: row.waited_until.is_some() || row.wait_state.is_some(),
         skipped_turn_at: row.skipped_turn_at,

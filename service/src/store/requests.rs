@@ -1,14 +1,13 @@
 //! Stores requests. Only [`insert`] and [`record`] write a request. Both also notify members and update the request's
 //! execution.
 
-use super::entities::{change_summaries, claims, events as log, payloads, requests, reviews};
+use super::entities::{change_summaries, claims, events as log, payloads, request_origins, requests, reviews};
 use super::notifications::OutcomeActors;
 use super::prepared::{PreparedQuery, parameter};
 use super::related::{self, RelatedRowHints, RequestRelations};
+use super::request_with_facts::with_newer_run;
 use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
-use super::{
-    Reader, Tx, actions, artifacts, events, facts, json, queue, reactions, reminders, request_history, superseding,
-};
+use super::{Reader, Tx, actions, artifacts, events, json, reactions, reminders, request_history};
 use crate::{Error, OrInternal};
 use governance::action::Definition;
 use governance::change_summary::ChangeSummary;
@@ -39,7 +38,7 @@ pub struct LoadedRequest {
     actors: OutcomeActors,
 }
 
-/// Loads and locks a request for an update. The organization must be locked. Unlike [`load_with_facts`], doesn't check
+/// Loads and locks a request for an update. The organization must be locked. Unlike `RequestWithFacts`, doesn't check
 /// whether a newer request with the same action and target has run.
 ///
 /// Fails with [`governance::Refusal::RequestNotFound`] if the reader can't see such a request.
@@ -49,50 +48,33 @@ pub async fn load_for_update(tx: &Tx, reader: Reader, id: RequestId, now: Timest
     from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
 }
 
-/// Locks the organization, and loads a request for a decision. The facts have its position in its queue.
-pub async fn load_with_facts(
-    tx: &Tx,
-    reader: Reader,
-    id: RequestId,
-    now: Timestamp,
-) -> Result<(LoadedRequest, Facts), Error> {
-    let organization = reader.organization;
-    let facts = facts::load_and_pin_for_change(tx, organization).await?;
-    let mut loaded = load_for_update(tx, reader, id, now).await?;
-    loaded.request.ran_since = find_outdating_run(tx, organization, &loaded.request, &loaded.hints).await?;
-    let facts = queue::attach(tx, organization, &loaded.request, &loaded.hints, facts, now).await?;
-    Ok((loaded, facts))
-}
-
-async fn find_outdating_run(
-    tx: &Tx,
-    organization: OrganizationId,
-    request: &Request,
-    hints: &RelatedRowHints,
-) -> Result<Option<(RequestId, u64)>, Error> {
-    let since = if hints.has_waited { request.outdatable_after_wait() } else { request.outdatable_since() };
-    superseding::find_newer_run(tx, organization, request, since).await
-}
-
 /// Reads a request without locking it.
 pub async fn read(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Request, Error> {
-    Ok(read_with_hints(tx, reader, id, now).await?.0)
+    Ok(read_loaded(tx, reader, id, now).await?.request)
 }
 
-/// Reads a request without locking it, with hints about its payload and execution.
+/// Like [`read`], with hints about its other rows.
 #[boxed]
-pub async fn read_with_hints(
+pub(crate) async fn read_loaded(
     tx: &Tx,
     reader: Reader,
     id: RequestId,
     now: Timestamp,
-) -> Result<(Request, RelatedRowHints), Error> {
+) -> Result<LoadedRequest, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
     let row = QUERY.first_model(tx, [id.0.into(), reader.organization.0.into()]).await?;
-    let LoadedRequest { mut request, hints, .. } =
-        from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
-    request.ran_since = find_outdating_run(tx, reader.organization, &request, &hints).await?;
-    Ok((request, hints))
+    with_newer_run(tx, from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?).await
+}
+
+/// Reads the requests with these IDs that the reader can read, the newest first.
+pub(crate) async fn read_many(tx: &Tx, reader: Reader, ids: Vec<Uuid>, now: Timestamp) -> Result<Vec<Request>, Error> {
+    if ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut rows = requests::Entity::find().filter(requests::Column::Id.is_in(ids)).all(&**tx).await?;
+    rows.retain(|row| row.organization_id == reader.organization.0);
+    rows.sort_by_key(|row| std::cmp::Reverse(row.number));
+    from_rows(tx, reader, rows, now).await
 }
 
 /// Selects a request by its id (parameter 1) and organization (parameter 2).
@@ -217,6 +199,8 @@ pub fn select_referring_to(
 
 fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request, Error> {
     let (action, definition) = actions::parse_with_definition(&row.action, row.action_definition.as_deref())?;
+    let state: State = json::deserialize(&row.state_detail)?;
+    let overtaken_by = reference(row.overtaken_by_id, row.overtaken_by_number);
     Ok(Request {
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
@@ -245,14 +229,11 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         bypassed: Vec::new(),
         matched: json::deserialize(&row.matched)?,
         reviews: related.reviews,
-        state: json::deserialize(&row.state_detail)?,
+        ran_since: if state.name() == StateName::Pending { overtaken_by } else { None },
+        state,
         opened_at: row.opened_at,
-        resubmission_of: row
-            .resubmission_of
-            .map(RequestId)
-            .zip(row.resubmission_number.and_then(|number| u64::try_from(number).ok())),
+        resubmission_of: reference(row.resubmission_of, row.resubmission_number),
         superseded_by: related.superseded_by,
-        ran_since: None,
         nudged_at: row.nudged_at,
         reopened_at: row.reopened_at,
         reminded: BTreeMap::new(),
@@ -263,11 +244,15 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
     })
 }
 
+fn reference(id: Option<Uuid>, number: Option<i64>) -> Option<(RequestId, u64)> {
+    Some((RequestId(id?), u64::try_from(number?).ok()?))
+}
+
 pub(super) fn parse_assessment(stored: Option<&str>) -> Result<Assessment, Error> {
     stored.map_or(Ok(Assessment::NOT_READ), json::deserialize)
 }
 
-/// Inserts a request with its payload and summary, appends its events, and notifies members.
+/// Inserts a request with its payload, summary and origin, appends its events, and notifies members.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -322,6 +307,8 @@ pub async fn insert(
         quorum_snapshot: Set(None),
         waited_until: Set(None),
         skipped_turn_at: Set(None),
+        overtaken_by_id: Set(None),
+        overtaken_by_number: Set(None),
     };
     requests::Entity::insert(row).exec_without_returning(&**tx).await?;
     if let Some(payload) = payload {
@@ -332,10 +319,22 @@ pub async fn insert(
         };
         payloads::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
+    let is_release = request.is_release() && summary.is_some_and(|summary| summary.format.describes_state());
     let summary = summary.map(json::serialize).transpose()?;
     if let Some(summary) = summary.clone() {
-        let row = change_summaries::ActiveModel { request_id: Set(request.id.0), summary: Set(summary) };
+        let row = change_summaries::ActiveModel {
+            request_id: Set(request.id.0),
+            summary: Set(summary),
+            is_release: Set(is_release),
+            ..Default::default()
+        };
         change_summaries::Entity::insert(row).exec_without_returning(&**tx).await?;
+    }
+    let origin = outcome.origin().map(json::serialize).transpose()?;
+    if let Some(origin) = origin.clone() {
+        let run = Set(outcome.origin().and_then(|origin| origin.run_url.clone()));
+        let row = request_origins::ActiveModel { request_id: Set(request.id.0), run, origin: Set(origin) };
+        request_origins::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events =
@@ -345,6 +344,8 @@ pub async fn insert(
     let hints = RelatedRowHints {
         media_type: payload.map(|payload| payload.media_type().to_owned()),
         summary,
+        is_release,
+        origin,
         has_execution: execution,
         ..RelatedRowHints::default()
     };

@@ -61,8 +61,8 @@ pub async fn payload_json(tx: &Tx, id: RequestId) -> Result<Option<String>, Erro
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
-/// Deletes payloads with their summaries, and clears the bodies of their requests' finished webhook deliveries.
-/// Returns the number of deleted payloads.
+/// Deletes payloads with their summaries and comparisons, and clears the bodies of their requests' finished webhook
+/// deliveries. Returns the number of deleted payloads.
 pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
     let removed = payloads::Entity::delete_many().filter(payloads::Column::RequestId.is_in(ids()));
@@ -70,6 +70,8 @@ pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: 
     if removed == 0 {
         return Ok(0);
     }
+    // The comparisons with these payloads quote them, and so do the messages about those later requests.
+    let quoting = super::comparisons::remove(tx, &Vec::from_iter(ids())).await?;
     change_summaries::Entity::delete_many()
         .filter(change_summaries::Column::RequestId.is_in(ids()))
         .exec(&**tx)
@@ -82,8 +84,10 @@ pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: 
         .on_conflict(keep_existing)
         .exec_without_returning(&**tx)
         .await?;
-    let request_events =
-        events::Entity::find().select_only().column(events::Column::Id).filter(events::Column::RequestId.is_in(ids()));
+    let request_events = events::Entity::find()
+        .select_only()
+        .column(events::Column::Id)
+        .filter(events::Column::RequestId.is_in(ids().chain(quoting)));
     let sent = Condition::all()
         .add(deliveries::Column::State.ne(DeliveryState::Waiting.key()))
         .add(deliveries::Column::EventId.in_subquery(request_events.into_query()));

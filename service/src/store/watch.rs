@@ -2,7 +2,7 @@
 
 use super::entities::{events, organizations, requests, reviews};
 use super::prepared::{PreparedQuery, parameter};
-use super::{MAX_ROWS_PER_STATEMENT, Reader, Tx, json};
+use super::{MAX_ROWS_PER_STATEMENT, Reader, Tx, json, overtaking};
 use crate::Error;
 use governance::ids::{OrganizationId, RequestId};
 use governance::{Refusal, State, Timestamp};
@@ -28,7 +28,7 @@ pub(crate) async fn positions(tx: &Tx, ids: &[OrganizationId]) -> Result<Vec<(Or
     Ok(positions)
 }
 
-/// Returns the requests that have an event after the sequence `after`, up to and including `until`.
+/// Returns the requests that were changed by an event after the sequence `after`, up to and including `until`.
 pub(crate) async fn changed_requests(
     tx: &Tx,
     organization: OrganizationId,
@@ -36,21 +36,26 @@ pub(crate) async fn changed_requests(
     until: i64,
 ) -> Result<Vec<RequestId>, Error> {
     use events::Column as C;
-    let query = events::Entity::find().select_only().column(C::RequestId);
+    let query = events::Entity::find().select_only().columns([C::RequestId, C::Kind]);
     let query = query.filter(C::OrganizationId.eq(organization.0)).filter(C::Sequence.between(after + 1, until));
-    let ids: Vec<Option<Uuid>> = query.into_tuple().all(&**tx).await?;
-    Ok(ids.into_iter().flatten().map(RequestId).collect())
+    overtaking::changed_by(tx, query.into_tuple().all(&**tx).await?).await
 }
 
-/// Returns a request's state and its number of reviews. Builds the whole request only to see whether a limited reader
-/// can read it.
-pub(crate) async fn status(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<(State, usize), Error> {
+/// The parts of a request that end a long poll.
+pub(crate) struct RequestStatus {
+    pub state: State,
+    pub reviews: usize,
+    pub is_overtaken: bool,
+}
+
+/// Builds the whole request only to see whether a limited reader can read it.
+pub(crate) async fn status(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<RequestStatus, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| {
         use requests::Column as C;
         let reviews = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(reviews::Column::RequestId);
         requests::Entity::find()
             .select_only()
-            .column(C::StateDetail)
+            .columns([C::StateDetail, C::OvertakenById])
             .column(reviews::Column::MemberId)
             .join(JoinType::LeftJoin, reviews.into())
             .filter(C::Id.into_expr().eq(parameter(1)))
@@ -59,10 +64,12 @@ pub(crate) async fn status(tx: &Tx, reader: Reader, id: RequestId, now: Timestam
     });
     if reader.limit(tx).await?.is_some() {
         let request = super::requests::read(tx, reader, id, now).await?;
-        return Ok((request.state, request.reviews.len()));
+        let is_overtaken = request.overtaken_by().is_some();
+        return Ok(RequestStatus { state: request.state, reviews: request.reviews.len(), is_overtaken });
     }
     let rows = QUERY.rows(tx, [id.0.into(), reader.organization.0.into()]).await?;
-    let (state, reviewer): (String, Option<Uuid>) =
+    let (state, overtaken_by, reviewer): (String, Option<Uuid>, Option<Uuid>) =
         rows.first().ok_or(Refusal::RequestNotFound)?.try_get_many_by_index()?;
-    Ok((json::deserialize(&state)?, reviewer.map_or(0, |_| rows.len())))
+    let reviews = reviewer.map_or(0, |_| rows.len());
+    Ok(RequestStatus { state: json::deserialize(&state)?, reviews, is_overtaken: overtaken_by.is_some() })
 }

@@ -32,7 +32,7 @@ async fn confirmed<T>(operation: impl AsyncFn(Option<Digest>) -> Result<T, Error
     }
 }
 
-async fn export(system: &System, caller: &Caller, filter: AuditFilter) -> Vec<u8> {
+pub async fn export(system: &System, caller: &Caller, filter: AuditFilter) -> Vec<u8> {
     let mut export = audit::export::begin(system, caller, &filter, Format::Jsonl).await.unwrap();
     let mut file = Vec::new();
     while let Some(chunk) = export.next().await.unwrap() {

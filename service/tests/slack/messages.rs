@@ -2,6 +2,7 @@
 
 use super::{confirm_link, workspace};
 use crate::break_glass::one_hour_session;
+use crate::releases::{manifests, run};
 use chrono::TimeDelta;
 use governance::event::NotificationKind;
 use governance::request::Verdict;
@@ -265,4 +266,25 @@ async fn message_is_withdrawn_when_its_request_becomes_private() {
     let texts =
         |name| Vec::from_iter(slack.messages_to(name).iter().map(|message| message.text().contains("Fix checkout")));
     assert_eq!((texts("ana"), texts("bo")), (vec![false], vec![true, true]));
+}
+
+#[tokio::test]
+async fn message_has_the_comparison_and_still_lists_every_danger() {
+    let mut slack = workspace(json!({})).await;
+    let base = slack.request(manifests("1.0")).await;
+    requests::review(slack.system(), &slack.cast.cy, base, approval()).await.unwrap();
+    run(slack.system(), &slack.cast.el, base, "succeeded").await;
+    slack.request(manifests("1.1")).await;
+    let text = slack.newest_to("ana").text();
+    for part in ["Since #2, the last deployment:", "image 1.0 → 1.1", "[exposure]", "(unchanged)"] {
+        assert!(text.contains(part), "{part} in {text}");
+    }
+
+    let rollback = json!({ "action": "rollback.execute", "target": { "project": "api", "environment": "production" } });
+    let rollback = serde_json::from_value(rollback).unwrap();
+    let rollback = requests::open(slack.system(), &slack.cast.el, rollback, None).await.unwrap().request;
+    run(slack.system(), &slack.cast.el, rollback.id, "succeeded").await;
+    slack.deliver().await;
+    let text = slack.newest_to("ana").text();
+    assert!(text.contains("A later release, #4, ran and can't be compared."), "{text}");
 }

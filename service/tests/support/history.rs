@@ -118,6 +118,8 @@ impl History<'_> {
             quorum_snapshot: Set(None),
             waited_until: Set(None),
             skipped_turn_at: Set(None),
+            overtaken_by_id: Set(None),
+            overtaken_by_number: Set(None),
             id: Set(Uuid::now_v7()),
             organization_id: Set(self.organization.0),
             number: Set(i64::from(number) + 1_000),

@@ -29,4 +29,6 @@ pub use options::{PayloadLayout, ViewerOptions};
 pub use render_cache::render_cached;
 pub use rendered::RenderedPayload;
 pub use resubmission::{RenderedResubmissionDiff, ResubmissionCard};
-pub use view::{ChangeSummaryCard, LinkedSummary, PayloadCard, PayloadViewer, danger_badge};
+pub use view::{
+    ChangeSummaryCard, ComparisonCard, LinkedComparison, LinkedSummary, PayloadCard, PayloadViewer, danger_badge,
+};

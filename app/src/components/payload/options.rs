@@ -55,6 +55,8 @@ pub struct ViewerOptions {
     pub part: usize,
     /// The line to jump to.
     pub line: Option<LineRef>,
+    /// The number of the request whose payload stands in for a missing current version.
+    pub base: Option<u64>,
     /// Query parameters that links must preserve for the rest of the page, such as another payload or a list.
     extra_params: Vec<(String, String)>,
 }
@@ -81,6 +83,7 @@ impl ViewerOptions {
             locks_secrets: false,
             part: value("part").and_then(|part| part.parse().ok()).unwrap_or(0),
             line: value("line").and_then(|line| line.parse().ok()),
+            base: None,
             extra_params: Vec::new(),
         }
     }
@@ -89,6 +92,11 @@ impl ViewerOptions {
     #[must_use]
     pub fn allowing_secrets(self, can_reveal: bool) -> Self {
         Self { reveal_secrets: self.reveal_secrets && can_reveal, locks_secrets: !can_reveal, ..self }
+    }
+
+    #[must_use]
+    pub fn with_base(self, base: Option<u64>) -> Self {
+        Self { base, ..self }
     }
 
     /// Preserves the options of another payload on the same page in links.

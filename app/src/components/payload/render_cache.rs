@@ -10,7 +10,7 @@ const MAX_CACHED_RENDERS: usize = 8;
 static RENDER_CACHE: Mutex<Vec<(ViewerOptions, Arc<OnceLock<RenderedPayload>>)>> = Mutex::new(Vec::new());
 
 /// Renders a payload, and caches the result if it's `large`, so that concurrent identical page loads render it once.
-/// The options are a valid cache key, because they include the approval request's path and payloads never change.
+/// The options are a valid cache key, because they name the request and its base, and payloads never change.
 pub fn render_cached(
     large: bool,
     options: ViewerOptions,

@@ -34,7 +34,7 @@ impl RenderedResubmissionDiff {
         let ResubmittedRequest { request, action, target, reason, payload, bound, since } = detail.earlier.as_ref()?;
         let (now, mut facts) = (&detail.request, Vec::new());
         if since.action {
-            facts.push((t!(payload.action_term), actions::name(*action), now.action_name.clone()));
+            facts.push((t!(payload.action_term), actions::name(*action), actions::shorten(&now.action_name)));
         }
         if since.target {
             facts.push((t!(payload.resource_term), target.clone(), now.target.name.clone()));

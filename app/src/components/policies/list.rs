@@ -84,7 +84,7 @@ fn policy_row(
             <Cell>
                 <div class="grid gap-1">
                     <p><a class="cell-title" href=format!("/approval-policies/{id}")>{body.name}</a></p>
-                    {(!body.description.is_empty()).then(|| view! { <p class="text-sm text-muted">{body.description}</p> })}
+                    {(!body.description.is_empty()).then(|| view! { <p class="text-sm text-muted">{crate::components::markdown::to_plain_text(&body.description)}</p> })}
                     {infeasible}
                     <FindingLines findings />
                 </div>

@@ -1,11 +1,13 @@
 //! The button that approves. Where a tap could be a slip, it opens a dialog that asks once more.
 
 use governance::Risk;
-use governance::wire::requests::RequestView;
+use governance::change_summary::ChangeSummary;
+use governance::wire::requests::{EarlierRejection, RequestContext, RequestView};
 use leptos::prelude::*;
 use words::view;
 
 use super::badges::headline;
+use super::hidden_chars::reveal_hidden;
 use crate::kit::{Button, Dialog, Glyph, Size, Variant};
 
 const DIALOG_ID: &str = "confirm-approval";
@@ -23,6 +25,16 @@ pub struct ApprovalContext {
     pub comments: usize,
     /// Further reasons to ask once more.
     pub warnings: Vec<String>,
+    /// The changes since the last deployment, which stand in for those of the whole payload.
+    pub compared: Option<ChangeSummary>,
+    /// Whether the approval wouldn't bring the request closer to being approved.
+    pub cannot_help: bool,
+}
+
+/// Returns the request's warnings, and the earlier rejection of its payload.
+pub fn reasons_to_confirm(context: &RequestContext) -> Vec<String> {
+    let rejection = context.earlier_rejection.as_ref().map(EarlierRejection::describe);
+    context.warnings.iter().chain(&rejection).map(|warning| reveal_hidden(warning).0).collect()
 }
 
 #[component]
@@ -34,7 +46,8 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         .chain((request.risk == Risk::Critical).then(|| t!(decision.confirm_critical).to_owned()))
         .chain(context.follows_decision.then(|| t!(decision.confirm_next).to_owned()))
         .collect();
-    let changes = request.payload.summary.as_ref().filter(|summary| !summary.lines.is_empty());
+    let changes =
+        context.compared.as_ref().or(request.payload.summary.as_ref()).filter(|summary| !summary.lines.is_empty());
     let changes = changes.map(|summary| match summary.dangers {
         dangers if dangers.is_empty() => t!(decision.confirm_summary, headline = summary.headline),
         dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
@@ -87,11 +100,12 @@ pub(super) fn approve_button(label: String, question: Option<Question>) -> AnyVi
     .into_any()
 }
 
-/// Says whether this approval is the last one, and links to the comments.
+/// Says whether this approval is the last one or isn't needed, and links to the comments.
 #[component]
-pub fn ApprovalStatus(is_last: bool, comments: usize) -> impl IntoView {
+pub fn ApprovalStatus(is_last: bool, cannot_help: bool, comments: usize) -> impl IntoView {
     let last = is_last.then(|| view! { <strong>{t!(decision.last_approval)}</strong> });
+    let unneeded = cannot_help.then(|| view! { <span>{t!(decision.not_needed)}</span> });
     let comments =
         (comments > 0).then(|| view! { <a class="link" href="#comments">{t!(inbox.comments, count = comments)}</a> });
-    view! { <p id="approval-status" class="decision-status" data-live="">{last} {comments}</p> }
+    view! { <p id="approval-status" class="decision-status" data-live="">{last} {unneeded} {comments}</p> }
 }

@@ -71,7 +71,7 @@ pub fn MismatchNotice(
         .filter_map(|(index, how)| {
             let request = requests.get(index)?;
             let what = match how {
-                BulkReviewMismatch::Action => format!(": {}", request.action_name),
+                BulkReviewMismatch::Action => format!(": {}", crate::actions::shorten(&request.action_name)),
                 BulkReviewMismatch::Payload => String::new(),
             };
             Some(

@@ -1,8 +1,10 @@
 //! A request's details, such as its action, target, expiry and executor.
 
-use governance::StateName;
 use governance::gate::Gate;
+use governance::letters::capital;
+use governance::pipelines::Origin;
 use governance::wire::requests::RequestView;
+use governance::{Risk, StateName};
 use leptos::prelude::*;
 use words::view;
 
@@ -22,6 +24,7 @@ pub fn RequestFacts(
     /// The message to show if the request failed without a report from its executor ([`executor::given_up_message`]).
     #[prop(default = None)]
     given_up: Option<String>,
+    #[prop(optional_no_strip)] origin: Option<Origin>,
     moment: Moment,
 ) -> impl IntoView {
     let action = request.action;
@@ -45,15 +48,27 @@ pub fn RequestFacts(
         .collect();
     let others =
         (!others.is_empty()).then(|| view! { <p>{t!(request.other_actions, actions = others.join(", "))}</p> });
+    let risk = match request.risk {
+        Risk::Critical => view! { <RiskBadge risk=Risk::Critical brief=true /> }.into_any(),
+        risk => capital(risk.word()).into_any(),
+    };
+    let source = origin.map(|origin| {
+        let branch = origin.git_ref.map(|name| view! { " " <Code>{reveal_hidden(&name).0}</Code> });
+        view! {
+            <Fact term=t!(release.repository_term)>
+                <a class="link" href=origin.repository_url rel="noreferrer">{origin.repository}</a> {branch}
+            </Fact>
+        }
+    });
     view! {
         <Facts>
             <Fact term=t!(request.requester_term)><Person name=request.requester.name /></Fact>
             <Fact term=t!(request.action_term)>
-                <Code>{action.to_string()}</Code>
+                {actions::shorten(&request.action_name)}
                 {description}
                 {others}
             </Fact>
-            <Fact term=t!(request.risk_term)><RiskBadge risk=request.risk brief=true /></Fact>
+            <Fact term=t!(request.risk_term)>{risk}</Fact>
             <Fact term=t!(request.target_term)>
                 {match request.target.resource {
                     Some(resource) => view! {
@@ -63,6 +78,7 @@ pub fn RequestFacts(
                     None => reveal_hidden(&request.target.name).0.into_any(),
                 }}
             </Fact>
+            {source}
             {ends.map(|(term, at)| view! { <Fact term>{moment.relative_time(at)}</Fact> })}
             {gate.map(|gate| view! { <Fact term=t!(request.policies_term)>{gate}</Fact> })}
             <Fact term=t!(request.execution_term)>{execution}</Fact>

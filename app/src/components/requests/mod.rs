@@ -2,6 +2,7 @@
 
 pub mod access;
 pub mod approve;
+pub mod ask;
 pub mod badges;
 pub mod blocked;
 pub mod bound_inputs;
@@ -15,6 +16,7 @@ pub mod details;
 pub mod dialogs;
 pub mod draft;
 pub mod executor;
+pub mod for_approvers;
 pub mod hidden_chars;
 pub mod inactive_pipeline;
 pub mod newer_versions;
@@ -30,6 +32,7 @@ pub mod review;
 pub mod row;
 pub mod run;
 pub mod shortcuts;
+pub mod source;
 pub mod stale;
 pub mod suggested_approvers;
 pub mod superseded;

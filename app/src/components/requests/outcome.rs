@@ -19,6 +19,12 @@ use crate::kit::{Button, Card, CodeBlock, Disclosure, Form, Glyph, LinkButton, V
 use crate::moment::Moment;
 use crate::server_functions::requests::RunRequestNow;
 
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MissingJob {
+    /// The job's run at its code host, if that is known.
+    pub run_url: Option<String>,
+}
+
 /// Describes the state of a request that is no longer pending, and offers the next step.
 #[component]
 pub fn OutcomeCard(
@@ -45,6 +51,9 @@ pub fn OutcomeCard(
     /// Whether the user is the requester.
     #[prop(optional)]
     is_own: bool,
+    /// Set if the job that should run the request has ended.
+    #[prop(optional_no_strip)]
+    missing_job: Option<MissingJob>,
     moment: Moment,
 ) -> impl IntoView {
     let by = claimed_by.unwrap_or_else(|| "Countersign".to_owned());
@@ -105,7 +114,7 @@ pub fn OutcomeCard(
                 <BlockedNotice request=request.clone() can_run moment />
                 {match (executor_status, state) {
                     (Some(_), _) => view! { <ExecutionFacts request moment /> }.into_any(),
-                    (None, StateName::Approved) => view! { <ClaimInstructions request can_run is_own moment /> }.into_any(),
+                    (None, StateName::Approved) => view! { <ClaimInstructions request can_run is_own missing_job moment /> }.into_any(),
                     (None, StateName::Executing) if is_run_by_user => report_form(&request),
                     (None, _) => ().into_any(),
                 }}
@@ -175,11 +184,29 @@ fn describe_approval_basis(request: &RequestView) -> &'static str {
 
 /// Explains how to run an approved, unclaimed request, with a button or a `curl` command if the user can claim it.
 #[component]
-fn ClaimInstructions(request: RequestView, can_run: bool, is_own: bool, moment: Moment) -> impl IntoView {
+fn ClaimInstructions(
+    request: RequestView,
+    can_run: bool,
+    is_own: bool,
+    missing_job: Option<MissingJob>,
+    moment: Moment,
+) -> impl IntoView {
     let can_run = can_run && !request.blocked_by.iter().any(|violation| violation.code == "too-early");
-    let expiry = request.expires_at.filter(|_| request.start.is_none()).map(|at| match request.blocked_by.is_empty() {
-        true => view! { <p>{rich!(request_run.ready, when = moment.relative_time(at))}</p> }.into_any(),
-        false => view! { <p>{rich!(request_run.expires, when = moment.relative_time(at))}</p> }.into_any(),
+    let expiry = request.expires_at.filter(|_| request.start.is_none()).map(|at| {
+        let when = moment.relative_time(at);
+        match missing_job {
+            Some(MissingJob { run_url }) => {
+                let retry = match run_url {
+                    Some(url) => {
+                        view! { <a class="link" href=url rel="noreferrer">{t!(request_run.retry_job)}</a> }.into_any()
+                    }
+                    None => t!(request_run.retry_job).into_any(),
+                };
+                view! { <p>{rich!(request_run.job_missing, retry, when)}</p> }.into_any()
+            }
+            None if request.blocked_by.is_empty() => view! { <p>{rich!(request_run.ready, when)}</p> }.into_any(),
+            None => view! { <p>{rich!(request_run.expires, when)}</p> }.into_any(),
+        }
     });
     let instructions = if request.action.executor() == Executor::Countersign {
         let button = can_run.then(|| {

@@ -3,9 +3,8 @@
 use governance::evaluation::GroupedNeed;
 use governance::policy::approvals::NeededApprovals;
 use governance::request::Verdict;
-use governance::wire::requests::{PolicyProgress, RequestView};
+use governance::wire::requests::{PolicyProgress, ProgressSlot, RequestWithContext};
 use leptos::prelude::*;
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use words::view;
 
@@ -15,59 +14,54 @@ use crate::kit::{Glyph, Icon, Progress, VisuallyHidden};
 /// A request's progress across all of its policies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApprovalProgress {
-    /// The approvals given for the policy that is furthest from satisfied.
+    /// The approvals that brought the request closer to being approved.
     pub done: u32,
-    /// The approvals that this policy requires, or more if other policies need different approvers.
+    /// `done`, plus the fewest people who could complete the request.
     pub total: u32,
     /// The missing approvals, such as "needs 1 approval from SRE". Names each policy if there are several. Empty if
     /// nothing is missing.
     pub needs: String,
     /// A shorter form of `needs` that merges all policies: "waiting for SRE and security".
     pub brief: String,
+    /// The named teams, roles and people, once some of them have approved and others haven't.
+    pub slots: Vec<ProgressSlot>,
 }
 
 impl ApprovalProgress {
-    /// Returns `None` if no enforced policy applies to the request.
-    pub fn from_request(request: &RequestView) -> Option<Self> {
-        let distance = |policy: &PolicyProgress| {
-            let (done, total) = approval_counts(policy);
-            (!policy.satisfied, total - done, total)
-        };
-        let (done, total) = approval_counts(request.policies.iter().max_by_key(|policy| distance(policy))?);
-        let total = total.max(done + min_remaining_approvers(&request.policies));
+    /// Returns `None` unless the request is pending, with an enforced policy.
+    pub fn from_request(request: &RequestWithContext) -> Option<Self> {
+        let progress = request.context.progress.as_ref()?;
+        let (done, left) = (progress.received, progress.required - progress.received);
         let needs = describe_missing_approvals(&request.policies);
-        let open = request.policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed);
-        let (open, left) = (Vec::from_iter(open), (total - done) as usize);
-        let brief = match NeededApprovals::awaited(&open, left) {
-            _ if needs.is_empty() => String::new(),
-            Some(names) => t!(request.waiting_for, names),
-            None => t!(request.needs, what = NeededApprovals::summarize_after(open, left, done as usize)),
+        let open =
+            Vec::from_iter(request.policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed));
+        let waiting = progress.slots.iter().filter(|slot| !slot.met).count();
+        let is_mixed = waiting > 0 && waiting < progress.slots.len();
+        let brief = match NeededApprovals::awaited(&open, left).or_else(|| progress.waiting_for.clone()) {
+            _ if request.context.overtaken_by.is_some() => String::new(),
+            _ if needs.is_empty() || is_mixed && left <= waiting => String::new(),
+            Some(names) => t!(request.waiting_for, names = reveal_hidden(&names).0),
+            None => t!(request.needs, what = NeededApprovals::summarize_after(open, left, done)),
         };
-        Some(Self { done, total, needs, brief })
+        let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
+        let slots = if is_mixed { progress.slots.clone() } else { Vec::new() };
+        Some(Self { done: count(done), total: count(progress.required), needs, brief, slots })
     }
 }
 
-/// Returns a lower bound on the approvers still needed, or 0 if fewer than two policies are unsatisfied. Policies with
-/// no eligible approver in common need different people.
-fn min_remaining_approvers(policies: &[PolicyProgress]) -> u32 {
-    let left = |policy: &PolicyProgress| {
-        let (done, total) = approval_counts(policy);
-        total - done
+/// Renders "Search ✓ · Payments: waiting".
+fn slot_list(slots: Vec<ProgressSlot>) -> Option<impl IntoView> {
+    let slot = |(index, slot): (usize, ProgressSlot)| {
+        let name = reveal_hidden(&slot.name).0;
+        let text = if slot.met { approved_by(name) } else { t!(request.slot_waiting, name).into_any() };
+        view! { {(index > 0).then_some(" · ")} {text} }
     };
-    let mut open: Vec<_> = policies.iter().filter(|policy| !policy.satisfied).collect();
-    if open.len() < 2 {
-        return 0;
-    }
-    open.sort_by_key(|policy| Reverse(left(policy)));
-    let mut counted = BTreeSet::new();
-    let mut people = 0;
-    for policy in open {
-        if policy.eligible.iter().all(|member| !counted.contains(&member.id)) {
-            counted.extend(policy.eligible.iter().map(|member| member.id));
-            people += left(policy);
-        }
-    }
-    people
+    (!slots.is_empty())
+        .then(|| view! { <span class="slots">{slots.into_iter().enumerate().map(slot).collect_view()}</span> })
+}
+
+fn approved_by(name: String) -> AnyView {
+    view! { <span class="approved-by"><bdi>{name}</bdi> <Icon glyph=Glyph::Check /><VisuallyHidden>{t!(request.approved_label)}</VisuallyHidden></span> }.into_any()
 }
 
 /// Describes the missing approvals. Policies that need the same approvals are listed together.
@@ -111,37 +105,37 @@ pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
 /// A progress bar with text, such as "1 of 2 · needs 1 more from SRE".
 #[component]
 pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
-    let ApprovalProgress { done, total, brief, .. } = progress;
+    let ApprovalProgress { done, total, brief, slots, .. } = progress;
     view! {
         <span class="row-progress">
             <Progress done total label=t!(request.approvals_progress, done, count = total) />
             <span aria-hidden="true">{t!(request.progress, done, total)}</span>
         </span>
+        {slot_list(slots)}
         {(!brief.is_empty()).then(|| view! { <span class="needs">{brief}</span> })}
     }
 }
 
 /// Summarizes a pending request's approvals across all policies: "1 of 2 approvals · Bo ✓ · needs 1 more from SRE".
 #[component]
-pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
+pub fn ApprovalsLine(request: RequestWithContext) -> impl IntoView {
     let approved = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
-    let approved: Vec<_> = approved
-        .map(|review| {
-            let name = reveal_hidden(&review.reviewer_label()).0;
-            view! { <span class="approved-by"><bdi>{name}</bdi> <Icon glyph=Glyph::Check /><VisuallyHidden>{t!(request.approved_label)}</VisuallyHidden></span> }
-        })
-        .collect();
+    let approved: Vec<_> = approved.map(|review| approved_by(reveal_hidden(&review.reviewer_label()).0)).collect();
     let held_back = request.superseded_by.is_some() && request.policies.iter().all(|policy| policy.satisfied);
     let reasons = request.policies.iter().filter_map(|policy| {
-        let text = t!(
-            request.policy_applies,
-            policy = reveal_hidden(&policy.name).0,
-            reason = policy.applies_because.as_ref()?
-        );
+        let note = request.context.policy_notes.iter().find(|note| note.id == policy.id);
+        let text = match note.and_then(|note| note.applies_to_whole_payload.as_ref()) {
+            Some(text) => reveal_hidden(text).0,
+            None => t!(
+                request.policy_applies,
+                policy = reveal_hidden(&policy.name).0,
+                reason = policy.applies_because.as_ref()?
+            ),
+        };
         Some(view! { <p class="text-sm text-muted">{text}</p> })
     });
     let reasons: Vec<_> = reasons.collect();
-    ApprovalProgress::from_request(&request).map(|ApprovalProgress { done, total, brief, .. }| {
+    ApprovalProgress::from_request(&request).map(|ApprovalProgress { done, total, brief, slots, .. }| {
         let progress_text = t!(request.approvals_progress, done, count = total);
         let brief = explain_overlap(brief, &request.policies, (total - done) as usize);
         view! {
@@ -149,6 +143,7 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
                 <Progress done total label=progress_text.clone() />
                 <strong aria-hidden="true">{progress_text}</strong>
                 {approved}
+                {slot_list(slots)}
                 {(!brief.is_empty()).then(|| view! { <span class="needs text-muted">{brief}</span> })}
             </p>
             {reasons}

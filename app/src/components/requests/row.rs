@@ -4,7 +4,7 @@ use chrono::TimeDelta;
 use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
 use governance::request::Verdict;
-use governance::wire::requests::{RequestView, TargetView};
+use governance::wire::requests::{RequestView, RequestWithContext, TargetView};
 use governance::{Action, Risk, StateName, Violation};
 use leptos::prelude::*;
 use service::requests::Discussion;
@@ -28,7 +28,7 @@ const EXPIRY_WARNING_PERIOD: TimeDelta = TimeDelta::hours(24);
 
 #[component]
 pub fn RequestRow(
-    request: RequestView,
+    #[prop(into)] request: RequestWithContext,
     me: MemberId,
     moment: Moment,
     /// Adds a checkbox column to select requests for a bulk review. The list must have a
@@ -48,7 +48,7 @@ pub fn RequestRow(
     #[prop(optional_no_strip)] basis: Option<ApprovalBasis>,
 ) -> impl IntoView {
     let pending = request.state == StateName::Pending;
-    let standing = pending.then(|| ApprovalProgress::from_request(&request)).flatten();
+    let standing = ApprovalProgress::from_request(&request);
     let chooser = selectable.then(|| selection_checkbox(&request));
     let mark = if !pending {
         decided_status(&request, moment)
@@ -93,7 +93,7 @@ pub fn RequestRow(
                 <p class="row-title">
                     <a href=href>{title}</a>
                     {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
-                    {danger_badge(&request.payload)}
+                    {danger_badge(&request)}
                     {changes_requested}
                     {comments}
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}
@@ -109,6 +109,7 @@ pub fn RequestRow(
                     <span>{moment.ago(request.created_at)}</span>
                     {expiry_warning(&request, moment)}
                 </p>
+                {changes_line(&request)}
             </div>
             <div class="row-side">{standing.map(|standing| view! { <ProgressLine progress=standing /> })}{approvers}</div>
             <div class="row-end" data-live-gone="">
@@ -117,6 +118,13 @@ pub fn RequestRow(
             </div>
         </li>
     }
+}
+
+/// Renders "Since #35: image queue:1.0 → queue:1.1".
+pub fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<>> {
+    let comparison = request.context.comparison.as_ref()?;
+    let text = t!(release.row, number = comparison.base.number, changes = comparison.gist());
+    Some(view! { <p class="row-changes">{text}</p> })
 }
 
 /// Shows a request's target, with the environment emphasized.
@@ -172,7 +180,11 @@ fn expiry_warning(request: &RequestView, moment: Moment) -> Option<impl IntoView
 }
 
 /// Shows whether the user can approve a pending request, or why not.
-fn eligibility_badge(request: &RequestView, me: MemberId) -> AnyView {
+fn eligibility_badge(request: &RequestWithContext, me: MemberId) -> AnyView {
+    let cannot_help = request.context.progress.as_ref().is_some_and(|progress| progress.you_cannot_help);
+    if request.can_approve.eligible && (cannot_help || request.context.overtaken_by.is_some()) {
+        return view! { <Badge plain=true icon=Glyph::CircleDashed>{t!(inbox.not_needed)}</Badge> }.into_any();
+    }
     if request.can_approve.eligible {
         return view! { <Badge plain=true tone=Tone::Accent icon=Glyph::CircleCheck>{t!(inbox.can_approve)}</Badge> }
             .into_any();

@@ -40,6 +40,13 @@ pub fn SupersededNotice(newer: RequestRef) -> impl IntoView {
     view! { <Notice tone=Tone::Warn icon=Glyph::Layers>{newer_request_link(&newer)}</Notice> }
 }
 
+/// Says why a pending request is in no one's "Needs you".
+#[component]
+pub fn OvertakenNotice(newer: RequestRef) -> impl IntoView {
+    let link = view! { <a class="link" href=format!("/approvals/{}", newer.id)>{format!("#{}", newer.number)}</a> };
+    view! { <Notice tone=Tone::Warn icon=Glyph::Layers><p>{rich!(release.overtaken, link)}</p></Notice> }
+}
+
 fn newer_request_link(newer: &RequestRef) -> impl IntoView + use<> {
     let href = format!("/approvals/{}", newer.id);
     view! { <p>{rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)}</p> }

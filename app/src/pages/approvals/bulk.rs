@@ -2,18 +2,19 @@
 
 use governance::ids::RequestId;
 use governance::request::{BulkReviewKey, MAX_BULK_REVIEW_REQUESTS};
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext, RunView};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::requests;
 use words::view;
 
-use super::detail::approval_warnings;
 use crate::components::payload::{
     ChangeSummaryCard, LinkedSummary, PayloadCard, PayloadLayout, RenderedPayload, ViewerOptions, danger_badge,
 };
+use crate::components::requests::approve::reasons_to_confirm;
 use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::bulk_review::{BulkRequestItem, BulkResultsCard, MismatchNotice};
+use crate::components::requests::for_approvers::PolicyDescriptions;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::reject::is_rejecting;
 use crate::components::requests::review::BulkReviewForm;
@@ -46,7 +47,7 @@ struct BulkPageData {
 
 enum BulkSelection {
     TooMany,
-    Requests(Vec<RequestView>),
+    Requests(Vec<RequestWithContext>),
 }
 
 /// `/approvals/bulk?request=…&request=…`
@@ -59,9 +60,9 @@ pub fn BulkPage() -> impl IntoView {
             let chosen = if ids.len() > MAX_BULK_REVIEW_REQUESTS {
                 BulkSelection::TooMany
             } else {
-                BulkSelection::Requests(requests::show_for_bulk_review(&system()?, &caller().await?, &ids).await?)
+                BulkSelection::Requests(load_selected(&ids).await?)
             };
-            let must_confirm = |request: &RequestView| request.require_step_up && request.can_approve.eligible;
+            let must_confirm = |request: &RequestWithContext| request.require_step_up && request.can_approve.eligible;
             let must_confirm =
                 matches!(&chosen, BulkSelection::Requests(requests) if requests.iter().any(must_confirm));
             let reviewed = form::bulk_review_results();
@@ -74,7 +75,9 @@ pub fn BulkPage() -> impl IntoView {
                 _ => None,
             };
             let summaries = match &chosen {
-                BulkSelection::Requests(requests) if payload.is_some() => load_summaries(requests).await?,
+                BulkSelection::Requests(requests) if payload.is_some() => LinkedSummary::from_requests(
+                    requests.iter().filter(|request| request.can_approve.eligible).cloned().collect(),
+                ),
                 _ => Vec::new(),
             };
             let (step_up, moment) = (step_up_factors(must_confirm).await?, Moment::load().await?);
@@ -109,19 +112,23 @@ pub fn BulkPage() -> impl IntoView {
     )
 }
 
-async fn load_summaries(selected: &[RequestView]) -> Result<Vec<LinkedSummary>, AppError> {
-    let (system, caller, mut shown) = (system()?, caller().await?, Vec::new());
-    for request in selected.iter().filter(|request| request.can_approve.eligible) {
-        shown.push(requests::show(&system, &caller, request.id).await?);
+/// Loads the requests in the order of `ids`, without duplicates.
+async fn load_selected(ids: &[RequestId]) -> Result<Vec<RequestWithContext>, AppError> {
+    let (system, caller) = (system()?, caller().await?);
+    let mut selected: Vec<RequestWithContext> = Vec::new();
+    for id in ids {
+        if selected.iter().all(|request| request.id != *id) {
+            selected.push(requests::show_with_context(&system, &caller, *id).await?);
+        }
     }
-    Ok(LinkedSummary::from_requests(shown))
+    Ok(selected)
 }
 
-async fn load_warnings(selected: &[RequestView]) -> Result<Vec<String>, AppError> {
+async fn load_warnings(selected: &[RequestWithContext]) -> Result<Vec<String>, AppError> {
     let reviewable = || selected.iter().filter(|request| request.can_approve.eligible);
     let ids: Vec<RequestId> = reviewable().map(|request| request.id).collect();
     let discussions = requests::discussions(&system()?, &caller().await?, &ids).await?;
-    let is_contested = |request: &&RequestView| {
+    let is_contested = |request: &&RequestWithContext| {
         discussions.get(&request.id).is_some_and(|discussion| discussion.has_open_change_request(&request.reviews))
     };
     let contested =
@@ -130,14 +137,15 @@ async fn load_warnings(selected: &[RequestView]) -> Result<Vec<String>, AppError
     let mut warnings: Vec<String> =
         contested.chain(is_critical.then(|| t!(decision.confirm_critical).to_owned())).collect();
     for request in reviewable() {
-        warnings
-            .extend(approval_warnings(request).await?.iter().map(|warning| format!("#{}: {warning}", request.number)));
+        let later_runs = request.context.later_runs.iter().map(RunView::describe_as_later);
+        let all = reasons_to_confirm(&request.context).into_iter().chain(later_runs);
+        warnings.extend(all.map(|warning| format!("#{}: {warning}", request.number)));
     }
     Ok(warnings)
 }
 
 /// Loads a request's payload for display. It omits the diff, because the previous version can differ between requests.
-async fn load_shared_payload(first_request: Option<&RequestView>) -> Result<Option<RenderedPayload>, AppError> {
+async fn load_shared_payload(first_request: Option<&RequestWithContext>) -> Result<Option<RenderedPayload>, AppError> {
     let Some(id) = first_request.map(|request| request.id) else { return Ok(None) };
     let (system, caller) = (system()?, caller().await?);
     let memory = requests::reserve_for_payload(&system, &caller, id).await?;
@@ -178,6 +186,8 @@ fn page_content(data: BulkPageData) -> AnyView {
         }
         BulkSelection::Requests(requests) => requests,
     };
+    let (with_context, requests): (_, Vec<RequestView>) =
+        (requests.clone(), requests.into_iter().map(|request| request.view).collect());
     let matters: Vec<BulkReviewKey> = requests.iter().map(BulkReviewKey::from).collect();
     if let Err(differ) = BulkReviewKey::common_key(&matters) {
         let all = requests.clone().into_iter().map(|request| view! { <BulkRequestItem request moment digest=true /> });
@@ -191,12 +201,15 @@ fn page_content(data: BulkPageData) -> AnyView {
     }
     let form = form::state_for::<ReviewRequests>();
     let (reviewable, excluded): (Vec<_>, Vec<_>) =
-        requests.iter().cloned().partition(|request| request.can_approve.eligible);
+        with_context.into_iter().partition(|request| request.can_approve.eligible);
     let is_submitted = reviewed.is_some();
     let change = (!is_submitted).then(|| {
         let (id, digest) = (requests[0].id, requests[0].payload.digest);
         let summary = summaries.into_iter().map(|summary| view! { <ChangeSummaryCard summary /> }).collect_view();
-        view! { {summary} <BoundInputsCard bound /> <PayloadCard rendered=payload digest download_url=format!("/approvals/{id}/payload") /> }
+        let mut policies = Vec::from_iter(reviewable.iter().flat_map(|request| request.context.policy_notes.clone()));
+        policies.sort_by_key(|policy| policy.id);
+        policies.dedup_by(|one, other| (one.id, &one.description) == (other.id, &other.description));
+        view! { {summary} <PolicyDescriptions policies /> <BoundInputsCard bound /> <PayloadCard rendered=payload digest download_url=format!("/approvals/{id}/payload") /> }
     });
     // If some reviews were refused, preserve the comment: prefill the form with it, or show it for copying.
     let comment =
@@ -239,31 +252,31 @@ fn decision_section(
 }
 
 /// Lists the requests that the user can review.
-fn reviewable_requests_card(reviewable: Vec<RequestView>, moment: Moment) -> AnyView {
+fn reviewable_requests_card(reviewable: Vec<RequestWithContext>, moment: Moment) -> AnyView {
     let title = t!(decision.review_requests, count = reviewable.len());
     let items = reviewable.into_iter().map(|request| {
-        let dangers = danger_badge(&request.payload);
+        let dangers = danger_badge(&request);
         let superseded = request.superseded_by.as_ref().map(|newer| {
             let why = t!(decision.newer_exists, number = newer.number);
             view! { <SupersededBadge /> <span>{why}</span> }
         });
         let has_mark = superseded.is_some() || dangers.is_some();
         let mark = has_mark.then(|| view! { {dangers} {superseded} }.into_any());
-        view! { <BulkRequestItem request moment status=mark /> }
+        view! { <BulkRequestItem request=request.view moment status=mark /> }
     });
     let items: Vec<_> = items.collect();
     view! { <Card flush=true title><ul class="rows">{items}</ul></Card> }.into_any()
 }
 
 /// Lists the requests that the user can't review, each with the reason.
-fn excluded_requests_card(excluded: Vec<RequestView>, moment: Moment) -> AnyView {
+fn excluded_requests_card(excluded: Vec<RequestWithContext>, moment: Moment) -> AnyView {
     let items = excluded.into_iter().map(|request| {
         let why = request.can_approve.reason.clone().unwrap_or_default();
         let mark = view! {
             <Badge plain=true icon=Glyph::Lock>{t!(decision.left_out)}</Badge>
             <span>{why}</span>
         };
-        view! { <BulkRequestItem request moment status=Some(mark.into_any()) /> }
+        view! { <BulkRequestItem request=request.view moment status=Some(mark.into_any()) /> }
     });
     let items: Vec<_> = items.collect();
     view! {

@@ -1,34 +1,30 @@
 //! The request page: the reason, the summary, progress and comments, the change, and the review form. Other sections
 //! are collapsed.
 
-use governance::difference::has_secrets;
+use governance::comparison::Comparison;
 use governance::event::EventKind;
-use governance::evidence::ApprovalBasis;
-use governance::ids::{MemberId, RequestId};
-use governance::wire::cluster_gates::PassedChanges;
-use governance::wire::requests::RequestView;
-use governance::{Action, Executor, Permission, Risk, StateName};
+use governance::ids::RequestId;
+use governance::wire::requests::{RequestContext, RequestView, RequestWithContext};
+use governance::{Action, Executor, Risk, StateName};
 use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::break_glass::{LetThroughOffer, offer};
-use service::notifications;
-use service::requests::{self, RequestDetail};
+use service::requests::{RequestDetail, RequestOverview};
 use words::view;
 
+use super::detail_data::{RequestPageData, load_request};
 use super::draft;
-use super::sidebar::InboxSidebar;
 use crate::components::break_glass::{
     BypassBadge, BypassNotice, RequestedSession, SessionCoverageNotice, requested_session_title,
 };
 use crate::components::events::EventItem;
 use crate::components::payload::{
-    ChangeSummaryCard, LinkedSummary, PayloadCard, RenderedPayload, RenderedResubmissionDiff, ResubmissionCard,
-    ViewerOptions, render_cached,
+    ChangeSummaryCard, ComparisonCard, LinkedComparison, LinkedSummary, PayloadCard, RenderedPayload, ResubmissionCard,
 };
 use crate::components::plain_text::PlainText;
 use crate::components::requests::access::{PassedChangesCard, is_access};
-use crate::components::requests::approve::ApprovalContext;
+use crate::components::requests::approve::{ApprovalContext, reasons_to_confirm};
+use crate::components::requests::ask::AskForm;
 use crate::components::requests::badges::{RiskBadge, StaleBadge, StateBadge, basis_badge, headline};
 use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::byline::Byline;
@@ -40,16 +36,18 @@ use crate::components::requests::details::RequestFacts;
 use crate::components::requests::dialogs::{CANCEL_DIALOG_ID, CancelDialog, CommentForm};
 use crate::components::requests::draft::{DraftEnterGuard, carried_draft};
 use crate::components::requests::executor;
+use crate::components::requests::for_approvers::{EarlierRejectionNotice, PolicyDescriptions};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::inactive_pipeline::InactivePipelineNotice;
 use crate::components::requests::newer_versions::NewerVersionsNotice;
-use crate::components::requests::outcome::OutcomeCard;
+use crate::components::requests::outcome::{MissingJob, OutcomeCard};
 use crate::components::requests::policies::PoliciesCard;
 use crate::components::requests::policy_changes::PolicyChangesCard;
 use crate::components::requests::progress::{ApprovalProgress, ApprovalsLine};
 use crate::components::requests::review::{AfterReviewRedirect, submitted_text};
+use crate::components::requests::source::source_line;
 use crate::components::requests::stale::StaleCard;
-use crate::components::requests::superseded::{SupersededBadge, SupersededNotice};
+use crate::components::requests::superseded::{OvertakenNotice, SupersededBadge, SupersededNotice};
 use crate::components::requests::timing::TimingCard;
 use crate::components::requests::too_few_approvers::TooFewApproversNotice;
 use crate::components::requests::upcoming::NextReminderLine;
@@ -59,39 +57,14 @@ use crate::kit::{
     Variant,
 };
 use crate::moment::Moment;
-use crate::onboarding::open_invitations;
+use crate::page;
 use crate::server_functions::requests::{
-    AllowOlderRequest, CancelRequest, CommentOnRequest, EndAccess, FinishRun, NudgeRequest, ReevaluateRequest,
-    ResumeExecution, RetractApproval, ReviewRequest, RunRequestNow, StartRun,
+    AllowOlderRequest, AskApprover, CancelRequest, CommentOnRequest, EndAccess, FinishRun, NudgeRequest,
+    ReevaluateRequest, ResumeExecution, RetractApproval, ReviewRequest, RunRequestNow, StartRun,
 };
-use crate::session::{AvailableFactors, caller, step_up_factors, system, viewer};
-use crate::{AppError, page};
 
 /// A change that passes under access writes no event, so the page asks for new ones this often.
 const PASSED_POLL_INTERVAL_MS: u32 = 5_000;
-
-struct RequestPageData {
-    detail: RequestDetail,
-    basis: Option<ApprovalBasis>,
-    approvers: Vec<String>,
-    me: MemberId,
-    can_open_requests: bool,
-    can_reevaluate: bool,
-    can_manage_requests: bool,
-    can_invite: bool,
-    /// The number of open invitations, if the request lacks approvers.
-    invited: usize,
-    moment: Moment,
-    payload: Option<RenderedPayload>,
-    /// The differences from the earlier request that this one follows, if any.
-    changes_since_earlier: Option<RenderedResubmissionDiff>,
-    sidebar: InboxSidebar,
-    /// The factors with which the user can confirm an approval, if step-up authentication is required.
-    step_up: Option<AvailableFactors>,
-    warnings: Vec<String>,
-    break_glass: Option<LetThroughOffer>,
-    passed: PassedChanges,
-}
 
 /// `/approvals/{id}`
 #[component]
@@ -110,99 +83,9 @@ pub fn RequestPage() -> impl IntoView {
     })
 }
 
-async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
-    let read = |prefix| ViewerOptions::from_query(&format!("/approvals/{id}"), prefix, page::query);
-    let beside = InboxSidebar::load(&system()?, &caller().await?).await?;
-    let (payload_options, since_options) = (
-        read("").with_extra_params(beside.list.sidebar_params()),
-        read("since-").with_extra_params(beside.list.sidebar_params()),
-    );
-    let (payload_options, since_options) = (
-        payload_options.clone().preserving_options_of(&since_options),
-        since_options.preserving_options_of(&payload_options),
-    );
-    if page::is_user_visit() {
-        notifications::mark_request_read(&system()?, &caller().await?, id).await?;
-    }
-    let viewer = viewer().await?;
-    let memory = requests::reserve_for_payload(&system()?, &viewer.caller, id).await?;
-    let large = memory.is_large();
-    let mut detail = requests::detail(&system()?, &viewer.caller, id).await?;
-    let can_reveal = requests::can_reveal_secrets(&system()?, &viewer.caller, id).await?;
-    let mut is_earlier_locked = false;
-    if let Some(earlier) = &detail.earlier {
-        is_earlier_locked = !requests::can_reveal_secrets(&system()?, &viewer.caller, earlier.request.id).await?;
-    }
-    let (payload_options, since_options) =
-        (payload_options.allowing_secrets(can_reveal), since_options.allowing_secrets(can_reveal));
-    let (mut basis, mut approvers) = (None, Vec::new());
-    if detail.request.state != StateName::Pending {
-        basis = requests::bases(&system()?, &viewer.caller, &[id]).await?.remove(&id);
-        approvers = requests::approvers(&system()?, &viewer.caller, id).await?;
-    }
-    let step_up = step_up_factors(detail.request.require_step_up && detail.request.can_approve.eligible).await?;
-    let warnings = approval_warnings(&detail.request).await?;
-    let mut break_glass = None;
-    if viewer.can(Permission::BreakGlassInitiate) && detail.request.state.is_open() {
-        break_glass = offer(&system()?, &viewer.caller, id).await?;
-    }
-    let mut passed = PassedChanges::default();
-    if detail.request.admission.is_some() && detail.request.claim.is_some() {
-        passed = service::cluster_gates::passed(&system()?, &viewer.caller, id).await?;
-    }
-    let may_open = viewer.can(Permission::RequestsOpen);
-    let may_reevaluate = viewer.can(Permission::PoliciesManage);
-    let may_manage = viewer.can(Permission::RequestsManage);
-    let (me, moment) = (viewer.caller.member, Moment::load().await?);
-    let lacks_approvers = detail.request.policies.iter().any(|policy| !policy.infeasible.is_empty());
-    let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
-    let work = move || {
-        // The comparison reads both payloads as the newer one's type, which anyone can choose to hide nothing.
-        detail.earlier.take_if(|earlier| is_earlier_locked && earlier.payload.as_ref().is_some_and(has_secrets));
-        let since = RenderedResubmissionDiff::from_detail(&detail, since_options, large);
-        let shown = |payload| render_cached(large, payload_options, |reading| RenderedPayload::new(payload, reading));
-        let payload = detail.payload.as_ref().map(shown);
-        if large && detail.request.action != Action::BreakGlassInitiate {
-            // Free the large payloads now, because rendering doesn't need them.
-            (detail.payload, detail.earlier) = (None, None);
-        }
-        (detail, payload, since)
-    };
-    let (detail, payload, since) = memory.run(work).await?;
-    Ok(RequestPageData {
-        detail,
-        basis,
-        approvers,
-        me,
-        can_open_requests: may_open,
-        can_reevaluate: may_reevaluate,
-        can_manage_requests: may_manage,
-        can_invite: viewer.can(Permission::MembersManage),
-        invited,
-        moment,
-        payload,
-        changes_since_earlier: since,
-        sidebar: beside,
-        step_up,
-        warnings,
-        break_glass,
-        passed,
-    })
-}
-
-pub(super) async fn approval_warnings(request: &RequestView) -> Result<Vec<String>, AppError> {
-    if !request.can_approve.eligible {
-        return Ok(Vec::new());
-    }
-    let warnings = requests::approval_warnings(&system()?, &caller().await?, request.id).await?;
-    Ok(warnings.iter().map(|warning| reveal_hidden(warning).0).collect())
-}
-
 fn render_page(data: RequestPageData) -> impl IntoView {
     let RequestPageData {
-        detail,
-        basis,
-        approvers,
+        overview,
         me,
         can_open_requests: may_open,
         can_reevaluate: may_reevaluate,
@@ -214,10 +97,9 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         changes_since_earlier: since,
         sidebar: beside,
         step_up,
-        warnings,
-        break_glass,
         passed,
     } = data;
+    let RequestOverview { detail, context, approvers, askable, break_glass, is_job_missing, .. } = overview;
     let RequestDetail {
         request,
         payload: requested_payload,
@@ -235,9 +117,9 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let badges = view! {
         <span class="text-xl text-muted">{format!("#{}", request.number)}</span>
         {(!pending).then(|| view! { <StateBadge state=request.state large=true /> })}
-        {(request.risk != Risk::Medium).then(|| view! { <RiskBadge risk=request.risk large=true /> })}
+        {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=request.risk large=true /> })}
         {request.bypass.is_some().then(|| view! { <BypassBadge large=true /> })}
-        {basis_badge(basis, true)}
+        {basis_badge(context.approval_basis, true)}
         {request.stale.then(|| view! { <StaleBadge large=true /> })}
         {request.superseded_by.is_some().then(|| view! { <SupersededBadge large=true /> })}
     };
@@ -265,31 +147,32 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         t!(request.payload_removed, day, count = removed.after_months)
     });
     let removed = removed.unwrap_or_default();
-    let summary = payload.as_ref().filter(|_| request.action.executor() != Executor::Countersign).and_then(|payload| {
-        // A request of an earlier release has no stored summary.
-        let summary = request.payload.summary.clone().or_else(|| payload.summary.clone())?;
-        Some(view! { <ChangeSummaryCard summary=LinkedSummary::new(summary, payload) /> })
-    });
+    let is_own = [Some(&request.requester), request.opened_by.as_ref()].into_iter().flatten().any(|own| own.id == me.0);
+    let summary = changes_section(&request, &context, payload.as_ref(), is_own, moment);
+    // Live updates replace the changes only if other runs have changed them, which keeps what the user has unfolded.
+    let base_key = format!("base {}", context.comparison.as_ref().map_or(0, |comparison| comparison.base.number));
+    let runs = context.later_runs.iter().chain(&context.runs_elsewhere);
+    let summary_key = runs.fold(base_key.clone(), |key, run| format!("{key} {} {}", run.number, run.state.word()));
     let has_payload = payload.is_some() || !removed.is_empty();
     let card = has_payload.then(|| {
         view! { <PayloadCard rendered=payload digest=request.payload.digest download_url=download removed state=request.state /> }
     });
     let changes_requested = find_change_request(&request, &timeline).cloned();
     let comments = if pending { find_comments(&timeline, changes_requested.as_ref()) } else { Vec::new() };
-    let context = ApprovalContext {
+    let approval = ApprovalContext {
         follows_decision: form::notice_link().is_some(),
         changes_requested_by: changes_requested.as_ref().map(|comment| reveal_hidden(&comment.actor_name()).0),
         change_requests: timeline.iter().filter(|event| requests_changes(event)).count(),
         comments: comments.len(),
-        warnings,
+        warnings: reasons_to_confirm(&context),
+        compared: context.comparison.as_ref().map(Comparison::shown_summary),
+        cannot_help: context.progress.as_ref().is_some_and(|progress| progress.you_cannot_help),
     };
     let changes_requested =
         changes_requested.map(|by| view! { <ChangesRequestedNotice request=request.clone() comment=by me can_open_requests=may_open moment /> });
     let upcoming = request.upcoming.clone();
-    let pending_standing = pending
-        .then(|| ApprovalProgress::from_request(&request))
-        .flatten()
-        .filter(|standing| !standing.needs.is_empty());
+    let with_context = RequestWithContext::new(request.clone(), context.clone());
+    let pending_standing = ApprovalProgress::from_request(&with_context).filter(|standing| !standing.needs.is_empty());
     // Live updates replace the review form only if `decision_live_key` changes, which keeps a half-written review.
     let newer = request.superseded_by.as_ref().map_or_else(String::new, |newer| newer.number.to_string());
     let decision_live_key = if request.can_approve.eligible { format!("review {newer}") } else { "comment".to_owned() };
@@ -306,18 +189,30 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     // Show a review's error next to its form. Without a form, show it at the top, where live updates don't remove it.
     let can_decide = pending && request.can_approve.eligible;
     // If the user can review, the decision card shows the superseded notice instead.
-    let superseded = request.superseded_by.clone().filter(|_| !can_decide);
+    let superseded = match (context.overtaken_by, request.superseded_by.clone()) {
+        (Some(newer), _) => Some(view! { <OvertakenNotice newer /> }.into_any()),
+        (None, Some(newer)) if !can_decide => Some(view! { <SupersededNotice newer /> }.into_any()),
+        (None, _) => None,
+    };
+    let warnings = context.warnings.iter().map(|warning| reveal_hidden(warning).0);
+    let warnings = warnings.map(|text| view! { <Notice tone=Tone::Warn>{text}</Notice> }).collect_view();
+    let rejection = context.earlier_rejection.map(|rejection| view! { <EarlierRejectionNotice rejection moment /> });
+    let ask_key = askable.len().to_string();
+    let descriptions = pending.then(|| view! { <PolicyDescriptions policies=context.policy_notes /> });
+    let origin = context.origin;
+    let missing_job =
+        is_job_missing.then(|| MissingJob { run_url: origin.as_ref().and_then(|origin| origin.run_url.clone()) });
+    let request_id = request.id;
     let (review, refused_review) =
         if can_decide { (review, FormState::default()) } else { (FormState::default(), review) };
-    let decision =
-        pending.then(|| view! { <DecisionCard request=request.clone() me form=review context after step_up /> });
+    let decision = pending
+        .then(|| view! { <DecisionCard request=request.clone() me form=review context=approval after step_up /> });
     // A member who started the run in person also reports its result. If a token claimed it, the pipeline reports.
     let started = by(EventKind::RequestClaimed).filter(|event| event.actor.is_some() && event.token.is_none());
     let running = started.is_some() && request.admission.is_none() && (request.requester.id == me.0 || may_manage);
-    let is_only_approver = !may_manage
-        && [Some(&request.requester), request.opened_by.as_ref()].into_iter().flatten().all(|own| own.id != me.0);
+    let is_only_approver = !may_manage && !is_own;
     let outcome = (!pending).then(
-        || view! { <OutcomeCard request=request.clone() claimed_by approved_at approvers given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running is_only_approver is_own={request.requester.id == me.0} moment /> },
+        || view! { <OutcomeCard request=request.clone() claimed_by approved_at approvers given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running is_only_approver is_own={request.requester.id == me.0} missing_job moment /> },
     );
     let again = executor::poll_interval_ms(&request);
     let passed_again = passed.access_ends_at.map(|_| PASSED_POLL_INTERVAL_MS);
@@ -335,6 +230,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         form::state_for::<ResumeExecution>(),
         form::state_for::<ReevaluateRequest>(),
         nudged,
+        form::state_for::<AskApprover>(),
         cancel_form.clone(),
     ];
     let reason = request.reason.clone();
@@ -375,13 +271,16 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 </div>
                 <div id="bypassed" data-live="">{bypassed} {session.map(|session| view! { <SessionCoverageNotice session /> })}</div>
                 <div id="timing" data-live=""><TimingCard request=request.clone() moment /></div>
-                {summary}
+                <div id="changes" class="stack" data-live=summary_key>{summary}</div>
+                <div id="warnings" class="stack" data-live="">{rejection} {warnings}</div>
                 <div id="changes-requested" data-live="">{changes_requested}</div>
-                <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>
+                <div id="superseded" data-live="">{superseded}</div>
                 <div id="standing" class="request-standing" data-live="">
-                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> <TooFewApproversNotice request=request.clone() can_invite invited /> })}
+                    {pending.then(|| view! { <ApprovalsLine request=with_context /> <TooFewApproversNotice request=request.clone() can_invite invited /> })}
                     {silent_since.map(|since| view! { <InactivePipelineNotice since moment /> })}
                 </div>
+                <div id="ask" data-live=ask_key><AskForm request=request_id approvers=askable /></div>
+                <div id="descriptions" data-live="">{descriptions}</div>
                 <div id="comments" data-live=""><RecentComments comments moment /></div>
                 {since.map(|since| view! { <ResubmissionCard diff=since /> })}
                 <PolicyChangesCard changes />
@@ -390,7 +289,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 {if request.action == Action::BreakGlassInitiate || is_access(&request) {
                     view! { <Disclosure summary=t!(request.show_payload)>{card}</Disclosure> }.into_any()
                 } else {
-                    card.into_any()
+                    view! { <div id="compared" data-live=base_key>{card}</div> }.into_any()
                 }}
                 <div id="waiting" class="stack" data-live=""><StaleCard request=request.clone() can_open_requests=may_open moment /></div>
                 <div class="folds">
@@ -417,7 +316,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                         </Timeline></div>
                     </CollapsibleCard>
                     <CollapsibleCard title=t!(request.details_title)>
-                        <div id="details" data-live=""><RequestFacts request=detailed given_up moment /></div>
+                        <div id="details" data-live=""><RequestFacts request=detailed given_up origin moment /></div>
                         {simulate}
                     </CollapsibleCard>
                 </div>
@@ -429,6 +328,27 @@ fn render_page(data: RequestPageData) -> impl IntoView {
             <div id="dialogs" data-live="">{request.can_cancel.then(|| view! { <CancelDialog request form=cancel_form /> })}</div>
         </div>
     }
+}
+
+/// Renders the changes since the last deployment, or else those of the whole payload, with where they come from.
+fn changes_section(
+    request: &RequestView,
+    context: &RequestContext,
+    payload: Option<&RenderedPayload>,
+    is_own: bool,
+    moment: Moment,
+) -> AnyView {
+    let source = source_line(context, moment).into_any();
+    let Some(payload) = payload.filter(|_| request.action.executor() != Executor::Countersign) else { return source };
+    if let Some(comparison) = context.comparison.clone() {
+        let (comparison, later_runs) = (LinkedComparison::new(comparison, payload), context.later_runs.clone());
+        return view! { <ComparisonCard comparison later_runs source is_own moment /> }.into_any();
+    }
+    // A request of an earlier release has no stored summary.
+    let summary = request.payload.summary.clone().or_else(|| payload.summary.clone());
+    let card =
+        summary.map(|summary| view! { <ChangeSummaryCard summary=LinkedSummary::new(summary, payload) is_own /> });
+    view! { {source} {card} }.into_any()
 }
 
 fn to_query_string(fields: Vec<(String, String)>) -> String {

@@ -7,7 +7,7 @@ use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
 use governance::ids::RequestId;
 use governance::wire::Page;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::RequestWithContext;
 use governance::{FieldErrors, Permission};
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -33,7 +33,7 @@ use crate::{AppError, page};
 
 struct InboxPageData {
     query: InboxQuery,
-    results: Page<RequestView>,
+    results: Page<RequestWithContext>,
     /// The discussions of the pending requests.
     discussions: BTreeMap<RequestId, requests::Discussion>,
     bases: BTreeMap<RequestId, ApprovalBasis>,
@@ -55,8 +55,7 @@ pub fn InboxPage() -> impl IntoView {
             let caller = &viewer.caller;
             let seek = PageRequest { after: query.after.clone(), limit: None };
             let selected = query.to_service_query(viewer.moment.zone);
-            let mut results = requests::list_matching(&system, caller, &selected, &seek).await?;
-            requests::add_summaries(&system, caller, &mut results.items).await?;
+            let results = requests::list_with_context(&system, caller, &selected, &seek).await?;
             let unknown = requests::unknown_names(&system, caller, &selected.filter).await?;
             let [pending, decided] = [true, false].map(|is_pending| {
                 let found = results.items.iter().filter(|request| (request.state == StateName::Pending) == is_pending);
@@ -131,8 +130,8 @@ fn render_page(data: InboxPageData) -> impl IntoView {
         let folds = needed && results.items.iter().any(|request| request.superseded_by.is_none());
         let (replaced, current): (Vec<_>, Vec<_>) =
             results.items.into_iter().partition(|request| folds && request.superseded_by.is_some());
-        let mut rows = |requests: Vec<RequestView>| {
-            let row = |request: RequestView| {
+        let mut rows = |requests: Vec<RequestWithContext>| {
+            let row = |request: RequestWithContext| {
                 let href = query.request_url(request.id);
                 let discussion = discussions.remove(&request.id).unwrap_or_default();
                 let basis = bases.get(&request.id).copied();

@@ -2,6 +2,7 @@
 
 mod bulk;
 mod detail;
+mod detail_data;
 mod draft;
 mod empty_state;
 mod filter_form;

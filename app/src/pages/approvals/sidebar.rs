@@ -1,7 +1,7 @@
 //! The sidebar list on the request page, which lets reviewers move on without returning to the inbox.
 
 use governance::ids::RequestId;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::RequestWithContext;
 use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
 use service::page::PageRequest;
@@ -16,6 +16,7 @@ use crate::components::plain_text::one_line;
 use crate::components::requests::badges::{RiskBadge, StaleBadge, action_glyph, headline, state_appearance};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::progress::ApprovalProgress;
+use crate::components::requests::row::changes_line;
 use crate::components::requests::superseded::SupersededBadge;
 use crate::components::shell::Shortcuts;
 use crate::islands::BESIDE_LIST_ID;
@@ -31,7 +32,7 @@ const ROWS_BEFORE_CURRENT: usize = 2;
 #[derive(Clone, Debug)]
 pub struct InboxSidebar {
     pub list: InboxQuery,
-    lines: Vec<RequestView>,
+    lines: Vec<RequestWithContext>,
 }
 
 impl InboxSidebar {
@@ -41,12 +42,11 @@ impl InboxSidebar {
         // Use the inbox's page size, so that the list includes the current request.
         let seek = PageRequest { after: list.after.clone(), limit: None };
         let query = list.to_service_query(Moment::for_caller(system, caller).await?.zone);
-        let mut lines = match requests::list_matching(system, caller, &query, &seek).await {
+        let mut lines = match requests::list_with_context(system, caller, &query, &seek).await {
             Ok(found) => found.items,
             Err(Error::Invalid(_)) => Vec::new(),
             Err(error) => return Err(error.into()),
         };
-        requests::add_summaries(system, caller, &mut lines).await?;
         if list.view == InboxTab::Waiting {
             // As in the inbox, replaced requests come last.
             lines.sort_by_key(|request| request.superseded_by.is_some());
@@ -100,7 +100,7 @@ impl InboxSidebar {
 }
 
 /// Renders a row. `is_far_above` marks rows that are more than [`ROWS_BEFORE_CURRENT`] rows above the current one.
-fn row(line: RequestView, list: &InboxQuery, current: RequestId, is_far_above: bool, moment: Moment) -> AnyView {
+fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_above: bool, moment: Moment) -> AnyView {
     let emergency = line.bypass.is_some() || line.action == Action::BreakGlassInitiate;
     let action_summary = headline(&line);
     let status = match line.state {
@@ -125,11 +125,12 @@ fn row(line: RequestView, list: &InboxQuery, current: RequestId, is_far_above: b
                     {action_summary.map(|action_summary| view! { <span>{action_summary}</span> })}
                     <span><bdi>{reveal_hidden(&line.requester.name).0}</bdi></span>
                 </p>
+                {changes_line(&line)}
                 <p class="beside-status">
                     <span>{status.map(|status| format!("{status} · "))} {moment.ago(line.created_at)}</span>
                     {line.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
                     {(line.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
-                    {danger_badge(&line.payload)}
+                    {danger_badge(&line)}
                     {line.stale.then(|| view! { <StaleBadge /> })}
                 </p>
                 <p class="row-meta" data-live-gone=""></p>

@@ -4,7 +4,7 @@ use governance::Permission;
 use governance::ids::MemberId;
 use governance::wire::Page;
 use governance::wire::break_glass::SessionView;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, SessionFilter};
@@ -33,7 +33,7 @@ struct SessionsPageData {
     /// The number of sessions that need a review.
     unreviewed_count: u64,
     /// Requests to start a session that are waiting for approval.
-    pending_requests: Vec<RequestView>,
+    pending_requests: Vec<RequestWithContext>,
     choices: FilterChoices,
     me: MemberId,
     can_start: bool,
@@ -51,7 +51,10 @@ pub fn SessionsPage() -> impl IntoView {
             let seek = PageRequest { after: query.after.clone(), limit: None };
             let results = break_glass::find(&system, caller, &query.filter(moment.zone), &seek).await?;
             let unreviewed_count = break_glass::count(&system, caller, SessionFilter::Owing).await?;
-            let waiting = break_glass::pending_starts(&system, caller, false).await?;
+            let mut waiting = Vec::new();
+            for start in break_glass::pending_starts(&system, caller, false).await? {
+                waiting.push(service::requests::show_with_context(&system, caller, start.id).await?);
+            }
             let choices = FilterChoices::load(&system, caller).await?;
             let can_start = viewer.can(Permission::BreakGlassInitiate) && viewer.active_break_glass.mine.is_none();
             let me = caller.member;
@@ -228,7 +231,7 @@ fn active_filters(query: &SessionListQuery, choices: &FilterChoices) -> Vec<Acti
 
 /// Lists the requests to start a session that are waiting for approval. Renders nothing if there are none.
 #[component]
-fn PendingSessionRequests(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
+fn PendingSessionRequests(requests: Vec<RequestWithContext>, me: MemberId, moment: Moment) -> impl IntoView {
     if requests.is_empty() {
         return None;
     }

@@ -3,7 +3,7 @@
 use governance::ids::MemberId;
 use governance::time::start_of_day;
 use governance::wire::break_glass::SessionView;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use governance::{Permission, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -34,12 +34,12 @@ struct HomePageData {
     set_up: Option<Vec<SetupStep>>,
     counts: InboxCounts,
     /// Requests that await the user's review. They have the inbox's order, with replaced ones last.
-    approvals: Vec<RequestView>,
+    approvals: Vec<RequestWithContext>,
     /// Break-glass sessions that the user can review, oldest first.
     reviews: Vec<SessionView>,
     follow_ups: Vec<OwnFollowUp>,
     /// The user's unfinished requests, except those already in `approvals`.
-    own_requests: Vec<RequestView>,
+    own_requests: Vec<RequestWithContext>,
     active_sessions: VisibleActiveSessions,
     /// Requests that failed or expired today.
     failed_or_expired: Vec<RequestView>,
@@ -60,10 +60,9 @@ async fn load() -> Result<HomePageData, AppError> {
         ..RequestListFilter::default()
     };
     let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
-    let mut approvals = requests::list(&system, caller, &waiting, &more).await?.items;
+    let mut approvals = requests::list_with_context(&system, caller, &(&waiting).into(), &more).await?.items;
     approvals.sort_by_key(|request| request.superseded_by.is_some());
     approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
-    requests::add_summaries(&system, caller, &mut approvals).await?;
     let (mut reviews, mut active_sessions) = (Vec::new(), viewer.active_break_glass.clone());
     if viewer.can(Permission::BreakGlassReview) {
         // `viewer.active_break_glass` lists other members' sessions only if the user gets alerts about them or can end
@@ -109,14 +108,14 @@ async fn load() -> Result<HomePageData, AppError> {
 }
 
 /// Returns the caller's unfinished requests. Approved ones, which are ready to run, come first.
-async fn load_own_open_requests(system: &System, caller: &Caller) -> Result<Vec<RequestView>, AppError> {
+async fn load_own_open_requests(system: &System, caller: &Caller) -> Result<Vec<RequestWithContext>, AppError> {
     let few = PageRequest { after: None, limit: Some(MAX_ITEMS_PER_LIST) };
     let mut own = Vec::new();
     for state in [StateName::Approved, StateName::Executing, StateName::Pending] {
         let requester = Some("me".to_owned());
         let filter =
             RequestListFilter { status: Some(StatusFilter::Only(state)), requester, ..RequestListFilter::default() };
-        own.extend(requests::list(system, caller, &filter, &few).await?.items);
+        own.extend(requests::list_with_context(system, caller, &(&filter).into(), &few).await?.items);
     }
     Ok(own)
 }
@@ -175,7 +174,7 @@ fn render_page(data: HomePageData) -> impl IntoView {
 #[component]
 fn TaskList(
     counts: InboxCounts,
-    approvals: Vec<RequestView>,
+    approvals: Vec<RequestWithContext>,
     reviews: Vec<SessionView>,
     follow_ups: Vec<OwnFollowUp>,
     me: MemberId,
@@ -216,7 +215,7 @@ fn empty_task_list(counts: &InboxCounts) -> AnyView {
 /// Lists the user's own requests. Renders nothing if there are none.
 #[component]
 fn OwnRequests(
-    requests: Vec<RequestView>,
+    requests: Vec<RequestWithContext>,
     /// The total number of the user's unfinished requests.
     open: u64,
     me: MemberId,

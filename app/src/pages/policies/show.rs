@@ -18,6 +18,7 @@ use words::view;
 
 use super::breadcrumbs;
 use super::data::load_production_names;
+use crate::components::markdown::Markdown;
 use crate::components::policies::scope::{scope_icon, scope_title};
 use crate::components::policies::{
     ArchivePolicyCard, BindForm, BindFormChoice, BindingChangeErrors, BindingTable, ChangeHistory, ChangeRequestNotice,
@@ -151,11 +152,11 @@ fn render(data: PolicyPageData) -> impl IntoView {
         <div class="page">
             <PageHeader
                 title=name.clone()
-                description
                 breadcrumb=breadcrumbs()
                 badges=badges.into_any()
                 actions=actions.into_any()
             />
+            {(!description.is_empty()).then(|| view! { <div class="policy-description"><Markdown text=description /></div> })}
             <ErrorSummary errors=problems title=t!(policies.archive_failed) />
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             {prefetch}

@@ -71,12 +71,13 @@ pub fn NewRequestPage() -> impl IntoView {
             let earlier = match page::query("from") {
                 Some(id) => {
                     let id: RequestId = id.parse().map_err(|_| AppError::not_found())?;
-                    _memory = requests::reserve_for_payload(&system, caller, id).await?;
-                    if !requests::can_reveal_secrets(&system, caller, id).await? {
+                    let overview = requests::overview(&system, caller, id).await?;
+                    _memory = overview.memory;
+                    if !overview.can_reveal_secrets {
                         // The form would show the secrets. This fails if there are any.
                         requests::payload(&system, caller, id).await?;
                     }
-                    Some(requests::detail(&system, caller, id).await?)
+                    Some(overview.detail)
                 }
                 None => None,
             };

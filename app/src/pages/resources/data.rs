@@ -3,7 +3,7 @@
 use governance::policy::Scope;
 use governance::wire::Page;
 use governance::wire::events::EventView;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use service::coverage::{self, PlaceCoverage};
 use service::page::PageRequest;
 use service::requests::RequestListFilter;
@@ -22,7 +22,7 @@ pub(super) struct ResourcePageData {
     /// The name of the member who froze the environment.
     pub(super) frozen_by: Option<String>,
     pub(super) history: Page<EventView>,
-    pub(super) recent_requests: Vec<RequestView>,
+    pub(super) recent_requests: Vec<RequestWithContext>,
     /// The approval request for the change that the viewer just submitted.
     pub(super) waiting: Option<RequestView>,
     pub(super) viewer: Viewer,
@@ -44,7 +44,9 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
     Ok(ResourcePageData {
         coverage: coverage::show(&system, caller, resource.place).await?,
         history: coverage::history(&system, caller, resource.place, &changes).await?,
-        recent_requests: requests::list(&system, caller, &request_filter(kind, id), &recent).await?.items,
+        recent_requests: requests::list_with_context(&system, caller, &(&request_filter(kind, id)).into(), &recent)
+            .await?
+            .items,
         waiting: load_pending_change(&system, caller).await?,
         frozen_by,
         resource,

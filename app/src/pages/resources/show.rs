@@ -6,7 +6,7 @@ use governance::start::EarliestStart;
 use governance::time::instant_in_words;
 use governance::wire::Ref;
 use governance::wire::coverage::Deployment;
-use governance::wire::requests::{RequestView, ResourceRef};
+use governance::wire::requests::{RequestWithContext, ResourceRef};
 use governance::{Mode, Permission, Scope, Timestamp};
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -159,7 +159,7 @@ fn bind_form_card(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> 
     .into_any()
 }
 
-fn recent_request_list(recent: Vec<RequestView>, is_private: bool, me: MemberId, moment: Moment) -> AnyView {
+fn recent_request_list(recent: Vec<RequestWithContext>, is_private: bool, me: MemberId, moment: Moment) -> AnyView {
     if recent.is_empty() {
         let (title, text) = match is_private {
             true => (t!(resources.private_title), t!(resources.private_text)),

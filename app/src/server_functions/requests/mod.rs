@@ -2,6 +2,7 @@
 
 mod access;
 mod allow_older;
+mod ask;
 mod cancel;
 mod comment;
 mod finish;
@@ -23,6 +24,7 @@ mod start;
 
 pub use access::{EndAccess, RequestAccess};
 pub use allow_older::AllowOlderRequest;
+pub use ask::AskApprover;
 pub use cancel::CancelRequest;
 pub use comment::CommentOnRequest;
 pub use finish::FinishRun;

@@ -55,7 +55,6 @@ pub async fn review_request(
     use super::next::{next_to_review, request_url_with_list};
     use super::reason::{parse_decision, refuse_hidden_reason, require_reason};
     use super::review_conflict::{ReviewConflict, resolve_review_conflict};
-    use crate::components::requests::progress::ApprovalProgress;
     use crate::form;
     use crate::session::{SecondFactorInput, caller, confirmed_caller, system};
     use governance::StateName;
@@ -103,7 +102,7 @@ pub async fn review_request(
     let notice = match (verdict, updated.state) {
         (Verdict::Reject, _) => t!(decision.rejected, number),
         (Verdict::Approve, StateName::Pending) => {
-            let left = ApprovalProgress::from_request(&updated).map_or(1, |standing| standing.total - standing.done);
+            let left = updated.finish.as_ref().map_or(1, |finish| finish.members.len());
             t!(decision.approved_more_needed, number, count = left)
         }
         (Verdict::Approve, StateName::Succeeded) => {

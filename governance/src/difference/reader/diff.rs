@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use super::super::compare::{DiffLine, Row};
 use super::super::patch;
+use super::advice::with_advice;
 use super::dangers::ObjectKind;
 use super::documents::{compare_documents, is_test_hook, mark_secrets, note_certainty, object_name, parse_variables};
 use super::fields::{Certainty, Subject, compare_fields};
@@ -238,7 +239,7 @@ impl<'a> File<'a> {
         let place = |path: &'a str| (path.rsplit_once('/').map(|(folder, _)| folder), path.rsplit('.').next());
         // A tool reads the files of a folder, so one that leaves it can be gone.
         if self.is_renamed && self.old_path.map(place) != Some(place(self.path)) && extension != "md" {
-            changes.add_note(t!(reader.file_moved, file = object.name));
+            changes.add_note(with_advice(&t!(reader.file_moved, file = object.name), t!(advice.tool_output)));
         }
         if self.object.is_some() && !self.is_helm {
             changes.add_section(line, name);
@@ -323,7 +324,10 @@ impl<'a> File<'a> {
                 object.dangers = Dangers::NONE;
             }
             match certainty {
-                Certainty::LacksContext => changes.add_note(t!(reader.object_context_missing, name = object.name)),
+                Certainty::LacksContext => changes.add_note(with_advice(
+                    &t!(reader.object_context_missing, name = object.name),
+                    t!(advice.more_context),
+                )),
                 _ => note_certainty(certainty, &object.name, kind.name(), None, changes),
             }
             return Some(Vec::new());

@@ -6,10 +6,12 @@
 //! | mark the secrets in a tree | [`secrets`] |
 //! | compare the trees, field by field | [`fields`], with the [`known`] rules, which [`dangers`] applies |
 //! | describe the result with [`harmless`] values only | [`summary`] |
+//! | tell new dangers from those that the last deployment had, too | [`states`] |
 //!
 //! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
 //! note, and policies then assume every danger.
 
+mod advice;
 mod dangers;
 mod diff;
 mod documents;
@@ -22,6 +24,7 @@ mod other_tools;
 mod plan;
 mod secrets;
 mod sql;
+mod states;
 mod summary;
 mod tree;
 mod yaml;
@@ -34,17 +37,24 @@ use super::pretty_json::{normalize_json_pair, pretty_print_json};
 use crate::change_summary::PayloadFormat;
 use crate::payload::Payload;
 use crate::terminal::{strip_colours, style_code_len};
+pub use advice::without_advice;
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use secrets::{SECRET_MASK, secrets_in_line};
+pub(crate) use states::compare_states;
 
 /// Reads a payload. Line numbers refer to the text that the request's page shows, in which JSON is formatted.
 pub fn read_changes(payload: &Payload) -> PayloadChanges {
+    with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Changes))
+}
+
+/// Calls `read` with the payload and its `before` as the page shows them, without colour codes.
+fn with_texts<T>(payload: &Payload, read: impl FnOnce(&str, Option<&str>, Syntax) -> T) -> T {
     let media_type = payload.media_type().to_ascii_lowercase();
     let language = Language::from_media_type(&media_type);
     let (text, before) = displayed_texts(payload, language);
     let (text, before) = (strip_colours(&text), before.as_deref().map(strip_colours));
-    read_text(&text, before.as_deref(), Syntax::new(&media_type, language), Goal::Changes)
+    read(&text, before.as_deref(), Syntax::new(&media_type, language))
 }
 
 /// Returns the sorted byte ranges of a text's secrets. No range spans a line break.

@@ -36,6 +36,8 @@ pub struct PayloadChanges {
     /// The byte ranges of secrets in the payload, unsorted.
     pub(super) secrets: Vec<Range<usize>>,
     pub(super) has_before: bool,
+    /// Whether the payload and `before` share an object or a top-level key.
+    pub(super) has_common_part: bool,
     /// The objects that `counts` has as destroyed although nothing is lost: replaced revisions, and removed test pods.
     pub(super) revisions: usize,
     pub(super) retired: usize,

@@ -1,22 +1,23 @@
 //! Recognizes documents that are meant for another tool, or come from one that isn't read, and says what to send instead.
 
+use super::advice::with_advice;
 use super::tree::Node;
 
 /// Returns a note if the document reports changes in a format that isn't read. Its keys would give invented counts.
-pub(super) fn unread_report(document: &Node<'_>) -> Option<&'static str> {
+pub(super) fn unread_report(document: &Node<'_>) -> Option<String> {
     let has = |keys: &[&str]| keys.iter().all(|key| document.get(key).is_some());
     if has(&["@level", "@message"]) {
-        Some(t!(reader.plan_stream))
+        Some(with_advice(t!(reader.plan_stream), t!(advice.plan_file)))
     } else if has(&["terraform_version"]) && (has(&["values"]) || has(&["lineage"])) {
-        Some(t!(reader.terraform_state))
+        Some(with_advice(t!(reader.terraform_state), t!(advice.plan)))
     } else if has(&["steps", "changeSummary"])
         || document.get("steps").and_then(|steps| steps.items().first()?.get("urn")).is_some()
     {
-        Some(t!(reader.pulumi_preview))
+        Some(t!(reader.pulumi_preview).to_owned())
     } else {
         let is_change = |change: &Node<'_>| change.get("ResourceChange").is_some();
         let has_changes = document.get("Changes").is_some_and(|changes| changes.items().iter().any(is_change));
-        (has_changes || has(&["ChangeSetId"])).then_some(t!(reader.change_set))
+        (has_changes || has(&["ChangeSetId"])).then(|| t!(reader.change_set).to_owned())
     }
 }
 
@@ -39,15 +40,17 @@ pub(super) fn advice(kind: &str, document: Option<&Node<'_>>) -> String {
     let has = |key: &str| document.is_some_and(|document| document.get(key).is_some());
     let lists_resources = document.and_then(|document| document.get("resources")?.items().first()?.text()).is_some();
     match kind {
-        "HelmRelease" | "HelmChart" | "helm_release" => t!(reader.helm_input).to_owned(),
-        "Kustomization" | "Component" => t!(reader.kustomize_input).to_owned(),
-        _ if document.is_some_and(is_patch) => t!(reader.kustomize_input).to_owned(),
-        "Application" | "ApplicationSet" => t!(reader.argocd_input).to_owned(),
-        "" if document.is_some_and(is_cloud_template) => t!(reader.cloudformation_input).to_owned(),
-        "" if has("databaseChangeLog") => t!(reader.liquibase_input).to_owned(),
-        "" if lists_resources => t!(reader.kustomize_input).to_owned(),
-        "" => t!(reader.other_input).to_owned(),
+        "HelmRelease" | "HelmChart" | "helm_release" => with_advice(t!(reader.helm_input), t!(advice.helm)),
+        "Kustomization" | "Component" => with_advice(t!(reader.kustomize_input), t!(advice.kustomize)),
+        _ if document.is_some_and(is_patch) => with_advice(t!(reader.kustomize_input), t!(advice.kustomize)),
+        "Application" | "ApplicationSet" => with_advice(t!(reader.argocd_input), t!(advice.argocd)),
+        "" if document.is_some_and(is_cloud_template) => {
+            with_advice(t!(reader.cloudformation_input), t!(advice.cloudformation))
+        }
+        "" if has("databaseChangeLog") => with_advice(t!(reader.liquibase_input), t!(advice.liquibase)),
+        "" if lists_resources => with_advice(t!(reader.kustomize_input), t!(advice.kustomize)),
+        "" => with_advice(t!(reader.other_input), t!(advice.chart_values)),
         kind if kind.contains('_') => t!(reader.template_input, resource = super::model::short_name(kind)),
-        kind => t!(reader.custom_resource, kind = super::model::short_name(kind)),
+        kind => with_advice(&t!(reader.custom_resource, kind = super::model::short_name(kind)), t!(advice.operator)),
     }
 }

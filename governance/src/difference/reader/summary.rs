@@ -8,11 +8,22 @@ use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChang
 use crate::change_summary::{ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, MAX_LINES, PayloadFormat, SummaryLine};
 use crate::danger::{Dangers, Doubt};
 use crate::letters::capital;
+use crate::people::summarize_names;
 use crate::visible::one_line;
 
 const MAX_VALUE_CHARS: usize = 60;
 /// The number of characters shown before the first difference between two long values.
 const CONTEXT_CHARS: usize = 8;
+
+/// The way in which lines are written.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Style {
+    Usual,
+    /// Objects with the same harmless changes share a line, as when a release gives all of them a new version.
+    Grouped,
+    /// Lines describe objects that stay as they are.
+    WithoutActions,
+}
 
 impl PayloadChanges {
     /// Returns the reason why the payload can have more dangers than were found.
@@ -21,12 +32,22 @@ impl PayloadChanges {
     }
 
     pub fn summary(&self) -> ChangeSummary {
+        self.summarize(Style::Usual)
+    }
+
+    pub(super) fn summarize(&self, style: Style) -> ChangeSummary {
         let mut objects: Vec<&ObjectChange> = self.objects.iter().collect();
         // Only statements have an order that matters.
         if self.format != PayloadFormat::Sql {
             objects.sort_by_key(|object| (object.action, &object.name));
         }
-        let mut builder = SummaryBuilder { format: self.format, lines: Vec::new(), more: self.unlisted };
+        let mut builder = SummaryBuilder {
+            format: self.format,
+            style,
+            lines: Vec::new(),
+            groups: BTreeMap::new(),
+            more: self.unlisted,
+        };
         objects.into_iter().for_each(|object| builder.add_object(object));
         builder.lines.sort_by_key(|line| (line.dangers.is_empty(), line.dangers.first()));
         let no_before = self.lacks_before.then(|| t!(reader.no_before).to_owned());
@@ -77,11 +98,34 @@ impl PayloadChanges {
 
 struct SummaryBuilder {
     format: PayloadFormat,
+    style: Style,
     lines: Vec<SummaryLine>,
+    /// By the changes that their objects share.
+    groups: BTreeMap<String, LineGroup>,
     more: usize,
 }
 
+struct LineGroup {
+    /// The index in `lines`.
+    line: usize,
+    names: Vec<String>,
+}
+
 impl SummaryBuilder {
+    /// Adds an object to the line of those that change in the same way.
+    fn add_to_group(&mut self, name: &str, changes: String, line: PayloadLine, count: usize) {
+        if !self.groups.contains_key(&changes) {
+            self.add_line(String::new(), Dangers::NONE, line, 0);
+        }
+        let group =
+            self.groups.entry(changes.clone()).or_insert(LineGroup { line: self.lines.len() - 1, names: Vec::new() });
+        group.names.push(name.to_owned());
+        let names = summarize_names(group.names.iter().map(String::as_str), group.names.len() as u64);
+        let line = &mut self.lines[group.line];
+        line.text = t!(reader.several_objects, names, changes);
+        line.count += count;
+    }
+
     fn add_line(&mut self, text: String, dangers: Dangers, line: PayloadLine, count: usize) {
         self.lines.push(SummaryLine { text, dangers, line: line.to_string(), count });
     }
@@ -126,7 +170,11 @@ impl SummaryBuilder {
                 self.more += count;
                 continue;
             }
-            self.add_line(format!("{subject}: {parts}"), dangers, line, count);
+            if self.style == Style::Grouped && is_plain_update && dangers.is_empty() {
+                self.add_to_group(subject, parts, line, count);
+            } else {
+                self.add_line(format!("{subject}: {parts}"), dangers, line, count);
+            }
             is_listed |= is_plain_update || is_new && dangers & object.dangers == object.dangers;
         }
         if !is_listed && !object.name.is_empty() {
@@ -145,7 +193,7 @@ impl SummaryBuilder {
             .take(MAX_FIELDS_PER_LINE)
             .collect();
         Some(match (object.action, &object.moved_from) {
-            _ if object.is_statement => return None,
+            _ if object.is_statement || self.style == Style::WithoutActions => return None,
             (ChangeAction::Destroy, _) if matches!(self.format, PayloadFormat::Plan | PayloadFormat::PlanJson) => {
                 t!(reader.destroy, name)
             }
@@ -212,9 +260,7 @@ fn describe_field(field: &FieldChange, ambiguous: &BTreeSet<&str>, is_new: bool)
     Some(match (&field.old, &field.new) {
         _ if field.rank == FieldRank::Reordered => t!(payloads.reordered, name),
         (Some(old), Some(new)) => match (harmless(old), harmless(new)) {
-            (Some(from), Some(to)) if is_image_key(key) => {
-                format!("{name} {}", format_value_change(shorten_to_tags(from, to)))
-            }
+            (Some(from), Some(to)) if is_image_key(key) => format!("{name} {}", format_image_change(from, to)),
             (Some(from), Some(to)) => format!("{name} {}", format_value_change((from, to))),
             (_, Some(value)) if is_always_safe(value) || !field.dangers.is_empty() => {
                 t!(payloads.changed_to, name, value = format_value(value))
@@ -236,8 +282,22 @@ fn describe_field(field: &FieldChange, ambiguous: &BTreeSet<&str>, is_new: bool)
     })
 }
 
+/// Names a new registry or path on its own if the references are too long, because cutting them would lose the tags.
+fn format_image_change(from: &str, to: &str) -> String {
+    let (from, to) = shorten_to_tags(from, to);
+    match (from.rsplit_once('/'), to.rsplit_once('/')) {
+        (Some((old_path, old)), Some((new_path, new)))
+            if old_path != new_path && from.len().max(to.len()) > MAX_VALUE_CHARS =>
+        {
+            let tags = format_value_change(shorten_to_tags(old, new));
+            t!(payloads.image_moved, tags, paths = format_value_change((old_path, new_path)))
+        }
+        _ => format_value_change((from, to)),
+    }
+}
+
 /// Returns only the tags if both images have the same name. Otherwise returns the full references.
-fn shorten_to_tags<'a>(from: &'a str, to: &'a str) -> (&'a str, &'a str) {
+pub(super) fn shorten_to_tags<'a>(from: &'a str, to: &'a str) -> (&'a str, &'a str) {
     let parts = |image: &'a str| image.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
     match (parts(from), parts(to)) {
         (Some((name, from)), Some((same, to))) if name == same => (from, to),

@@ -106,15 +106,7 @@ impl RequestView {
             let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);
             of_mode.map(|matched| PolicyProgress::new(matched, request, facts)).collect()
         };
-        let reviews = request.reviews.iter().map(|review| ReviewView {
-            by: Ref::new(review.by.0, roster.member_name(review.by)),
-            on_behalf_of: review.on_behalf_of.map(|of| Ref::new(of.0, roster.member_name(of))),
-            verdict: review.verdict,
-            comment: review.comment.clone(),
-            at: review.at,
-            confirmed: review.confirmed,
-            via: review.via,
-        });
+        let reviews = request.reviews.iter().map(|review| ReviewView::new(review, roster));
         let is_held = state == StateName::Approved && request.is_held_by_restore(facts);
         let has_manage_permission = roster.has_permission(viewer.member, crate::Permission::RequestsManage);
         let can_manage = has_manage_permission || request.is_requested_by(viewer.member);
@@ -219,6 +211,20 @@ impl RequestView {
     }
 }
 
+impl ReviewView {
+    pub(super) fn new(review: &Review, roster: &Roster) -> Self {
+        Self {
+            by: Ref::new(review.by.0, roster.member_name(review.by)),
+            on_behalf_of: review.on_behalf_of.map(|of| Ref::new(of.0, roster.member_name(of))),
+            verdict: review.verdict,
+            comment: review.comment.clone(),
+            at: review.at,
+            confirmed: review.confirmed,
+            via: review.via,
+        }
+    }
+}
+
 impl TicketView {
     fn new(ticket: &str, request: &Request) -> Self {
         let mut rules =
@@ -255,7 +261,7 @@ impl NudgeView {
 }
 
 impl PayloadView {
-    /// Whether lists mark the payload, because it could destroy something although no such change was found.
+    /// Whether the payload could destroy something, although no such change was found.
     pub fn is_unclear(&self) -> bool {
         matches!(self.doubt, Some(Doubt::Unreadable | Doubt::NoBefore)) && !self.dangers.contains(Danger::Destroy)
     }
@@ -317,7 +323,7 @@ impl PolicyProgress {
 }
 
 /// Returns the policy's eligible approvers who haven't reviewed yet.
-fn outstanding_approvers<'a>(
+pub(super) fn outstanding_approvers<'a>(
     policy: &'a Policy,
     request: &'a Request,
     roster: &'a Roster,
@@ -329,7 +335,7 @@ fn outstanding_approvers<'a>(
 }
 
 /// Counts [`outstanding_approvers`] without iterating over them.
-fn count_outstanding_approvers(policy: &Policy, request: &Request, roster: &Roster) -> usize {
+pub(super) fn count_outstanding_approvers(policy: &Policy, request: &Request, roster: &Roster) -> usize {
     if policy.template.quorum.asks_for_nothing() {
         return 0;
     }

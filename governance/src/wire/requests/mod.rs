@@ -1,14 +1,18 @@
 //! API types for requests.
 
 mod bodies;
+mod context;
 mod conversions;
 mod gate;
 mod history;
+mod progress;
 mod views;
 
 pub use bodies::*;
+pub use context::{AskBody, EarlierRejection, PolicyNote, RequestContext, RequestWithContext, RunView};
 pub use conversions::{request_url, target_body};
 pub use gate::{GateAnswer, GateData};
+pub use progress::{ProgressSlot, RequestProgress};
 pub use views::*;
 
 pub use crate::deprecated::wire_requests::*;

@@ -5,10 +5,11 @@ mod shared_parts;
 use std::sync::LazyLock;
 
 use axum::Json;
+use governance::wire::requests::{RequestContext, RequestView};
 use serde_json::Value;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::openapi::tag::TagBuilder;
-use utoipa::openapi::{ComponentsBuilder, InfoBuilder, OpenApi, OpenApiBuilder, ServerBuilder};
+use utoipa::openapi::{ComponentsBuilder, InfoBuilder, OpenApi, OpenApiBuilder, RefOr, Schema, ServerBuilder};
 use utoipa::{PartialSchema, ToSchema};
 
 use super::common::BASE_PATH;
@@ -66,7 +67,21 @@ pub async fn serve() -> Json<&'static Value> {
 pub fn document() -> OpenApi {
     let mut document = super::operations().into_openapi();
     shared_parts::add_shared_parts(&mut document);
+    add_flattened::<RequestView, RequestContext>(&mut document);
     document
+}
+
+/// Adds the optional fields of `Added` to the schema of `Released`, which keeps its name and stays one flat object.
+fn add_flattened<Released: ToSchema, Added: ToSchema>(document: &mut OpenApi) {
+    let schemas = &mut document.components.get_or_insert_default().schemas;
+    let mut used = Vec::new();
+    Added::schemas(&mut used);
+    schemas.extend(used);
+    if let (Some(RefOr::T(Schema::Object(released))), RefOr::T(Schema::Object(added))) =
+        (schemas.get_mut(&*Released::name()), Added::schema())
+    {
+        released.properties.extend(added.properties);
+    }
 }
 
 /// Builds the document's info, tags and shared components, without operations.

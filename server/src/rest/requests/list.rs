@@ -7,7 +7,7 @@ use governance::action::ActionType;
 use governance::evidence::ApprovalBasis;
 use governance::request::StateName;
 use governance::wire::Page;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use serde::Deserialize;
 use service::requests::{OpenedIn, RequestListFilter, RequestQuery, StatusFilter};
 use service::{System, requests};
@@ -90,7 +90,7 @@ pub(super) async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
-) -> Result<Json<Page<RequestView>>, Problem> {
+) -> Result<Json<Page<RequestWithContext>>, Problem> {
     let request_filter = RequestListFilter {
         status: parse_status(filter.status.as_deref())?,
         kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
@@ -116,7 +116,7 @@ pub(super) async fn list(
     if filter.strict {
         requests::unknown_names(&system, &caller, &query.filter).await?.or(())?;
     }
-    Ok(Json(requests::list_matching(&system, &caller, &query, &seek).await?))
+    Ok(Json(requests::list_with_context(&system, &caller, &query, &seek).await?))
 }
 
 pub(super) fn parse_query(

@@ -1,20 +1,20 @@
-//! The REST endpoint that nudges the members who can still approve a request.
+//! The REST endpoints that nudge the members who can still approve a request, or ask one of them.
 
 use axum::extract::State;
 use axum::response::Response;
 use governance::ids::RequestId;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{AskBody, RequestView};
 use service::{System, requests};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::rest::common::created;
-use crate::rest::extract::{Authenticated, Id};
+use crate::rest::extract::{Authenticated, Id, Json};
 use crate::rest::problem::Problem;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(nudge))
+    OpenApiRouter::default().routes(routes!(nudge)).routes(routes!(ask))
 }
 
 /// Nudge approvers
@@ -29,5 +29,22 @@ async fn nudge(
     Id(id): Id<RequestId>,
 ) -> Result<Response, Problem> {
     let request = requests::nudge(&system, &caller, id).await?;
+    Ok(created(&format!("/requests/{id}"), request))
+}
+
+/// Ask one approver
+///
+/// Notifies one member whose approval a pending request needs. You can ask for your own requests, or for any with
+/// `requests.manage`. Only people can ask. Within 4 hours, you can ask each approver once, and three in all. After
+/// that, the response is 429 with `Retry-After`.
+#[utoipa::path(post, path = "/requests/{id}/asks", tag = "Requests",
+    responses((status = 201, description = "The request", body = RequestView)))]
+async fn ask(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<RequestId>,
+    Json(body): Json<AskBody>,
+) -> Result<Response, Problem> {
+    let request = requests::ask(&system, &caller, id, body.approver).await?;
     Ok(created(&format!("/requests/{id}"), request))
 }

@@ -2,13 +2,16 @@
 
 use axum::Extension;
 use axum::extract::State;
+use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use governance::wire::requests::{NewRequestBody, RequestView};
-use service::{System, requests};
+use service::System;
+use service::requests::{self, Submission};
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
 use super::list;
+use crate::auth::api_token;
 use crate::rest::common::created;
 use crate::rest::extract::{Authenticated, BodyLimit, IdempotencyHeader, IdempotencyKey, Json};
 use crate::rest::problem::Problem;
@@ -40,6 +43,7 @@ async fn open(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
+    headers: HeaderMap,
     Json(mut body): Json<NewRequestBody>,
 ) -> Result<Response, Problem> {
     // Exclude `triggeredBy` from the idempotency check, so jobs started by different people can share one request.
@@ -48,7 +52,9 @@ async fn open(
     body.triggered_by = triggered_by;
     let options = body.options();
     let (body, bound) = body.into_parts();
-    let opened = requests::open_with_options(&system, &caller, body, &bound, &options, key.as_ref()).await?;
+    let mut submission = Submission::new(body).with_token_secret(api_token(&headers).as_deref());
+    (submission.bound, submission.options) = (bound, options);
+    let opened = requests::submit(&system, &caller, submission, key.as_ref()).await?;
     Ok(if opened.created {
         created(&format!("/requests/{}", opened.request.id), opened.request)
     } else {

@@ -6,7 +6,7 @@ use axum::extract::State;
 use governance::StateName;
 use governance::ids::RequestId;
 use governance::payload::BoundInputs;
-use governance::wire::requests::{RequestView, WholePayload};
+use governance::wire::requests::{RequestView, RequestWithContext, WholePayload};
 use serde::Deserialize;
 use service::requests::MAX_WAIT;
 use service::{Error, System, requests};
@@ -42,7 +42,7 @@ struct WaitParams {
 /// Show a request
 ///
 /// With `wait`, the call returns when the state changes, when a review is added or withdrawn (compared with `reviews`),
-/// or when the wait times out.
+/// when a newer release overtakes the request, or when the wait times out.
 #[utoipa::path(get, path = "/requests/{id}", tag = "Requests", params(WaitParams),
     responses((status = 200, description = "The request", body = RequestView)))]
 async fn show(
@@ -51,16 +51,16 @@ async fn show(
     Authenticated(caller): Authenticated,
     Id(id): Id<RequestId>,
     Query(params): Query<WaitParams>,
-) -> Result<Json<RequestView>, Problem> {
+) -> Result<Json<RequestWithContext>, Problem> {
     let request = match params.wait {
-        None | Some(0) => requests::show(&system, &caller, id).await?,
+        None | Some(0) => requests::show_with_context(&system, &caller, id).await?,
         Some(seconds) => {
             let known = requests::KnownState { state: params.known, reviews: params.reviews };
             let timeout = Duration::from_secs(seconds);
             if timeout > MAX_WAIT {
                 return Err(Problem::invalid_field("wait", t!(problems.wait_range, most = MAX_WAIT.as_secs())));
             }
-            requests::wait(&system, &caller, id, known, timeout, shutdown.cancelled()).await?
+            requests::wait_with_context(&system, &caller, id, known, timeout, shutdown.cancelled()).await?
         }
     };
     Ok(Json(request))

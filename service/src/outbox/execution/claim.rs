@@ -2,6 +2,7 @@
 
 use crate::requests::waits;
 use crate::store::executions::{self, DueExecution, Execution};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, executors, organizations, requests};
 use crate::{Error, OrInternal, System};
 use governance::execution::ExecutionState;
@@ -16,16 +17,16 @@ use messages::outgoing::{ExecutionHandover, execution_event};
 pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(due.organization), due.request, now).await?;
+    let current = RequestWithFacts::load(&tx, Reader::system(due.organization), due.request, now).await?;
     let is_waiting = |execution: &Execution| execution.state == ExecutionState::Waiting;
     let Some(mut execution) = executions::lock(&tx, due.id).await?.filter(is_waiting) else { return Ok(false) };
     let executor = executors::find_enabled(&tx, execution.executor).await?;
-    let Some(executor) = executor.filter(|executor| executor.route().handles(loaded.request.action)) else {
+    let Some(executor) = executor.filter(|executor| executor.route().handles(current.loaded.request.action)) else {
         executions::withdraw(&tx, due.request).await?;
         tx.commit().await?;
         return Ok(false);
     };
-    let loaded = waits::update(&tx, loaded, &facts, now).await?;
+    let RequestWithFacts { loaded, facts } = waits::update(&tx, current, now).await?;
     if let Some(wait) = loaded.request.wait.filter(|_| loaded.request.state_at(now) == StateName::Approved) {
         executions::set_claim_time(&tx, due.request, wait.until.or(loaded.request.state.deadline())).await?;
         tx.commit().await?;

@@ -2,6 +2,7 @@
 
 use crate::store::Reader;
 use crate::store::executions::{self, DueExecution, Execution};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::requests;
 use crate::{Error, System};
 use governance::Timestamp;
@@ -16,7 +17,8 @@ pub(super) async fn fail(
 ) -> Result<(), Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(due.organization), due.request, now).await?;
+    let RequestWithFacts { loaded, facts } =
+        RequestWithFacts::load(&tx, Reader::system(due.organization), due.request, now).await?;
     // A different state means that the executor has responded meanwhile.
     let is_unchanged = |execution: &Execution| execution.state == due.state;
     let Some(execution) = executions::lock(&tx, due.id).await?.filter(is_unchanged) else { return Ok(()) };

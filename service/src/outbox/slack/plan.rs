@@ -3,9 +3,10 @@
 use super::SlackRecipient;
 use crate::requests::{load_brief, load_session_brief};
 use crate::slack::{ChatView, LINK_TTL, load_for_chat};
+use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::slack::messages::{self as store, Purpose, StoredMessage};
 use crate::store::slack::users::{self, SlackAccount};
-use crate::store::{Reader, Tx, facts, log, notifications, organizations, queue, requests};
+use crate::store::{Reader, Tx, facts, log, notifications, organizations, requests};
 use crate::{Caller, Error, System, secret};
 use chrono::TimeDelta;
 use governance::audience::why_notified;
@@ -121,32 +122,32 @@ impl Addressee<'_> {
         let mut brief = None;
         if let Some(request) = &event.request {
             let request = requests::read(tx, Reader::system(row.organization), request.id, system.now()).await?;
-            brief = Some(load_brief(tx, system, row.organization, request, facts).await?);
+            brief = Some(load_brief(tx, system, row.organization, Some(row.member), &request, facts).await?);
         }
         Ok(Some(DirectMessage::alert(&event, brief.as_ref(), session.as_ref(), organization, zone, system.base_url())))
     }
 
     async fn plan_notification(&self, kind: NotificationKind, recipient: SlackRecipient) -> Result<Plan, Error> {
         use NotificationKind as K;
-        let (Self { tx, system, row, facts, .. }, roster, now) = (self, &self.facts.roster, self.system.now());
+        let (Self { tx, system, row, .. }, roster, now) = (self, &self.facts.roster, self.system.now());
         let Some(id) = row.request else { return Ok(Plan::Discard) };
         let caller = Caller::for_member(row.organization, row.member, roster);
-        let (request, hints) = requests::read_with_hints(tx, Reader::system(row.organization), id, now).await?;
+        let current = RequestWithFacts::read(tx, Reader::system(row.organization), id, now).await?;
+        let (request, facts) = (&current.loaded.request, &current.facts);
         if !request.is_readable_by(row.member, roster) {
             let stays_live = row.is_live && can_change(kind, request.state_at(now));
             let withdrawal =
                 Plan::Send { recipient, content: Some(DirectMessage::withdrawn(system.base_url())), stays_live };
             return Ok(if row.posted.is_some() { withdrawal } else { Plan::Discard });
         }
-        let facts = &queue::attach(tx, row.organization, &request, &hints, facts.clone(), now).await?;
         let state = request.state_at(now);
         let stored = notifications::for_requests(tx, &caller, [id]).await?;
         let notification = stored.into_iter().find(|notification| notification.kind == kind.key());
         let is_actionable = kind.asks_for_approval();
         let is_needed = is_actionable && state == StateName::Pending && request.needs_member(row.member, roster);
         let verdict = request.reviews.iter().find(|review| review.by == row.member).map(|review| review.verdict);
-        let is_over =
-            is_actionable && !is_needed && (kind == K::Waiting || state != StateName::Pending || verdict.is_some());
+        let is_moot = state != StateName::Pending || request.overtaken_by().is_some();
+        let is_over = is_actionable && !is_needed && (kind == K::Waiting || is_moot || verdict.is_some());
 
         if row.posted.is_none() {
             let is_unread = notification.as_ref().is_some_and(|notification| notification.read_at.is_none());
@@ -165,8 +166,7 @@ impl Addressee<'_> {
             }
         }
 
-        let ChatView { brief, bound_files, context } =
-            load_for_chat(tx, system, row.organization, &request, facts).await?;
+        let ChatView { brief, bound_files, context } = load_for_chat(tx, system, &caller, request, facts).await?;
         let news = if is_needed {
             let obstacle = |verdict| request.chat_obstacle(row.member, verdict, context, roster);
             let decision = Decision {
@@ -175,7 +175,7 @@ impl Addressee<'_> {
                 obstacle: obstacle(Verdict::Approve),
                 can_reject: obstacle(Verdict::Reject).is_none(),
             };
-            RequestNews::Needed { why: why_notified(&request, row.member, K::Waiting, false, roster, now), decision }
+            RequestNews::Needed { why: why_notified(request, row.member, K::Waiting, false, roster, now), decision }
         } else if is_over {
             let rejection = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
             let rejected_by = rejection.map(|review| review.attribution().describe(roster));
@@ -199,7 +199,7 @@ impl Addressee<'_> {
             zone,
             public_url,
         }
-        .render_with(&TimingBrief::new(&request, facts, now));
+        .render_with(&TimingBrief::new(request, facts, now));
         Ok(Plan::Send { recipient, content: Some(content), stays_live: row.is_live && can_change(kind, state) })
     }
 }

@@ -213,6 +213,12 @@ async fn sync_waiting_now(
     Ok(is_complete)
 }
 
+/// Marks everyone's notifications that ask for a decision as handled, although the request is still pending.
+pub(super) async fn withdraw(tx: &Tx, request_key: RequestKey, at: Timestamp) -> Result<(), Error> {
+    slack::queue::updates_of_request(tx, request_key, at).await?;
+    mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, None, NotificationCause { event: None, at }).await
+}
+
 /// Inserts or resets a notification for each recipient. If a recipient's flag is `true`, they already know, so the
 /// notification is stored as read and isn't sent.
 pub async fn upsert(

@@ -10,7 +10,7 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::event::NotificationKind;
 use governance::ids::{EventId, MemberId, OrganizationId};
-use governance::request::Request;
+use governance::request::{Request, StateName};
 use rows::Column as C;
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect, QueryTrait};
@@ -117,7 +117,7 @@ pub async fn lookups(tx: &Tx, organization: OrganizationId, members: &[MemberId]
 }
 
 /// Updates every copy of a request's messages.
-pub(in crate::store) async fn updates_of_request(tx: &Tx, key: RequestKey, at: Timestamp) -> Result<(), Error> {
+pub(crate) async fn updates_of_request(tx: &Tx, key: RequestKey, at: Timestamp) -> Result<(), Error> {
     if has_slack(tx, key.organization).await? { updates(tx, C::RequestId.eq(key.request.0), at).await } else { Ok(()) }
 }
 
@@ -130,6 +130,20 @@ pub(in crate::store) async fn updates_after_change(
     at: Timestamp,
 ) -> Result<(), Error> {
     updates_of_request(tx, RequestKey { organization, request: request.id }, at).await?;
+    // The messages of pending releases name the runs since their base.
+    if let Some(environment) = request.target.environment.filter(|_| request.is_release())
+        && matches!(request.state.name(), StateName::Executing | StateName::Succeeded | StateName::Failed)
+        && has_slack(tx, organization).await?
+    {
+        let pending = requests::Entity::find()
+            .select_only()
+            .column(requests::Column::Id)
+            .filter(requests::Column::OrganizationId.eq(organization.0))
+            .filter(requests::Column::State.eq(StateName::Pending.word()))
+            // `COALESCE` keeps the database from using the index of the environment's whole past.
+            .filter(Expr::cust("COALESCE(environment_id, environment_id)").eq(environment.0));
+        updates(tx, C::RequestId.in_subquery(pending.into_query()), at).await?;
+    }
     if let Some(key) = request.supersede_key().filter(|_| !request.state.name().can_supersede())
         && has_slack(tx, organization).await?
     {

@@ -47,7 +47,7 @@ pub fn PayloadCard(
         .into_any();
     };
     let can_download = !(rendered.options.locks_secrets && rendered.has_secrets);
-    let before = (rendered.has_before && can_download).then(|| {
+    let before = (rendered.has_before && rendered.options.base.is_none() && can_download).then(|| {
         view! { <a class="link" href=format!("{download_url}?side=before")>{download_before}</a> }
     });
     let footer = view! {
@@ -63,7 +63,11 @@ pub fn PayloadCard(
         _ => media_type_label(&rendered.media_type),
     };
     let format = format.to_owned();
-    let badge = view! { <Badge>{format}</Badge> };
+    let compared = rendered
+        .options
+        .base
+        .map(|number| view! { <span class="text-sm text-muted">{t!(release.compared_with, number)}</span> });
+    let badge = view! { {compared} <Badge>{format}</Badge> };
     view! {
         <Card title id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>
             <PayloadViewer rendered label=title />
@@ -103,6 +107,7 @@ pub fn PayloadViewer(
         RenderedPayloadBody::Same { formatting_differs: layout } => {
             let (title, text) = match (layout, rendered.line_ends) {
                 (_, Some(_)) => (t!(payload.only_line_endings_title), t!(payload.only_line_endings_text)),
+                (_, None) if rendered.options.base.is_some() => (t!(release.same_title), t!(release.same_text)),
                 (true, None) => (t!(payload.no_change_title), t!(payload.only_layout_text)),
                 (false, None) => (t!(payload.no_change_title), t!(payload.no_change_text)),
             };

@@ -2,6 +2,7 @@
 //! have thousands of them.
 
 mod card;
+mod comparison;
 mod lines;
 mod notes;
 mod rows;
@@ -9,6 +10,7 @@ mod summary;
 mod toolbar;
 
 pub use card::{PayloadCard, PayloadViewer};
+pub use comparison::{ComparisonCard, LinkedComparison};
 pub use summary::{ChangeSummaryCard, LinkedSummary, danger_badge};
 
 use leptos::prelude::*;

@@ -1,10 +1,11 @@
 //! The summary of a payload's changes, with its dangers first.
 
 use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
+use governance::comparison::Comparison;
 use governance::danger::{Danger, Doubt};
-use governance::difference::LineKind;
+use governance::difference::{LineKind, without_advice};
 use governance::ids::RequestId;
-use governance::wire::requests::{PayloadView, RequestView};
+use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use words::view;
 
@@ -28,15 +29,23 @@ pub struct LinkedSummary {
 
 impl LinkedSummary {
     pub fn new(mut summary: ChangeSummary, payload: &RenderedPayload) -> Self {
-        summary.lines.iter_mut().for_each(|line| line.line = payload.link_to(&line.line));
+        link_lines(&mut summary.lines, payload);
         Self { summary, requests: None }
     }
 
     /// Returns the distinct summaries of several requests. Each links to the page of its first request.
-    pub fn from_requests(requests: Vec<RequestView>) -> Vec<Self> {
+    pub fn from_requests(requests: Vec<RequestWithContext>) -> Vec<Self> {
         let mut groups: Vec<(ChangeSummary, RequestId, Vec<String>)> = Vec::new();
-        for RequestView { id, number, payload, .. } in requests {
-            let Some(summary) = payload.summary else { continue };
+        for RequestWithContext { view, context, .. } in requests {
+            let (id, number) = (view.id, view.number);
+            let compared = context.comparison.map(|comparison| {
+                let summary = comparison.shown_summary();
+                ChangeSummary {
+                    headline: t!(release.row, number = comparison.base.number, changes = summary.headline),
+                    ..summary
+                }
+            });
+            let Some(summary) = compared.or(view.payload.summary) else { continue };
             match groups.iter_mut().find(|(known, ..)| *known == summary) {
                 Some((.., numbers)) => numbers.push(format!("#{number}")),
                 None => groups.push((summary, id, vec![format!("#{number}")])),
@@ -50,22 +59,58 @@ impl LinkedSummary {
     }
 }
 
+pub(super) fn link_lines(lines: &mut [SummaryLine], payload: &RenderedPayload) {
+    lines.iter_mut().for_each(|line| line.line = payload.link_to(&line.line));
+}
+
 #[component]
-pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
+pub fn ChangeSummaryCard(
+    summary: LinkedSummary,
+    /// Whether the user is the requester, who gets advice on sending a better payload.
+    #[prop(optional)]
+    is_own: bool,
+) -> impl IntoView {
     let LinkedSummary { summary, requests } = summary;
     let id = requests.is_none().then_some("summary");
     let requests = requests.map(|numbers| view! { " " <span class="font-normal text-muted">{numbers}</span> });
-    let is_unreadable = summary.doubt == Some(Doubt::Unreadable);
-    let notes = summary.notes.iter().map(|note| {
-        let class = if is_unreadable { "changes-note changes-warning" } else { "changes-note" };
-        view! { <p class=class><Icon glyph=if is_unreadable { Glyph::CircleAlert } else { Glyph::Info } /><span class="min-w-0 wrap-anywhere">{render_with_links(note)}</span></p> }
-    });
-    let notes: Vec<_> = notes.collect();
+    let notes = note_list(&summary, is_own);
     if summary.format == PayloadFormat::Text {
         return view! { <div id=id>{notes}</div> }.into_any();
     }
+    view! {
+        <section id=id class=card_class(&summary)>
+            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()} {requests}</h2>
+            {notes}
+            {change_list(&summary, MIN_LINES)}
+        </section>
+    }
+    .into_any()
+}
+
+pub(super) const fn card_class(summary: &ChangeSummary) -> &'static str {
+    if summary.dangers.is_empty() { "changes" } else { "changes changes-dangerous" }
+}
+
+/// A note with advice is about a usual payload that Countersign can't judge, so it's no warning.
+pub(super) fn note_list(summary: &ChangeSummary, is_own: bool) -> Vec<AnyView> {
+    let render = |text: &String| match without_advice(text) {
+        Some(_) if is_own => note(render_with_links(text).into_any(), false),
+        Some(reason) => note(t!(payload.not_checked, reason).into_any(), false),
+        None => note(render_with_links(text).into_any(), summary.doubt == Some(Doubt::Unreadable)),
+    };
+    summary.notes.iter().map(render).collect()
+}
+
+pub(super) fn note(text: AnyView, is_warning: bool) -> AnyView {
+    let (class, glyph) =
+        if is_warning { ("changes-note changes-warning", Glyph::CircleAlert) } else { ("changes-note", Glyph::Info) };
+    view! { <p class=class><Icon glyph /><span class="min-w-0 wrap-anywhere">{text}</span></p> }.into_any()
+}
+
+/// Lists the dangers, fills the list up to `min_lines` with other changes, and folds the rest.
+pub(super) fn change_list(summary: &ChangeSummary, min_lines: usize) -> AnyView {
     let dangerous = summary.lines.iter().filter(|line| !line.dangers.is_empty()).count();
-    let (first, rest) = summary.split_lines(dangerous.clamp(MIN_LINES, MAX_DANGER_LINES));
+    let (first, rest) = summary.split_lines(dangerous.clamp(min_lines, MAX_DANGER_LINES));
     let unlisted =
         (summary.more > 0).then(|| view! { <p class="changes-note">{t!(payload.and_more, count = summary.more)}</p> });
     let more = if rest.is_empty() {
@@ -74,22 +119,14 @@ pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
         let warning = (dangerous > MAX_DANGER_LINES).then_some(t!(payload.more_dangerous));
         view! {
             <details>
-                <summary><Icon glyph=Glyph::ChevronRight /><span>{describe_rest(&summary, &rest)} {warning}</span></summary>
+                <summary><Icon glyph=Glyph::ChevronRight /><span>{describe_rest(summary, &rest)} {warning}</span></summary>
                 {line_list(&rest, summary.format)}
                 {unlisted}
             </details>
         }
         .into_any()
     };
-    view! {
-        <section id=id class=if summary.dangers.is_empty() { "changes" } else { "changes changes-dangerous" }>
-            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()} {requests}</h2>
-            {notes}
-            {line_list(&first, summary.format)}
-            {more}
-        </section>
-    }
-    .into_any()
+    view! { {line_list(&first, summary.format)} {more} }.into_any()
 }
 
 /// Counts the folded lines. The headline counts objects, so fields are called that.
@@ -117,7 +154,7 @@ fn danger_label(danger: Danger, line: &SummaryLine, format: PayloadFormat) -> &'
     }
 }
 
-fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option<impl IntoView + use<>> {
+pub(super) fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option<impl IntoView + use<>> {
     let item = |line: &&SummaryLine| {
         let label = |danger: Danger| view! { <span class=format!("changes-danger {}", danger_look(danger).0.class())>{danger_label(danger, line, format)}</span> " " };
         let labels: Vec<_> = line.dangers.iter().map(label).collect();
@@ -144,13 +181,17 @@ const fn danger_look(danger: Danger) -> (Tone, Glyph) {
     }
 }
 
-/// Renders the badges of a row in a list. One names a single danger or counts several, and one marks a doubt.
-pub fn danger_badge(payload: &PayloadView) -> Option<AnyView> {
-    let doubt = (payload.is_unclear())
+/// Renders the badges of a row in a list. One names a single danger or counts several, and one marks a doubt that
+/// made a policy apply.
+pub fn danger_badge(request: &RequestWithContext) -> Option<AnyView> {
+    let doubt = (request.context.unclear)
         .then(|| view! { <Badge icon=Glyph::CircleQuestionMark>{t!(payload.doubt)}</Badge> }.into_any());
-    let Some(first) = payload.dangers.first() else { return doubt };
+    let compared = request.context.comparison.as_ref().map(Comparison::shown_summary);
+    let dangers = compared.as_ref().map_or(request.payload.dangers, |summary| summary.dangers);
+    let Some(first) = dangers.first() else { return doubt };
     let (tone, icon) = danger_look(first);
-    let (summary, kinds) = (payload.summary.as_ref(), Vec::from_iter(payload.dangers.iter().map(Danger::title)));
+    let summary = compared.as_ref().or(request.payload.summary.as_ref());
+    let kinds = Vec::from_iter(dangers.iter().map(Danger::title));
     let lines =
         Vec::from_iter(summary.iter().flat_map(|summary| &summary.lines).filter(|line| !line.dangers.is_empty()));
     let text = match (summary, &lines[..]) {

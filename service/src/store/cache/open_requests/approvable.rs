@@ -34,7 +34,9 @@ impl OpenRequests {
         let mut ids = Vec::new();
         let mut answers = self.needs_approval.get(member, roster);
         let mut had_cache_miss = false;
-        for request in self.iter().filter(|request| request.is_in_state(StateName::Pending, now)) {
+        for request in
+            self.iter().filter(|request| request.is_in_state(StateName::Pending, now) && !request.is_overtaken)
+        {
             if answers.get(request.slot).is_none_or(Option::is_none) {
                 // The requester only affects the answer if they are part of an approval, so leave others out of the
                 // key.

@@ -5,7 +5,7 @@ use crate::store::entities::{
     events, organizations, pending_policies, policy_versions, request_reminders, requests, reviews,
 };
 use crate::store::search::likely;
-use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, actions, facts, json};
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, actions, facts, json, overtaking};
 use crate::{Error, OrInternal};
 use governance::gate::access_scope;
 use governance::grants::AccessScope;
@@ -48,10 +48,13 @@ impl OpenRequestsDelta {
             .map_or(latest_sequence, |since| since.sequence)
             .clamp(latest_sequence - MAX_EVENTS_BEHIND, latest_sequence);
         let events = events_between(tx, organization, from, latest_sequence).await?;
-        let is_contiguous = since.is_some_and(|since| events.first().is_some_and(|(id, _)| *id == since.id));
-        let changed =
-            is_contiguous.then(|| events.iter().skip(1).filter_map(|(_, request)| request.map(RequestId)).collect());
-        let id = events.last().map(|(id, _)| *id).unwrap_or_default();
+        let is_contiguous = since.is_some_and(|since| events.first().is_some_and(|(id, ..)| *id == since.id));
+        let id = events.last().map(|(id, ..)| *id).unwrap_or_default();
+        let mut changed = None;
+        if is_contiguous {
+            let new_events = events.into_iter().skip(1).map(|(_, request, kind)| (request, kind)).collect();
+            changed = Some(BTreeSet::from_iter(overtaking::changed_by(tx, new_events).await?));
+        }
         let newest =
             NewestEvent { sequence: latest_sequence, id, latest_event_at: row.event_at, read_at: Instant::now() };
         let mut delta =
@@ -120,16 +123,16 @@ impl OpenRequestsDelta {
     }
 }
 
-/// Returns the id and request id of each event with a sequence in `from..=to`, in order.
+/// Returns the id, request id and kind of each event with a sequence in `from..=to`, in order.
 async fn events_between(
     tx: &Tx,
     organization: OrganizationId,
     from: i64,
     to: i64,
-) -> Result<Vec<(Uuid, Option<Uuid>)>, Error> {
+) -> Result<Vec<(Uuid, Option<Uuid>, String)>, Error> {
     let events = events::Entity::find()
         .select_only()
-        .columns([events::Column::Id, events::Column::RequestId])
+        .columns([events::Column::Id, events::Column::RequestId, events::Column::Kind])
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::Sequence.between(from, to))
         .order_by_asc(events::Column::Sequence);
@@ -166,6 +169,7 @@ struct JoinedRow {
     place_cluster_id: Option<Uuid>,
     touches: String,
     deadline: Option<Timestamp>,
+    overtaken_by_id: Option<Uuid>,
     policy_id: Option<Uuid>,
     version: Option<i32>,
     member_id: Option<Uuid>,
@@ -187,7 +191,7 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
     let mut rows = requests::Entity::find()
         .select_only()
         .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
-        .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline])
+        .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline, C::OvertakenById])
         .columns([C::ActionDefinition, C::ProjectId, C::EnvironmentId, C::ClusterId, C::PlaceClusterId, C::Touches])
         .columns([P::PolicyId, P::Version])
         .columns([R::MemberId, R::OnBehalfOf])
@@ -230,6 +234,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         risk_rank: row.risk_rank,
         is_emergency: row.action == Action::BreakGlassInitiate.key(),
         changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
+        is_overtaken: row.overtaken_by_id.is_some(),
         scope: access_scope_of(row)?,
         deadline: row.deadline,
         pending_policies: awaits.into_iter().collect(),

@@ -2,8 +2,8 @@
 //! Scanning all of them in memory is faster than a single database query.
 //!
 //! Every change to a request records an event, so the newest event marks how current the cache is. A reader that sees
-//! newer events reloads only the requests that they refer to. The cache doesn't rely on notifications between
-//! processes.
+//! newer events reloads only the requests that they refer to, or that a success has overtaken. The cache doesn't
+//! rely on notifications between processes.
 //!
 //! After a failover to a lagging standby, PostgreSQL can lose the last events and reuse their sequences. A reader that
 //! can't find the cache's newest event reloads everything.
@@ -58,6 +58,8 @@ pub(crate) struct CachedRequest {
     /// Whether the request is for a break-glass session.
     pub is_emergency: bool,
     pub changes_policies: bool,
+    /// Whether a newer release has succeeded, so that the request needs no one.
+    is_overtaken: bool,
     scope: AccessScope,
     deadline: Option<Timestamp>,
     /// The policies that a pending request must satisfy, sorted.

@@ -1,0 +1,106 @@
+//! Loads the data of the request page, and renders its payloads off the async executor.
+
+use governance::difference::has_secrets;
+use governance::ids::{MemberId, RequestId};
+use governance::wire::cluster_gates::PassedChanges;
+use governance::{Action, Permission};
+use service::notifications;
+use service::requests::{self, RequestOverview};
+
+use super::sidebar::InboxSidebar;
+use crate::components::payload::{RenderedPayload, RenderedResubmissionDiff, ViewerOptions, render_cached};
+use crate::moment::Moment;
+use crate::onboarding::open_invitations;
+use crate::session::{AvailableFactors, caller, step_up_factors, system, viewer};
+use crate::{AppError, page};
+
+pub(super) struct RequestPageData {
+    pub overview: RequestOverview,
+    pub me: MemberId,
+    pub can_open_requests: bool,
+    pub can_reevaluate: bool,
+    pub can_manage_requests: bool,
+    pub can_invite: bool,
+    /// The number of open invitations, if the request lacks approvers.
+    pub invited: usize,
+    pub moment: Moment,
+    pub payload: Option<RenderedPayload>,
+    /// The differences from the earlier request that this one follows, if any.
+    pub changes_since_earlier: Option<RenderedResubmissionDiff>,
+    pub sidebar: InboxSidebar,
+    /// The factors with which the user can confirm an approval, if step-up authentication is required.
+    pub step_up: Option<AvailableFactors>,
+    pub passed: PassedChanges,
+}
+
+pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
+    let system = system()?;
+    let sidebar = InboxSidebar::load(&system, &caller().await?).await?;
+    if page::is_user_visit() {
+        notifications::mark_request_read(&system, &caller().await?, id).await?;
+    }
+    let viewer = viewer().await?;
+    let mut overview = requests::overview(&system, &viewer.caller, id).await?;
+    let request = &overview.detail.request;
+    let step_up = step_up_factors(request.require_step_up && request.can_approve.eligible).await?;
+    let mut passed = PassedChanges::default();
+    if request.admission.is_some() && request.claim.is_some() {
+        passed = service::cluster_gates::passed(&system, &viewer.caller, id).await?;
+    }
+    let lacks_approvers = request.policies.iter().any(|policy| !policy.infeasible.is_empty());
+    let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
+
+    let read = |prefix| {
+        let options = ViewerOptions::from_query(&format!("/approvals/{id}"), prefix, page::query);
+        options.with_extra_params(sidebar.list.sidebar_params()).allowing_secrets(overview.can_reveal_secrets)
+    };
+    let (own, since) = (read(""), read("since-"));
+    let (own, since) = (own.clone().preserving_options_of(&since), since.preserving_options_of(&own));
+    let memory = std::mem::take(&mut overview.memory);
+    let is_large = memory.is_large();
+    let work = move || {
+        let rendered = render_payloads(&mut overview, own, since, is_large);
+        (overview, rendered)
+    };
+    let (overview, (payload, changes_since_earlier)) = memory.run(work).await?;
+    Ok(RequestPageData {
+        overview,
+        me: viewer.caller.member,
+        can_open_requests: viewer.can(Permission::RequestsOpen),
+        can_reevaluate: viewer.can(Permission::PoliciesManage),
+        can_manage_requests: viewer.can(Permission::RequestsManage),
+        can_invite: viewer.can(Permission::MembersManage),
+        invited,
+        moment: Moment::load().await?,
+        payload,
+        changes_since_earlier,
+        sidebar,
+        step_up,
+        passed,
+    })
+}
+
+/// Renders the payload and its difference from a resubmitted one, and frees the payloads that the page doesn't need.
+fn render_payloads(
+    overview: &mut RequestOverview,
+    options: ViewerOptions,
+    since_options: ViewerOptions,
+    is_large: bool,
+) -> (Option<RenderedPayload>, Option<RenderedResubmissionDiff>) {
+    let detail = &mut overview.detail;
+    if !overview.can_reveal_earlier_secrets {
+        // The comparison reads both payloads as the newer one's type, which anyone can choose to hide nothing.
+        detail.earlier.take_if(|earlier| earlier.payload.as_ref().is_some_and(has_secrets));
+    }
+    let since = RenderedResubmissionDiff::from_detail(detail, since_options, is_large);
+
+    let compared = overview.base_payload.take().and_then(|base| detail.payload.clone()?.after(base));
+    let base = compared.as_ref().and(overview.context.comparison.as_ref()).map(|comparison| comparison.base.number);
+    let render =
+        |payload| render_cached(is_large, options.with_base(base), |options| RenderedPayload::new(payload, options));
+    let payload = compared.as_ref().or(detail.payload.as_ref()).map(render);
+    if is_large && detail.request.action != Action::BreakGlassInitiate {
+        (detail.payload, detail.earlier) = (None, None);
+    }
+    (payload, since)
+}

@@ -1,0 +1,25 @@
+//! Asks one chosen approver to decide.
+
+use governance::ids::{MemberId, RequestId};
+use leptos::prelude::*;
+
+use crate::AppError;
+
+/// Fails with 429 if that approver or too many others were asked recently.
+#[server(endpoint = "requests/ask")]
+pub async fn ask_approver(request: RequestId, approver: MemberId) -> Result<(), AppError> {
+    use crate::form;
+    use crate::session::{caller, system};
+    let updated = match service::requests::ask(&system()?, &caller().await?, request, approver).await {
+        Err(service::Error::Refused(governance::Refusal::TooSoon(wait))) => {
+            let wait = governance::time::length_in_words(wait);
+            return Err(AppError::new(429, t!(release.asked_recently, wait)));
+        }
+        result => result?,
+    };
+    let asked = updated.policies.iter().flat_map(|policy| &policy.eligible).find(|member| member.id == approver.0);
+    // A delegate isn't among those who are eligible.
+    let name = asked.map_or(t!(release.an_approver), |member| &member.name);
+    form::redirect_with_notice(&super::request_url(request), &t!(release.asked, name, number = updated.number));
+    Ok(())
+}

@@ -1,0 +1,162 @@
+//! A release, compared with its target's last deployment (docs/changes.md). The comparison only informs: policies and
+//! digests never use it, because the live state can differ from what was deployed.
+
+#[cfg(feature = "difference")]
+mod build;
+
+use crate::Timestamp;
+use crate::action::Action;
+use crate::change_summary::{ChangeSummary, SummaryLine};
+use crate::danger::{Assessment, Doubt};
+use crate::ids::{MemberId, RequestId};
+use crate::people::Roster;
+use crate::pipelines::Origin;
+use crate::request::Request;
+use serde::{Deserialize, Serialize};
+
+/// The changes since the target's last successful deployment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ReleaseComparison))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Comparison {
+    pub base: Base,
+    /// The changes, with new dangers first.
+    pub summary: ChangeSummary,
+    /// Present if all images that change do so in the same way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub image: Option<ImageChange>,
+    /// The dangers that the base had, too.
+    pub unchanged_dangers: Vec<SummaryLine>,
+    /// The code host's comparison of the two commits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compare_url: Option<String>,
+}
+
+/// The deployment that a release is compared with.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ComparisonBase))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Base {
+    pub id: RequestId,
+    pub number: u64,
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
+    pub deployed_at: Timestamp,
+    /// Whether someone other than its requester approved it. `false` after break-glass, and if it needed no approval.
+    pub approved_by_others: bool,
+    /// Whether its payload has values that its page hides.
+    pub has_secrets: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct ImageChange {
+    /// The old image, or only its tag if several different images change.
+    pub from: String,
+    pub to: String,
+    /// The number of places where the image changes.
+    pub count: usize,
+}
+
+/// The reader of a comparison.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Recipient(Option<MemberId>);
+
+impl Recipient {
+    /// A chat channel that can read the compared request.
+    pub const CHANNEL: Self = Self(None);
+
+    pub const fn member(id: MemberId) -> Self {
+        Self(Some(id))
+    }
+}
+
+impl Comparison {
+    /// Adds the link to the commits between the two. For a rollback, those are the commits that it takes back.
+    #[must_use]
+    pub fn with_commits(self, action: Action, origin: Option<&Origin>, base_origin: Option<&Origin>) -> Self {
+        let (newer, older) =
+            if action == Action::RollbackExecute { (base_origin, origin) } else { (origin, base_origin) };
+        Self { compare_url: newer.zip(older).and_then(|(newer, older)| newer.compare_url(older)), ..self }
+    }
+
+    /// Whether the recipient could see as much on the page of `base`. Even "unchanged" would confirm a guessed secret.
+    pub fn is_visible_to(&self, recipient: Recipient, request: &Request, base: &Request, roster: &Roster) -> bool {
+        let (can_read, can_reveal_secrets) = match recipient.0 {
+            Some(member) => (base.is_readable_by(member, roster), base.can_reveal_secrets(member, roster)),
+            None => {
+                let is_open = !roster.is_restricted(&base.access_scope());
+                (is_open || base.access_scope() == request.access_scope(), is_open)
+            }
+        };
+        can_read && (can_reveal_secrets || !self.base.has_secrets)
+    }
+
+    /// Whether unchanged dangers are only counted. Without another person's approval of the base, no one has seen them.
+    pub const fn folds_unchanged_dangers(&self) -> bool {
+        self.base.approved_by_others
+    }
+
+    /// Returns the summary that lists and messages show.
+    pub fn shown_summary(&self) -> ChangeSummary {
+        if self.folds_unchanged_dangers() { self.summary.clone() } else { self.with_unchanged_dangers() }
+    }
+
+    /// Returns the summary with every danger that policies found in the whole payload, or can't rule out there.
+    pub fn summary_with_all_dangers(&self, whole: Assessment) -> ChangeSummary {
+        let mut summary = self.with_unchanged_dangers();
+        summary.dangers |= whole.dangers;
+        if whole.doubt != Some(Doubt::NoBefore) {
+            summary.doubt = whole.doubt.or(summary.doubt);
+        }
+        summary
+    }
+
+    /// Puts the unchanged dangers between the new ones and the harmless changes.
+    fn with_unchanged_dangers(&self) -> ChangeSummary {
+        let mut summary = self.summary.clone();
+        let marked =
+            |line: &SummaryLine| SummaryLine { text: t!(comparison.unchanged, line = line.text), ..line.clone() };
+        let first_harmless = summary.lines.partition_point(|line| !line.dangers.is_empty());
+        summary.lines.splice(first_harmless..first_harmless, self.unchanged_dangers.iter().map(marked));
+        summary.dangers = self.unchanged_dangers.iter().fold(summary.dangers, |all, line| all | line.dangers);
+        summary
+    }
+
+    /// Returns the image's change if it can stand for the whole release. Dangers, additions and removals come first.
+    pub fn leading_image(&self) -> Option<&ImageChange> {
+        let counts = self.summary.counts;
+        if self.summary.dangers.is_empty() && counts.destroy + counts.add == 0 { self.image.as_ref() } else { None }
+    }
+
+    /// Returns the number of changes besides those of [`Self::leading_image`].
+    pub fn further_changes(&self) -> usize {
+        let listed: usize = self.summary.lines.iter().map(|line| line.count).sum();
+        (listed + self.summary.more).saturating_sub(self.leading_image().map_or(0, |image| image.count))
+    }
+
+    /// Describes the release in a few words: "image queue:1.0 → queue:1.1", or else its first line.
+    pub fn gist(&self) -> String {
+        let (first, more) = match (self.leading_image(), self.summary.lines.first()) {
+            (Some(ImageChange { from, to, .. }), _) => (t!(comparison.image, from, to), self.further_changes()),
+            (None, Some(line)) => (line.text.clone(), self.further_changes().saturating_sub(line.count)),
+            (None, None) => return self.summary.headline.clone(),
+        };
+        if more == 0 { first } else { t!(comparison.and_more, first, count = more) }
+    }
+
+    /// Returns the line above the summary in a message. `lists_all_dangers` says whether unchanged ones follow.
+    pub fn heading(&self, lists_all_dangers: bool) -> String {
+        let (number, count) = (self.base.number, self.unchanged_dangers.len());
+        if !self.base.approved_by_others {
+            t!(comparison.since_unapproved, number)
+        } else if count > 0 && !lists_all_dangers {
+            t!(comparison.since_with_dangers, number, count)
+        } else {
+            t!(comparison.since, number)
+        }
+    }
+}

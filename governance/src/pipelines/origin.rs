@@ -1,0 +1,115 @@
+//! The repository, commit and run that a job's ID token proves, with links to them. No code host is called.
+
+use super::claims::{JobClaims, id};
+use super::{TrustedPipeline, gitlab_ref};
+use crate::people::CodeHost;
+use crate::visible::one_line;
+use serde::{Deserialize, Serialize};
+
+const MAX_CHARS: usize = 255;
+/// Hosts abbreviate a commit to this many digits.
+const SHORT_COMMIT_DIGITS: usize = 7;
+
+/// The claims of an ID token about the job's commit and run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[non_exhaustive]
+pub struct RunClaims {
+    #[serde(default, deserialize_with = "id")]
+    pub sha: Option<String>,
+    /// GitHub only. A re-run keeps it.
+    #[serde(default, deserialize_with = "id")]
+    pub run_id: Option<String>,
+    /// GitLab only. A retried job keeps it.
+    #[serde(default, deserialize_with = "id")]
+    pub pipeline_id: Option<String>,
+}
+
+/// The source of a request, as the ID token of its job proved it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Origin {
+    pub host: CodeHost,
+    /// The repository, such as `acme/shop`.
+    pub repository: String,
+    pub repository_url: String,
+    /// The branch or tag, such as `refs/heads/main`.
+    #[serde(rename = "ref", default, skip_serializing_if = "Option::is_none")]
+    pub git_ref: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commit: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commit_url: Option<String>,
+    /// The ID of the workflow run at GitHub, or of the pipeline at GitLab.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run_url: Option<String>,
+}
+
+impl Origin {
+    /// The claims must come from a verified ID token that `pipeline` admits. Leaves out a value that could turn a link
+    /// into another one.
+    pub fn from_claims(pipeline: &TrustedPipeline, claims: &JobClaims, run: &RunClaims) -> Option<Self> {
+        let host = pipeline.host;
+        let (repository, git_ref, run_id) = match host {
+            CodeHost::GitHub => (&claims.repository, claims.git_ref.clone(), &run.run_id),
+            CodeHost::GitLab => (&claims.project_path, gitlab_ref(claims).or(claims.git_ref.clone()), &run.pipeline_id),
+        };
+        let repository = repository.clone().filter(|path| is_path(path))?;
+        let repository_url = format!("{}/{repository}", website(host, &pipeline.issuer));
+        let commit = run.sha.clone().filter(|sha| consists_of(sha, |byte| byte.is_ascii_hexdigit()));
+        let run = run_id.clone().filter(|id| consists_of(id, |byte| byte.is_ascii_digit()));
+        let (commits, runs) = match host {
+            CodeHost::GitHub => ("commit", "actions/runs"),
+            CodeHost::GitLab => ("-/commit", "-/pipelines"),
+        };
+        Some(Self {
+            host,
+            git_ref: git_ref.map(|name| one_line(&name, MAX_CHARS)),
+            commit_url: commit.as_ref().map(|commit| format!("{repository_url}/{commits}/{commit}")),
+            run_url: run.as_ref().map(|run| format!("{repository_url}/{runs}/{run}")),
+            repository,
+            repository_url,
+            commit,
+            run,
+        })
+    }
+
+    pub fn short_commit(&self) -> Option<&str> {
+        self.commit.as_deref().map(|commit| commit.get(..SHORT_COMMIT_DIGITS).unwrap_or(commit))
+    }
+
+    /// Returns the host's page of the commits since `earlier`, if that is another commit of the same repository.
+    pub fn compare_url(&self, earlier: &Self) -> Option<String> {
+        let (from, to) = (earlier.commit.as_ref()?, self.commit.as_ref()?);
+        let path = match self.host {
+            CodeHost::GitHub => "compare",
+            CodeHost::GitLab => "-/compare",
+        };
+        let is_comparable = earlier.repository_url == self.repository_url && from != to;
+        is_comparable.then(|| format!("{}/{path}/{from}...{to}", self.repository_url))
+    }
+}
+
+/// Returns the website of the host that has this issuer.
+fn website(host: CodeHost, issuer: &str) -> String {
+    let hosted = issuer.strip_prefix("https://token.actions.").and_then(|rest| rest.split('/').next());
+    match (host, hosted) {
+        (CodeHost::GitLab, _) => issuer.to_owned(),
+        (CodeHost::GitHub, Some("githubusercontent.com")) => "https://github.com".to_owned(),
+        // An enterprise with data residency, such as `octocorp.ghe.com`.
+        (CodeHost::GitHub, Some(domain)) => format!("https://{domain}"),
+        (CodeHost::GitHub, None) => issuer.trim_end_matches("/_services/token").to_owned(),
+    }
+}
+
+fn is_path(text: &str) -> bool {
+    consists_of(text, |byte| byte.is_ascii_alphanumeric() || b"._-/".contains(&byte))
+        && text.split('/').all(|part| !matches!(part, "" | "." | ".."))
+}
+
+fn consists_of(text: &str, is_allowed: impl Fn(u8) -> bool) -> bool {
+    (1..=MAX_CHARS).contains(&text.len()) && text.bytes().all(is_allowed)
+}

@@ -1,0 +1,31 @@
+//! Pending releases that are no longer worth deciding, because a newer one has succeeded (docs/rules.md, section 7).
+//!
+//! An overtaken request stays pending, and can still be approved. But it waits for no one: it's in no one's "Needs
+//! you", and causes no notification or reminder. A rollback is never overtaken, because it's meant to go back.
+
+use super::{Request, StateName};
+use crate::action::Action;
+use crate::ids::RequestId;
+
+impl Request {
+    /// The actions that overtake one another.
+    pub const OVERTAKING_ACTIONS: &'static [Action] = &[Action::ReleaseDeploy, Action::PromotionExecute];
+
+    /// Returns the [`Self::supersede_key`] of the older requests that this one overtakes, once it has succeeded.
+    pub fn overtaken_key(&self) -> Option<String> {
+        let overtakes = self.state.name() == StateName::Succeeded && Self::OVERTAKING_ACTIONS.contains(&self.action);
+        if overtakes { self.supersede_key() } else { None }
+    }
+
+    /// Returns the id and number of the newer release that has overtaken this pending one.
+    pub fn overtaken_by(&self) -> Option<(RequestId, u64)> {
+        let can_be_overtaken =
+            self.state.name() == StateName::Pending && Self::OVERTAKING_ACTIONS.contains(&self.action);
+        if can_be_overtaken { self.ran_since } else { None }
+    }
+
+    /// Whether the request is pending, and still worth deciding.
+    pub(crate) fn awaits_decision(&self) -> bool {
+        self.state.name() == StateName::Pending && self.overtaken_by().is_none()
+    }
+}

@@ -1,0 +1,202 @@
+//! The parts of a request's view that later releases added, because [`RequestView`] can't get fields.
+
+use super::{RequestProgress, RequestRef, RequestView, ReviewView};
+use crate::Timestamp;
+use crate::comparison::Comparison;
+use crate::evidence::ApprovalBasis;
+use crate::ids::{MemberId, RequestId};
+use crate::pipelines::Origin;
+use crate::policy::PolicyMatch;
+use crate::request::{Request, StateName};
+use serde::{Deserialize, Serialize};
+use std::ops::Deref;
+
+/// A request as REST returns it: one flat object.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RequestWithContext {
+    #[serde(flatten)]
+    pub view: RequestView,
+    #[serde(flatten)]
+    pub context: RequestContext,
+}
+
+impl RequestWithContext {
+    pub const fn new(view: RequestView, context: RequestContext) -> Self {
+        Self { view, context }
+    }
+}
+
+impl From<RequestView> for RequestWithContext {
+    fn from(view: RequestView) -> Self {
+        Self::new(view, RequestContext::default())
+    }
+}
+
+impl Deref for RequestWithContext {
+    type Target = RequestView;
+
+    fn deref(&self) -> &RequestView {
+        &self.view
+    }
+}
+
+/// The circumstances of a request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(default, rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RequestContext {
+    /// Sentences that an approver should read before approving a pending request. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// Who approved the request. Unlike `basis`, it stays after the run. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approval_basis: Option<ApprovalBasis>,
+    /// The newer release that has succeeded while this one is pending. The request then waits for no one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub overtaken_by: Option<RequestRef>,
+    /// Whether a policy applies only because a danger can't be ruled out.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unclear: bool,
+    /// The approvals of a pending request. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub progress: Option<RequestProgress>,
+    /// The changes since the target's last deployment. It only informs: policies use `payload`. Left out in long
+    /// polls, and in lists unless the request is open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub comparison: Option<Comparison>,
+    /// The releases on the target since the base of an open request's `comparison`, newest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub later_runs: Vec<RunView>,
+    /// The artifact's last run in each other environment of the project. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub runs_elsewhere: Vec<RunView>,
+    /// Present if a job with an ID token opened the request. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub origin: Option<Origin>,
+    /// The last rejection of the same payload for this target, while the request is open. Left out in lists and long
+    /// polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_rejection: Option<EarlierRejection>,
+    /// Further facts about the enforced policies. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub policy_notes: Vec<PolicyNote>,
+}
+
+impl RequestContext {
+    /// Builds the part that lists and long polls have, too.
+    pub fn new(request: &Request, now: Timestamp) -> Self {
+        let is_by_doubt =
+            |matched: &PolicyMatch| request.assessment.meets_only_by_doubt(matched.policy.template.conditions.changes);
+        let overtaken_by = if request.state_at(now) == StateName::Pending { request.overtaken_by() } else { None };
+        Self {
+            overtaken_by: overtaken_by.map(|(id, number)| RequestRef { id, number }),
+            unclear: request.enforced().any(is_by_doubt),
+            ..Self::default()
+        }
+    }
+}
+
+/// Another request that was claimed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct RunView {
+    pub id: RequestId,
+    pub number: u64,
+    pub environment: String,
+    /// `executing`, `succeeded` or `failed`.
+    pub state: StateName,
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
+    pub since: Timestamp,
+}
+
+impl RunView {
+    pub fn new(run: &Request, environment: &str, now: Timestamp) -> Self {
+        let (environment, since) = (environment.to_owned(), run.state_since(now));
+        Self { id: run.id, number: run.number, environment, state: run.state.name(), since }
+    }
+
+    /// Describes a run that came after the base of a comparison: "#36 is still running."
+    pub fn describe_as_later(&self) -> String {
+        let number = self.number;
+        match self.state {
+            StateName::Executing => t!(comparison.later_running, number),
+            StateName::Failed => t!(comparison.later_failed, number),
+            _ => t!(comparison.later_succeeded, number),
+        }
+    }
+}
+
+/// A rejected request with the same payload and target.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct EarlierRejection {
+    pub request: RequestRef,
+    pub review: ReviewView,
+}
+
+impl EarlierRejection {
+    /// Returns `None` unless the request was rejected.
+    pub fn new(rejected: &Request, roster: &crate::Roster) -> Option<Self> {
+        let review = rejected.reviews.iter().find(|review| review.verdict == crate::request::Verdict::Reject)?;
+        let request = RequestRef { id: rejected.id, number: rejected.number };
+        Some(Self { request, review: ReviewView::new(review, roster) })
+    }
+
+    /// Returns "Ana rejected the same payload in #12."
+    pub fn describe(&self) -> String {
+        t!(comparison.rejected, name = self.review.reviewer_label(), number = self.request.number)
+    }
+}
+
+/// The description of an enforced policy, and whether a comparison hides why it applies.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PolicyNote {
+    pub id: uuid::Uuid,
+    pub name: String,
+    /// The description in the request's version of the policy, as Markdown.
+    pub description: String,
+    /// Present if the policy applies to the whole payload, and the changes in `comparison` don't show why.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applies_to_whole_payload: Option<String>,
+}
+
+impl PolicyNote {
+    /// Leaves out the policies that have nothing to add.
+    pub fn for_request(request: &Request, comparison: Option<&Comparison>) -> Vec<Self> {
+        let note = |matched: &PolicyMatch| {
+            let template = &matched.policy.template;
+            let condition = template.conditions.changes;
+            // The usual reason for a doubt, that the current version is missing, would contradict a comparison.
+            let is_explained = |found: &&Comparison| {
+                found.summary.assessment().meets(condition) && !request.assessment.meets_only_by_doubt(condition)
+            };
+            Self {
+                id: matched.policy.id.0,
+                name: template.name.clone(),
+                description: template.description.clone(),
+                applies_to_whole_payload: comparison
+                    .filter(|found| !is_explained(found))
+                    .map(|found| t!(comparison.whole_payload, policy = template.name, number = found.base.number)),
+            }
+        };
+        let notes = request.enforced().map(note);
+        notes.filter(|note| !note.description.is_empty() || note.applies_to_whole_payload.is_some()).collect()
+    }
+}
+
+/// The body of `POST /requests/{id}/asks`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct AskBody {
+    /// The ID of a member whose approval the request needs.
+    pub approver: MemberId,
+}

@@ -1,0 +1,171 @@
+//! Counts the approvals of a pending request across all its policies, by the people that it really takes.
+
+use super::conversions::{count_outstanding_approvers, outstanding_approvers};
+use crate::evaluation::{ApprovalNeedCheck, MissingRequirement, PolicyVerdict};
+use crate::ids::MemberId;
+use crate::list::join_with_conjunction;
+use crate::people::Roster;
+use crate::policy::Policy;
+use crate::request::Request;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// Further approvers are only counted.
+const MAX_NAMED_APPROVERS: usize = 3;
+
+/// The approvals of a pending request, across all its policies.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RequestProgress {
+    /// The approvals that brought the request closer to being approved.
+    pub received: usize,
+    /// `received`, plus the fewest people who could complete the request.
+    pub required: usize,
+    /// The teams, roles and people that the policies name.
+    pub slots: Vec<ProgressSlot>,
+    /// The people of whom one must still approve, if no policy names them: "Ben or Cy".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting_for: Option<String>,
+    /// Whether you can approve, but that wouldn't bring the request closer to being approved.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub you_cannot_help: bool,
+}
+
+/// A team, a role or a person whose approval a policy requires.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct ProgressSlot {
+    pub name: String,
+    pub met: bool,
+}
+
+impl RequestProgress {
+    /// Returns `None` if no policy is enforced. `reviewer` is the viewer, if they can approve.
+    pub fn new(request: &Request, reviewer: Option<MemberId>, roster: &Roster) -> Option<Self> {
+        let roster = &request.narrow(roster);
+        let policies: Vec<&Policy> = request.enforced().map(|matched| &matched.policy).collect();
+        policies.first()?;
+        let verdicts = request.verdicts(roster);
+        let all = || policies.iter().copied().zip(&verdicts);
+        let open: Vec<(&Policy, &PolicyVerdict)> = all().filter(|(_, verdict)| !verdict.satisfied).collect();
+        let slots = merge_slots(all().flat_map(|(policy, verdict)| slots(policy, verdict, roster)));
+
+        let is_feasible = open.iter().all(|(policy, _)| request.obstacles_to(policy, roster).is_empty());
+        let Some(rest) = is_feasible.then(|| Rest::find(request, &open, roster)).flatten() else {
+            // No approval helps a request that can't be completed, so count all that some policy accepts.
+            let received = verdicts.iter().flat_map(|verdict| &verdict.counted).collect::<BTreeSet<_>>().len();
+            let missing = open.iter().map(|(_, verdict)| fewest_people(verdict)).max().unwrap_or_default();
+            return Some(Self { received, required: received + missing, slots, ..Self::default() });
+        };
+        let received = count_helpful_approvals(request, &policies, roster);
+        let is_anyone_enough = rest.people == 1 && slots.iter().all(|slot| slot.met);
+        let is_unneeded = |member| request.overtaken_by().is_none() && !request.needs_member(member, roster);
+        Some(Self {
+            received,
+            required: received + rest.people,
+            slots,
+            you_cannot_help: rest.people > 0 && reviewer.is_some_and(is_unneeded),
+            waiting_for: is_anyone_enough.then(|| rest.describe_candidates()),
+        })
+    }
+}
+
+/// The approvals that are still missing.
+struct Rest {
+    people: usize,
+    /// The first of those who could give the next one, and their number.
+    candidates: Vec<String>,
+    candidate_count: usize,
+}
+
+impl Rest {
+    fn find(request: &Request, open: &[(&Policy, &PolicyVerdict)], roster: &Roster) -> Option<Self> {
+        // The search looks at every member. The usual request needs none, which keeps lists fast.
+        if let [(policy, verdict)] = open
+            && is_simple(verdict)
+        {
+            let candidates = outstanding_approvers(policy, request, roster).take(MAX_NAMED_APPROVERS);
+            return Some(Self {
+                people: fewest_people(verdict),
+                candidates: candidates.map(|member| member.name).collect(),
+                candidate_count: count_outstanding_approvers(policy, request, roster),
+            });
+        }
+        let found = request.smallest_approver_set(roster)?;
+        let candidates = found.slots.first().map(|slot| &slot.from[..]).unwrap_or_default();
+        let names = candidates.iter().take(MAX_NAMED_APPROVERS).map(|id| roster.member_name(*id).to_owned());
+        Some(Self { people: found.members.len(), candidates: names.collect(), candidate_count: candidates.len() })
+    }
+
+    fn describe_candidates(mut self) -> String {
+        if self.candidate_count > MAX_NAMED_APPROVERS {
+            return t!(requests.any_approver, count = self.candidate_count);
+        }
+        self.candidates.sort_by_cached_key(|name| crate::names::sort_key(name));
+        join_with_conjunction(&self.candidates, t!(requests.or))
+    }
+}
+
+/// Whether only a number of approvals is missing, and at most one team, role or person among them.
+fn is_simple(verdict: &PolicyVerdict) -> bool {
+    let mut others = verdict.missing.iter().filter(|missing| !matches!(missing, MissingRequirement::Approvals(_)));
+    !matches!(others.next(), Some(MissingRequirement::DistinctTeams(..))) && others.next().is_none()
+}
+
+/// Returns a lower bound on the people that one policy still needs.
+fn fewest_people(verdict: &PolicyVerdict) -> usize {
+    let people = verdict.missing.iter().filter(|missing| matches!(missing, MissingRequirement::User(_))).count();
+    let count = |missing: &MissingRequirement| match *missing {
+        MissingRequirement::Approvals(count) | MissingRequirement::DistinctTeams(count, _) => count,
+        MissingRequirement::User(_) | MissingRequirement::Team(_) | MissingRequirement::Role(_) => 1,
+    };
+    verdict.missing.iter().map(count).fold(people, usize::max)
+}
+
+/// Counts the approvals that were needed when they were given. Say that one policy asks for anyone, and another for
+/// Search. An approval from outside Search satisfies the first, but saves no one the work, so it isn't counted.
+fn count_helpful_approvals(request: &Request, policies: &[&Policy], roster: &Roster) -> usize {
+    let mut earlier = BTreeSet::new();
+    let mut count = 0;
+    for approval in request.approvals() {
+        count += usize::from(ApprovalNeedCheck::new(approval, roster).is_needed_by(
+            policies,
+            &earlier,
+            request.requesters(),
+        ));
+        earlier.insert(approval);
+    }
+    count
+}
+
+fn slots(policy: &Policy, verdict: &PolicyVerdict, roster: &Roster) -> Vec<ProgressSlot> {
+    let quorum = &policy.template.quorum;
+    let teams = quorum.required_team_ids.iter().map(|id| (roster.team_name(*id), MissingRequirement::Team(*id)));
+    let roles = quorum.required_org_roles.iter().map(|id| (roster.role_name(*id), MissingRequirement::Role(*id)));
+    let people = quorum.required_user_ids.iter().map(|id| (roster.member_name(*id), MissingRequirement::User(*id)));
+    let slot = |(name, requirement): (&str, _)| ProgressSlot {
+        name: name.to_owned(),
+        met: !verdict.missing.contains(&requirement),
+    };
+    let mut slots: Vec<ProgressSlot> = teams.chain(roles).chain(people).map(slot).collect();
+    if slots.is_empty() && !quorum.asks_for_nothing() {
+        let approvers = policy.template.describe_approvers(roster);
+        slots.extend(approvers.map(|name| ProgressSlot { name, met: verdict.satisfied }));
+    }
+    slots
+}
+
+/// A name that several policies have is met once all of them are.
+fn merge_slots(all: impl Iterator<Item = ProgressSlot>) -> Vec<ProgressSlot> {
+    let mut merged: Vec<ProgressSlot> = Vec::new();
+    for slot in all {
+        match merged.iter_mut().find(|known| known.name == slot.name) {
+            Some(known) => known.met &= slot.met,
+            None => merged.push(slot),
+        }
+    }
+    merged
+}

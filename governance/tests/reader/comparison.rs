@@ -1,0 +1,136 @@
+//! Tests of comparing a release with the last deployment.
+
+use super::{DIFF, JSON, SQL, YAML, payload, summary};
+use governance::Request;
+use governance::comparison::{Base, Comparison};
+use governance::difference::without_advice;
+use governance::evidence::ApprovalBasis;
+use governance::samples::{facts, noon, request_input};
+
+fn deployment(name: &str, image: &str) -> String {
+    let containers = format!("[{{ name: app, image: \"{image}\" }}]");
+    let spec = format!("{{ template: {{ spec: {{ containers: {containers} }} }} }}");
+    format!("---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {{ name: {name} }}\nspec: {spec}\n")
+}
+
+fn service(name: &str, kind: &str) -> String {
+    format!("---\napiVersion: v1\nkind: Service\nmetadata: {{ name: {name} }}\nspec: {{ type: {kind} }}\n")
+}
+
+fn release(image: &str) -> String {
+    deployment("queue", image) + &service("queue", "LoadBalancer")
+}
+
+fn compare_as(media_type: &str, basis: ApprovalBasis, earlier: &str, text: &str) -> Option<Comparison> {
+    let request = Request::open(request_input(), &facts(), noon()).unwrap().request;
+    let earlier = payload(media_type, None, earlier);
+    let base = Base::new(&request, Some(basis), &earlier, noon());
+    Comparison::new(payload(media_type, None, text), base, earlier)
+}
+
+fn compare(earlier: &str, text: &str) -> Comparison {
+    compare_as(YAML, ApprovalBasis::Approved, earlier, text).unwrap()
+}
+
+fn shown_lines(comparison: &Comparison) -> Vec<String> {
+    comparison.shown_summary().lines.iter().map(|line| line.to_text()).collect()
+}
+
+#[test]
+fn new_image_is_the_gist_and_an_old_danger_is_only_counted() {
+    let found = compare(&release("registry.example/shop/queue:1.0"), &release("registry.example/shop/queue:1.1"));
+    assert_eq!(found.gist(), "image queue:1.0 → queue:1.1");
+    assert_eq!(found.heading(false), "Since #42, the last deployment (1 danger is unchanged):");
+    assert!(found.shown_summary().dangers.is_empty() && found.summary.doubt.is_none(), "{found:#?}");
+    assert_eq!(found.unchanged_dangers[0].dangers.words(), ["exposure"]);
+}
+
+#[test]
+fn image_from_another_registry_is_shown_in_full() {
+    let found = compare(&release("registry.example/queue:1.0"), &release("other.example/queue:1.0"));
+    assert_eq!(found.gist(), "image registry.example/queue:1.0 → other.example/queue:1.0");
+}
+
+#[test]
+fn several_images_with_one_new_tag_are_one_change() {
+    let all = |queue: &str, mailer: &str| deployment("queue", queue) + &deployment("mailer", mailer);
+    let gist = |queue, mailer| compare(&all("queue:1.0", "mailer:1.0"), &all(queue, mailer)).gist();
+    assert_eq!(gist("queue:1.1", "mailer:1.1"), "image 1.0 → 1.1");
+    assert_eq!(gist("queue:1.1", "mailer:2.0"), "Deployment mailer: image 1.0 → 2.0, and 1 more change");
+    assert!(gist("queue:1.1", "other:1.1").contains("other:1.1"));
+}
+
+#[test]
+fn long_images_that_move_to_another_registry_keep_their_tags_and_share_a_line() {
+    let all = |path: &str, tag: &str| {
+        ["queue", "mailer"].map(|name| deployment(name, &format!("{path}/{name}:{tag}"))).concat()
+    };
+    let (old, new) = ("old.example/northwind/services", "europe-west1.registry.example/northwind-shop/services");
+    let expected = format!("Deployment mailer and Deployment queue: image 1.0 → 1.1 (registry {old} → {new})");
+    assert_eq!(shown_lines(&compare(&all(old, "1.0"), &all(new, "1.1"))), [expected]);
+}
+
+#[test]
+fn old_danger_is_listed_if_no_one_else_approved_the_base() {
+    for basis in [ApprovalBasis::BreakGlass, ApprovalBasis::SelfApproved] {
+        let found = compare_as(YAML, basis, &release("queue:1.0"), &release("queue:1.1")).unwrap();
+        assert_eq!(found.heading(false), "Since #42, the last deployment, which no one else approved:");
+        let first = &shown_lines(&found)[0];
+        assert!(first.starts_with("[exposure]") && first.ends_with("(unchanged)"), "{first}");
+    }
+}
+
+#[test]
+fn new_dangers_and_removed_objects_come_before_the_image() {
+    let earlier = release("queue:1.0") + &deployment("mailer", "mailer:1.0") + &service("admin", "ClusterIP");
+    let found = compare(&earlier, &(release("queue:1.1") + &service("admin", "LoadBalancer")));
+    let lines = shown_lines(&found);
+    assert!(lines[0].starts_with("[destroy]") && lines[0].contains("mailer"), "{lines:#?}");
+    assert!(lines[1].starts_with("[exposure]") && lines[1].contains("admin"), "{lines:#?}");
+    assert!(found.leading_image().is_none() && found.gist().contains("mailer"), "{}", found.gist());
+    assert_eq!(found.unchanged_dangers.len(), 1, "the new load balancer isn't counted twice");
+}
+
+#[test]
+fn same_payload_has_no_changes_but_keeps_its_dangers() {
+    let found = compare(&release("queue:1.0"), &release("queue:1.0"));
+    assert_eq!((found.summary.lines.len(), found.unchanged_dangers.len()), (0, 1));
+}
+
+#[test]
+fn values_are_compared_if_they_share_a_top_level_key() {
+    let compare = |text| compare_as(JSON, ApprovalBasis::Approved, r#"{"replicas": 2, "region": "eu"}"#, text);
+    assert_eq!(shown_lines(&compare(r#"{"replicas": 3, "region": "eu"}"#).unwrap()).len(), 1);
+    assert_eq!(compare(r#"{"flag": true}"#), None);
+}
+
+#[test]
+fn unrelated_objects_plans_diffs_and_sql_are_not_compared() {
+    let plan = r#"{"format_version": "1.2", "terraform_version": "1.9.0", "resource_changes": []}"#;
+    let diff = "--- a/values.yaml\n+++ b/values.yaml\n@@ -1 +1 @@\n-replicas: 1\n+replicas: 2\n";
+    let (queue, mailer) = (deployment("queue", "queue:1"), deployment("mailer", "mailer:1"));
+    for (media_type, earlier, text) in
+        [(YAML, &*queue, &*mailer), (JSON, plan, plan), (DIFF, diff, diff), (SQL, "DROP TABLE a;", "DROP TABLE a;")]
+    {
+        assert_eq!(compare_as(media_type, ApprovalBasis::Approved, earlier, text), None, "{text}");
+    }
+}
+
+#[test]
+fn changed_secret_is_named_without_its_values() {
+    let secret =
+        |value| format!("apiVersion: v1\nkind: Secret\nmetadata: {{ name: db }}\nstringData: {{ key: {value} }}\n");
+    let found = compare(&secret("made-up-old"), &secret("made-up-new"));
+    assert!(found.base.has_secrets && found.unchanged_dangers.is_empty(), "{found:#?}");
+    assert_eq!(found.summary.dangers.words(), ["secret"]);
+    assert!(!serde_json::to_string(&found).unwrap().contains("made-up"), "{found:#?}");
+}
+
+#[test]
+fn advice_can_be_removed_from_a_note() {
+    let chart = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [base]\n";
+    let mut found = summary(YAML, None, chart);
+    assert!(found.notes.iter().any(|note| without_advice(note).is_some()), "{:?}", found.notes);
+    found.remove_advice();
+    assert!(!found.notes.is_empty() && !found.notes.concat().contains("Send"), "{:?}", found.notes);
+}

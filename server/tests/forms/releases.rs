@@ -1,0 +1,135 @@
+//! What an approver sees of the next release, and what the requester can do about it.
+
+use serde_json::{Value, json};
+
+use super::acme::{Installation, acme, deployment, merged, one_approval};
+use super::steps::{OpenedRequest, open_request, reject};
+use crate::driver::Page;
+
+fn release(version: &str) -> Value {
+    let text = format!(
+        "apiVersion: apps/v1
+kind: Deployment
+metadata: {{ name: queue }}
+spec: {{ template: {{ spec: {{ containers: [{{ name: queue, image: \"queue:{version}\" }}] }} }} }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{ name: queue }}
+spec: {{ type: LoadBalancer }}
+"
+    );
+    merged(deployment(), json!({ "payload": { "mediaType": "application/yaml", "text": text } }))
+}
+
+async fn deploy(acme: &Installation, approver: &Page, version: &str) -> OpenedRequest {
+    let request = open_request(&acme.rest, release(version)).await;
+    let path = format!("/requests/{}", request.id);
+    let approved = approver.rest().post(&format!("{path}/reviews"), json!({ "verdict": "approve" })).await;
+    let claim = json!({ "payloadDigest": approved["payload"]["digest"] });
+    let claim = acme.rest.post(&format!("{path}/claim"), claim).await;
+    acme.rest.post(&format!("{path}/result"), json!({ "claimId": claim["claimId"], "status": "succeeded" })).await;
+    request
+}
+
+#[tokio::test]
+async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let bo = acme.join("Bo").await;
+    let base = deploy(&acme, &bo, "1.0").await;
+    let next = open_request(&acme.rest, release("1.1")).await;
+
+    bo.open("/approvals").await;
+    let row = bo.main().find("li").containing(&format!("#{}", next.number));
+    row.assert_contains(&format!("Since #{}: image queue:1.0 → queue:1.1", base.number));
+    ["Exposure", "Unclear", "High risk"].into_iter().for_each(|mark| row.assert_lacks(mark));
+
+    bo.open(&next.page).await;
+    let summary = bo.find("#summary");
+    summary.assert_shows(&format!("Since #{}, deployed just now", base.number));
+    summary.assert_shows(": image queue:1.0 → queue:1.1.");
+    summary.assert_shows("1 unchanged danger");
+    assert_eq!(summary.link(&format!("#{}", base.number)).attribute("href"), base.page);
+    bo.save_for_axe();
+
+    let shown = acme.rest.get(&format!("/requests/{}", next.id)).await;
+    assert_eq!(shown["comparison"]["image"], json!({ "from": "queue:1.0", "to": "queue:1.1", "count": 1 }));
+    assert_eq!(acme.rest.get("/requests").await["items"][0]["comparison"], shown["comparison"]);
+    assert_eq!(shown["payload"]["dangers"], json!(["exposure"]));
+}
+
+#[tokio::test]
+async fn overtaken_release_leaves_needs_you_and_says_why() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let bo = acme.join("Bo").await;
+    let older = open_request(&acme.rest, release("1.0")).await;
+    let newer = deploy(&acme, &bo, "1.1").await;
+    bo.open("/approvals?tab=needs-you").await;
+    bo.main().assert_lacks(&format!("#{}", older.number));
+    bo.open(&older.page).await;
+    bo.main().assert_shows(&format!("#{} is newer and has succeeded", newer.number));
+    bo.find("#standing").assert_lacks("waiting for");
+    assert_eq!(acme.rest.get(&format!("/requests/{}", older.id)).await["overtakenBy"]["number"], newer.number);
+}
+
+#[tokio::test]
+async fn approver_sees_the_description_with_its_link_and_an_earlier_rejection() {
+    let acme = acme().await;
+    let description = "Follow [the checklist](https://wiki.example/release).";
+    acme.protect_production(merged(one_approval(), json!({ "description": description }))).await;
+    let bo = acme.join("Bo").await;
+    let first = open_request(&acme.rest, release("1.0")).await;
+    bo.open(&first.page).await;
+    assert_eq!(bo.find("#descriptions").link("the checklist").attribute("href"), "https://wiki.example/release");
+    reject(&bo, "Not before the sale.").await;
+
+    bo.open(&open_request(&acme.rest, release("1.0")).await.page).await;
+    bo.find("#warnings").assert_shows(&format!("Bo rejected the same payload in #{}.", first.number));
+    bo.find("#warnings").assert_shows("Not before the sale.");
+}
+
+#[tokio::test]
+async fn progress_names_the_teams_and_says_whose_approval_is_not_needed() {
+    let acme = acme().await;
+    acme.create_teams_and_role().await;
+    let quorum = json!({ "minApprovals": 1, "requiredTeamIds": ["SRE", "platform"] });
+    acme.protect_production(merged(one_approval(), json!({ "quorum": quorum }))).await;
+    let (bo, cy) = (acme.join_as("Bo", &["member"], &["SRE"]).await, acme.join("Cy").await);
+    acme.join_as("Di", &["member"], &["platform"]).await;
+    let request = open_request(&acme.rest, deployment()).await;
+    cy.open(&request.page).await;
+    cy.find("#standing").assert_contains("0 of 2 approvals");
+    cy.main().assert_shows("Your approval isn't needed");
+
+    bo.open(&request.page).await;
+    bo.main().assert_lacks("Your approval isn't needed");
+    bo.press("Approve #").await;
+    cy.reload().await;
+    cy.find("#standing").assert_contains("1 of 2 approvals");
+    cy.find("#standing").assert_contains("platform: waiting");
+}
+
+#[tokio::test]
+async fn requester_asks_one_approver_and_cannot_ask_them_again_at_once() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let (bo, _cy) = (acme.join("Bo").await, acme.join("Cy").await);
+    let request = open_request(&acme.rest, deployment()).await;
+    bo.open(&request.page).await;
+    bo.main().assert_lacks("Ask an approver");
+
+    let olivia = acme.owner().await;
+    let ask = async || {
+        olivia.open(&request.page).await;
+        olivia.expand("Ask an approver");
+        olivia.select("Approver", "Cy");
+        olivia.save_for_axe();
+        olivia.press("Ask for approval").await;
+    };
+    ask().await;
+    olivia.assert_notice(&format!("You asked Cy to review #{}.", request.number));
+    ask().await;
+    olivia.find("[role=alert]").assert_shows("You can ask them in 4 hours");
+}

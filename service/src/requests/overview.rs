@@ -1,0 +1,116 @@
+//! Reads all that a request's page shows, and loads the request once for that.
+
+use super::comparison::update_if_due;
+use super::context::{load_context, progress};
+use super::large_payload::reserve;
+use super::show::{DetailParts, RequestDetail, token_idle_since};
+use super::view::ViewContext;
+use crate::blocking::blocking;
+use crate::break_glass::{LetThroughOffer, find_offer};
+use crate::memory::Reservation;
+use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, requests};
+use crate::{Caller, Error, System};
+use chrono::TimeDelta;
+use governance::event::EventKind;
+use governance::ids::{MemberId, RequestId};
+use governance::payload::Payload;
+use governance::wire::Ref;
+use governance::wire::directory::TokenScope;
+use governance::wire::requests::RequestContext;
+use governance::{StateName, Timestamp};
+
+/// A waiting job claims its request within seconds. A later job of the same pipeline needs time to start.
+const MAX_CLAIM_DELAY: TimeDelta = TimeDelta::minutes(5);
+
+/// A request with its payload, its timeline and its context.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct RequestOverview {
+    pub detail: RequestDetail,
+    pub context: RequestContext,
+    /// The payload of the base of the context's comparison.
+    pub base_payload: Option<Payload>,
+    /// Those whose approvals counted when the request was claimed or ended, such as "Priya (SRE at the time)".
+    pub approvers: Vec<String>,
+    /// The members whom the requester can ask for an approval, by name. Empty for other callers.
+    pub askable: Vec<Ref>,
+    pub break_glass: Option<LetThroughOffer>,
+    /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
+    pub can_reveal_secrets: bool,
+    /// The same for the request that this one resubmits.
+    pub can_reveal_earlier_secrets: bool,
+    /// Whether the request is ready for the job that opened it, but that job seems to have ended.
+    pub is_job_missing: bool,
+    /// The room for showing the payloads. Keep it until they're dropped.
+    pub memory: Reservation,
+}
+
+/// Fails with [`Error::Busy`] if the wait for memory is too long.
+#[operation]
+pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result<RequestOverview, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    update_if_due(system, caller, id).await?;
+    let memory = reserve(system, caller.organization, id).await?;
+    let tx = system.store.read().await?;
+    tx.permissions(caller).await?;
+    let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+    let view_parts = ViewContext::load(&tx, system, caller, &current).await?;
+    let (now, member) = (view_parts.now, caller.member);
+    let detail_parts = DetailParts::load(&tx, caller, &current, now).await?;
+    let mut context = load_context(&tx, caller, &current, &view_parts).await?;
+    let base_payload = match &context.comparison {
+        Some(comparison) => requests::payload(&tx, comparison.base.id).await?,
+        None => None,
+    };
+    let break_glass = find_offer(&tx, caller, &current, now).await?;
+    let is_token_idle = is_token_idle(&tx, &current, now).await?;
+    drop(tx);
+
+    let build = move || {
+        let (request, facts) = (&current.loaded.request, &current.facts);
+        let approvers = view_parts.history.approvers(request, facts);
+        let can_reveal_earlier_secrets = detail_parts.can_reveal_earlier_secrets;
+        let detail = detail_parts.build(view_parts, &current);
+        context.progress = progress(request, &detail.request, member, &facts.roster);
+        RequestOverview {
+            askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },
+            can_reveal_secrets: request.can_reveal_secrets(member, &facts.roster),
+            is_job_missing: ready_for_job_since(&detail)
+                .is_some_and(|since| is_token_idle || now - since > MAX_CLAIM_DELAY),
+            detail,
+            context,
+            base_payload,
+            approvers,
+            break_glass,
+            can_reveal_earlier_secrets,
+            memory,
+        }
+    };
+    blocking(build).await
+}
+
+async fn is_token_idle(tx: &Tx, current: &RequestWithFacts, now: Timestamp) -> Result<bool, Error> {
+    let request = &current.loaded.request;
+    Ok(request.state_at(now) == StateName::Approved && token_idle_since(tx, request, now).await?.is_some())
+}
+
+/// Returns since when the job that opened the request could have claimed it.
+fn ready_for_job_since(detail: &RequestDetail) -> Option<Timestamp> {
+    let request = &detail.request;
+    let is_for_job = request.via_token && request.executor.is_none() && request.admission.is_none();
+    if request.state != StateName::Approved || !is_for_job || !request.blocked_by.is_empty() {
+        return None;
+    }
+    let made_ready = |kind| matches!(kind, Some(EventKind::RequestApproved | EventKind::RequestReady));
+    detail.timeline.iter().rfind(|event| made_ready(event.kind)).map(|event| event.at)
+}
+
+fn askable(current: &RequestWithFacts, member: MemberId) -> Vec<Ref> {
+    let (request, roster) = (&current.loaded.request, &current.facts.roster);
+    if !request.is_requested_by(member) {
+        return Vec::new();
+    }
+    let recipients = request.nudge_recipients(member, roster).unwrap_or_default();
+    recipients.into_iter().map(|id| Ref::new(id.0, roster.member_name(id))).collect()
+}

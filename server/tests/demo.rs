@@ -49,6 +49,12 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     assert!(requests.iter().any(|request| !request.observed.is_empty()));
     assert!(requests.iter().any(|request| request.resubmission_of.is_some()));
 
+    let first = requests::show_with_context(system, &owner, requests[0].id).await.unwrap().context;
+    let comparison = first.comparison.unwrap();
+    assert_eq!((comparison.gist().as_str(), comparison.unchanged_dangers.len()), ("image api:1.4.1 → api:1.5.0", 1));
+    assert!(comparison.compare_url.is_some() && first.origin.unwrap().run_url.is_some());
+    assert_eq!(first.runs_elsewhere[0].environment, "staging");
+
     assert_eq!(directory::members::list(system, &owner, None, &all).await.unwrap().items.len(), 12);
     assert_eq!(directory::teams::list(system, &owner).await.unwrap().len(), 4);
     assert_eq!(directory::projects::list(system, &owner).await.unwrap().len(), 3);

@@ -6,6 +6,7 @@
 mod calendar;
 mod payloads;
 mod people;
+mod pipeline;
 mod policies;
 mod resources;
 mod scenario;
@@ -68,6 +69,7 @@ pub async fn seed(system: &System) -> Result<DemoCredentials, Error> {
     resources::create(&mut world).await?;
     policies::create_and_bind(&mut world).await?;
     let token = people::issue_token(&mut world).await?;
+    pipeline::trust(&world).await?;
     scenario::run_scenarios(&mut world, scenarios::all(&calendar)).await?;
     mark_all_read(&world, system.now() - TimeDelta::days(1)).await?;
     Ok(DemoCredentials { logins, token })

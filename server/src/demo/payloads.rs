@@ -8,6 +8,11 @@ pub fn image(app: &str, before: &str, after: &str) -> PayloadBody {
     yaml_change(&deployment_manifest(app, before, 4), &deployment_manifest(app, after, 4))
 }
 
+/// Builds the manifests of a release of the API, without a previous version. The README's example has the same.
+pub fn api_release(version: &str) -> PayloadBody {
+    manifest(&include_str!("files/release.yaml").replace("VERSION", version))
+}
+
 /// Builds a payload that changes the replica count of a Kubernetes deployment.
 pub fn replicas(app: &str, image: &str, before: u32, after: u32) -> PayloadBody {
     yaml_change(&deployment_manifest(app, image, before), &deployment_manifest(app, image, after))

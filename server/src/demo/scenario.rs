@@ -14,7 +14,10 @@ use governance::wire::break_glass::{
 use governance::wire::policies::Gated;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
 use service::clock::ManualClock;
+use service::requests::Submission;
 use service::{Caller, Error, System, break_glass, requests, tokens};
+
+use super::pipeline::{self, JOB, PipelineRun};
 
 /// The state of the demo organization during seeding.
 pub struct SeedContext {
@@ -39,9 +42,15 @@ impl SeedContext {
 
     /// Returns the caller for a person or token. Authenticates a token on every call, which updates its last-used time.
     async fn caller_for(&self, key: &str) -> Result<Caller, Error> {
-        match self.tokens.get(key) {
-            Some(token) => tokens::authenticate(&self.system, token).await,
-            None => self.person(key).cloned(),
+        Ok(self.sign_in(key, None).await?.0)
+    }
+
+    /// Like [`Self::caller_for`]. Also returns the token, if the actor has one.
+    async fn sign_in(&self, key: &str, run: Option<PipelineRun>) -> Result<(Caller, Option<String>), Error> {
+        let token = if key == JOB { Some(pipeline::sign_in(self, run).await?) } else { self.tokens.get(key).cloned() };
+        match &token {
+            Some(secret) => Ok((tokens::authenticate(&self.system, secret).await?, token)),
+            None => Ok((self.person(key)?.clone(), None)),
         }
     }
 }
@@ -53,6 +62,7 @@ pub struct DemoScenario {
     requester: &'static str,
     kind: ScenarioKind,
     options: OptionsBody,
+    run: Option<PipelineRun>,
     /// Each step with its delay since the request was opened.
     steps: Vec<(TimeDelta, ScenarioStep)>,
 }
@@ -121,6 +131,7 @@ impl DemoScenario {
             requester: by,
             kind: ScenarioKind::Request { body: body.into(), resubmits: None, label: None },
             options: OptionsBody::default(),
+            run: None,
             steps: Vec::new(),
         }
     }
@@ -132,6 +143,7 @@ impl DemoScenario {
             requester: by,
             kind: ScenarioKind::Freeze { environment, reason },
             options: OptionsBody::default(),
+            run: None,
             steps: Vec::new(),
         }
     }
@@ -142,6 +154,7 @@ impl DemoScenario {
             requester: by,
             kind: ScenarioKind::Unfreeze { environment, reason },
             options: OptionsBody::default(),
+            run: None,
             steps: Vec::new(),
         }
     }
@@ -152,6 +165,7 @@ impl DemoScenario {
             requester: by,
             kind: ScenarioKind::BreakGlass(emergency),
             options: OptionsBody::default(),
+            run: None,
             steps: Vec::new(),
         }
     }
@@ -166,6 +180,11 @@ impl DemoScenario {
     pub fn with_artifact(mut self, artifact: &str) -> Self {
         self.options.artifact = Some(artifact.to_owned());
         self
+    }
+
+    /// Names the run whose job opens the request.
+    pub fn in_run(self, run: PipelineRun) -> Self {
+        Self { run: Some(run), ..self }
     }
 
     /// Names the scenario, so that a later scenario can resubmit its request.
@@ -232,7 +251,7 @@ async fn start_scenario(
     named: &BTreeMap<&str, RequestId>,
 ) -> Result<(ScenarioRequest, Option<&'static str>), Error> {
     let system = &world.system;
-    let caller = &world.caller_for(scenario.requester).await?;
+    let (caller, token) = &world.sign_in(scenario.requester, scenario.run).await?;
     let environment = |name: &str| {
         world.environments.get(name).copied().ok_or_else(|| Error::internal(format!("unknown demo environment {name}")))
     };
@@ -240,9 +259,9 @@ async fn start_scenario(
         ScenarioKind::Request { body, resubmits: follows, label: name } => {
             let earlier = follows.map(|name| named.get(name).copied().ok_or(Error::NotFound("story"))).transpose()?;
             let body = OpenBody { resubmission_of: earlier, ..(**body).clone() };
-            let view = requests::open_with_options(system, caller, body, &Default::default(), &scenario.options, None)
-                .await?
-                .request;
+            let mut submission = Submission::new(body).with_token_secret(token.as_deref());
+            submission.options = scenario.options.clone();
+            let view = requests::submit(system, caller, submission, None).await?.request;
             return Ok((
                 ScenarioRequest { id: view.id, digest: view.payload.digest, claim: None, session: None },
                 *name,

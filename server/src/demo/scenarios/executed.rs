@@ -87,12 +87,6 @@ fn release_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             .then(55, approve("sofia", ""))
             .then(61, Claim("grace"))
             .then(73, Report("grace", Succeeded, "Rolled out in two waves, no alerts")),
-        deploy(calendar.workday(3, 14, 10), "ethan", production("api"), "Release 1.4.1: fix the rounding of refunds")
-            .with_payload(image("api", "1.4.0", "1.4.1"))
-            .then(8, approve("tomas", "Checked against yesterday's refunds."))
-            .then(21, approve("lena", ""))
-            .then(24, Claim("ethan"))
-            .then(31, Report("ethan", Succeeded, "4/4 pods ready, refunds reconciled")),
     ]
 }
 

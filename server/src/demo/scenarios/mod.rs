@@ -5,6 +5,7 @@ mod executed;
 mod freezes;
 mod open;
 mod promotions;
+mod releases;
 mod stopped;
 
 use governance::wire::requests::TargetBody;
@@ -19,6 +20,7 @@ pub fn all(calendar: &DemoCalendar) -> Vec<DemoScenario> {
     scenarios.extend(freezes::scenarios(calendar));
     scenarios.extend(open::scenarios(calendar));
     scenarios.extend(promotions::scenarios(calendar));
+    scenarios.extend(releases::scenarios(calendar));
     scenarios.extend(break_glass::scenarios(calendar));
     scenarios
 }

@@ -63,15 +63,6 @@ spec:
         .then(30, approve("tomas", "Should have been there long ago.")),
         // These requests were opened in the last few hours.
         deploy(
-            calendar.minutes_ago(9 * 60),
-            "pipeline",
-            production("api"),
-            "Release 1.5.0: webhooks for orders, build 1987",
-        )
-        .with_payload(image("api", "1.4.1", "1.5.0"))
-        .then(65, approve("daniel", "Reviewed with the team."))
-        .then(80, Comment("priya", "I look at the memory profile first, then I approve.")),
-        deploy(
             calendar.minutes_ago(5 * 60 + 20),
             "grace",
             production("checkout"),

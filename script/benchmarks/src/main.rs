@@ -10,6 +10,7 @@ mod growth;
 mod postgres;
 mod private;
 mod reads;
+mod releases;
 mod rules;
 mod server;
 mod statistics;
@@ -32,7 +33,7 @@ struct Options {
     /// The server program of an earlier release, to compare throughput, reads, decisions and coverage with
     #[arg(long)]
     previous: Option<PathBuf>,
-    /// The URL of a temporary PostgreSQL server, without a database name, to also run growth and waiting there
+    /// The URL of a temporary PostgreSQL server, without a database name, to also run growth, waiting and releases there
     #[arg(long)]
     postgres: Option<String>,
     /// The program of the Open Policy Agent, for decisions
@@ -49,6 +50,7 @@ enum Group {
     Memory,
     Throughput,
     Waiting,
+    Releases,
     Reads,
     Decisions,
     Coverage,
@@ -72,6 +74,7 @@ async fn main() -> Result<()> {
             Group::Memory => growth::memory(&demo, folder).await?,
             Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
             Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,
+            Group::Releases => releases::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,
             Group::Decisions => decisions::measure(&demo, previous.as_deref(), &options.opa, folder).await?,
             Group::Coverage => coverage::measure(&demo, previous.as_deref(), folder).await?,

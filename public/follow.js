@@ -11,7 +11,7 @@ const MAX_STREAM_FAILURES = 3;
  * An update from /live.
  * @typedef {object} LiveUpdate
  * @property {number} last The sequence number of the organization's newest event.
- * @property {{ sequence: number, says: string, request: { id: string }, actor?: { id: string } }[]} events Request events.
+ * @property {{ sequence: number, kind: string, says: string, request: { id: string }, actor?: { id: string } }[]} events Request events.
  * @property {boolean} more Whether there were more events than `events` holds.
  * @property {boolean} running Whether a break-glass session started or ended.
  * @property {boolean} sessions Whether any break-glass session changed.

@@ -16,6 +16,7 @@
 //   [data-live-unsaid="#id"]          the field that receives unsent text if its own field is replaced
 //   [data-live-again="1500"]          refetches the page at this interval in milliseconds, for changes that emit no event
 //   [data-live-requests]              the page shows requests outside a live list
+//   [data-live-runs]                  the page shows an open release, whose comparison depends on the runs of other requests
 //   [data-live-sessions]              the page shows break-glass sessions
 //   [data-request]                    the id of the displayed request, whose events are announced
 //   [data-until-news]                 the result of the user's last action. Removed when someone else acts on the request
@@ -114,10 +115,12 @@ function applyUpdate({ last: newest, events, more, running, sessions, needed, co
   removeOutdatedResult(newEvents);
   // Every page shows the active break-glass sessions. Some pages also show every other change to sessions.
   const hasSessionChanges = sessions && document.querySelector("[data-live-sessions]");
+  const hasRunChanges = newEvents.some(({ kind }) => RUN_EVENTS.includes(kind)) && query("[data-live-runs]");
   if (displayedEvents.length > 0 || (newEvents.some(({ actor }) => actor?.id === memberId) && query(LIST_SELECTOR))) scheduleRefresh();
-  else if ((isNew && (more || running || hasSessionChanges)) || affectsList(newEvents, needed)) scheduleJitteredRefresh();
+  else if ((isNew && (more || running || hasSessionChanges)) || hasRunChanges || affectsList(newEvents, needed)) scheduleJitteredRefresh();
 }
 
+const RUN_EVENTS = ["request.claimed", "request.succeeded", "request.failed"];
 const LIST_SELECTOR = "[data-live-list], [data-live-requests]";
 
 /** @param {LiveUpdate["events"]} events @param {boolean} needed */
@@ -140,7 +143,9 @@ function updateCounters(counts) {
       counter.textContent = number > 99 ? "99+" : String(number);
       const wrapper = /** @type {HTMLElement | null} */ (counter.closest("[data-counted]"));
       if (wrapper) wrapper.hidden = number === 0;
-      if (name === "unread" && before !== counter.textContent) scheduleJitteredRefresh();
+      // An overtaken request leaves its list without an event.
+      const affectsPage = name === "unread" || query(LIST_SELECTOR);
+      if (affectsPage && before !== counter.textContent) scheduleJitteredRefresh();
     }
   }
   document.title = counts.waiting > 0 ? `(${counts.waiting}) ${baseTitle}` : baseTitle;

@@ -241,3 +241,16 @@ test("if someone else decides first, the review's text stays as a comment", asyn
   await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "reject" } });
   await expect(field(ana, "Add a comment")).toHaveValue("Ship it");
 });
+
+test("an open release follows its new base when an earlier release succeeds", async ({ join, rest, visit }) => {
+  await createApiProject(rest);
+  const open = (version: string) => rest.post("/requests", deployRequest({ payload: { mediaType: "application/yaml", text: `image: api:${version}` } }));
+  const earlier = await open("1.0");
+  const next = await open("1.1");
+  const ana = await join({ name: "Ana" });
+  await visit(ana, `/approvals/${next.id}`);
+  await waitForLiveConnection(ana);
+  const { claimId } = await rest.post(`/requests/${earlier.id}/claim`, { payloadDigest: earlier.payload.digest });
+  await rest.post(`/requests/${earlier.id}/result`, { claimId, status: "succeeded" });
+  await expect(ana.locator("#summary")).toContainText("image api:1.0 → api:1.1");
+});

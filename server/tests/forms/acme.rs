@@ -1,10 +1,13 @@
 //! The organization that form tests start with, and its usual projects and policies.
 
+use std::net::SocketAddr;
+
 use axum::Router;
 use axum_test::TestServer;
 use serde_json::{Value, json};
 use server::router::router;
 use service::accounts::bootstrap::{Bootstrap, bootstrap};
+use tokio::net::TcpListener;
 
 use crate::driver::{Page, Rest};
 use crate::site::{PASSWORD, Site, secret, site_with};
@@ -55,6 +58,15 @@ impl Installation {
     pub fn new(site: Site) -> Self {
         let router = router(site.state.clone());
         Self { rest: Rest::with_token(TestServer::new(router.clone()), OWNER_TOKEN), router, site }
+    }
+
+    /// Serves the installation on a loopback port, and returns its URL.
+    pub async fn listen(&self) -> String {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        let service = self.router.clone().into_make_service_with_connect_info::<SocketAddr>();
+        tokio::spawn(axum::serve(listener, service).into_future());
+        url
     }
 
     pub fn rest_with(&self, token: &str) -> Rest {

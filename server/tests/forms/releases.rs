@@ -2,9 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::acme::{Installation, acme, deployment, merged, one_approval};
+use super::acme::{Installation, OWNER_TOKEN, acme, deployment, merged, one_approval};
 use super::steps::{OpenedRequest, open_request, reject};
 use crate::driver::Page;
+use crate::rest::command::countersign;
 
 fn release(version: &str) -> Value {
     let text = format!(
@@ -132,4 +133,34 @@ async fn requester_asks_one_approver_and_cannot_ask_them_again_at_once() {
     olivia.assert_notice(&format!("You asked Cy to review #{}.", request.number));
     ask().await;
     olivia.find("[role=alert]").assert_shows("You can ask them in 4 hours");
+}
+
+#[tokio::test]
+async fn page_rest_and_command_give_the_same_warning_and_comparison() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let (bo, cy) = (acme.join("Bo").await, acme.join("Cy").await);
+    let base = deploy(&acme, &bo, "1.0").await;
+    let request = open_request(&cy.rest(), release("1.1")).await;
+    acme.create("/teams", json!({ "name": "Search", "members": ["bo@acme.example"] })).await;
+    acme.rest.put("/projects/api/access", json!({ "mode": "restricted", "grants": [{ "team": "Search" }] })).await;
+
+    let shown = acme.rest.get(&format!("/requests/{}", request.id)).await;
+    let warning = shown["warnings"][0].as_str().unwrap();
+    assert!(warning.contains("Cy"), "{warning}");
+    bo.open(&request.page).await;
+    bo.find("#warnings").assert_shows(warning);
+    let printed =
+        countersign(&acme.listen().await, OWNER_TOKEN, &["request", "show", &request.id]).await.unwrap().expect(0);
+    for part in [warning, &format!("Since #{}", base.number), "image 1.0 → 1.1"] {
+        assert!(printed.contains(part), "{part}: {printed}");
+    }
+}
+
+#[tokio::test]
+async fn self_approval_stays_visible_after_the_run() {
+    let acme = acme().await;
+    acme.protect_production(merged(one_approval(), json!({ "requesterCanApprove": true }))).await;
+    let request = deploy(&acme, &acme.owner().await, "1.0").await;
+    assert_eq!(acme.rest.get(&format!("/requests/{}", request.id)).await["approvalBasis"], "self_approved");
 }

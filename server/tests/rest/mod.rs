@@ -7,7 +7,7 @@ mod audit_chain;
 mod bound_inputs;
 mod break_glass;
 mod cluster_gates;
-mod command;
+pub mod command;
 mod confirmation;
 mod coverage;
 mod dangers;

@@ -90,7 +90,8 @@ pub(crate) async fn load_brief(
     facts: &Facts,
 ) -> Result<RequestBrief, Error> {
     let changes = ShownChanges::load(tx, system, organization, recipient, request, facts).await?;
-    let (headings, summary) = changes.describe(request, false);
+    // Chat shows every danger, also in a channel.
+    let (headings, summary) = changes.describe(request, recipient.is_none());
     let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
     brief.payload = brief.payload.or_else(|| PayloadBrief::from_summary_below(headings, summary.as_ref()));
     Ok(brief)

@@ -7,8 +7,9 @@ use super::queue::on_target;
 use super::requests::read_many;
 use super::search::likely;
 use super::{Reader, Tx};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::event::EventKind;
+use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;
 use governance::request::Request;
 use governance::{Action, Directory, StateName, Timestamp, payload};
@@ -91,7 +92,8 @@ pub(crate) async fn runs_elsewhere(
     read_many(tx, reader, ids, now).await
 }
 
-/// Returns the newest other request with the same payload and target that was rejected.
+/// Returns the newest other request with the same payload and target that was rejected, unless that payload has
+/// been approved and run there since.
 pub(crate) async fn find_rejected(
     tx: &Tx,
     reader: Reader,
@@ -111,5 +113,15 @@ pub(crate) async fn find_rejected(
         .order_by_desc(C::Number)
         .limit(MAX_REJECTIONS);
     let ids = query.into_tuple().all(&**tx).await?;
-    Ok(read_many(tx, reader, ids, now).await?.into_iter().next())
+    let Some(rejected) = read_many(tx, reader, ids, now).await?.into_iter().next() else { return Ok(None) };
+    let overruling = with_related_action(request)
+        .column(C::Id)
+        .filter(C::OrganizationId.eq(reader.organization.0))
+        .filter(on_target(request.target))
+        .filter(C::Number.gt(i64::try_from(rejected.number).or_internal()?))
+        .filter(C::Digest.eq(request.digest.to_string()))
+        .filter(likely(C::State.eq(StateName::Succeeded.word())))
+        .filter(likely(C::Basis.eq(ApprovalBasis::Approved.key())));
+    let is_overruled = overruling.into_tuple::<Uuid>().one(&**tx).await?.is_some();
+    Ok((!is_overruled).then_some(rejected))
 }

@@ -169,6 +169,8 @@ async fn mail_has_the_comparison_and_an_earlier_rejection() {
     assert!([&since, &rejected, "image 1.0 → 1.1"].iter().all(|part| text.contains(part)), "{text}");
     assert!(!text.contains("LoadBalancer"), "{text}");
     assert_eq!(scene.context(&scene.open("1.2").await).await.earlier_rejection, None);
+    scene.deploy("1.1").await;
+    assert_eq!(scene.context(&scene.open("1.1").await).await.earlier_rejection, None, "an approver has overruled it");
 }
 
 #[tokio::test]

@@ -52,6 +52,7 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         dangers if dangers.is_empty() => t!(decision.confirm_summary, headline = summary.headline),
         dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
     });
+    let live_key = format!("{} {}", context.change_requests, changes.as_deref().unwrap_or_default());
     let changes = changes.map(|text| view! { <p>{text}</p> });
     let question = (!warnings.is_empty()).then(|| {
         let subject = view! { <p class="font-medium">{headline(&request)}</p> {changes} }.into_any();
@@ -63,9 +64,9 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         }
     });
     let button = approve_button(t!(decision.approve, number), question);
-    // A live update replaces only the button, and only after a request for changes.
+    // A live update replaces only the button, and only after a request for changes or with another summary.
     view! {
-        <div id="approve" data-live=context.change_requests.to_string()>
+        <div id="approve" data-live=live_key>
             <input type="hidden" name="changeRequests" value=context.change_requests.to_string() />
             {button}
         </div>

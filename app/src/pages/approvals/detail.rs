@@ -4,6 +4,7 @@
 use governance::comparison::Comparison;
 use governance::event::EventKind;
 use governance::ids::RequestId;
+use governance::request::RELEASE_ACTIONS;
 use governance::wire::requests::{RequestContext, RequestView, RequestWithContext};
 use governance::{Action, Executor, Risk, StateName};
 use leptos::either::Either;
@@ -153,6 +154,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let base_key = format!("base {}", context.comparison.as_ref().map_or(0, |comparison| comparison.base.number));
     let runs = context.later_runs.iter().chain(&context.runs_elsewhere);
     let summary_key = runs.fold(base_key.clone(), |key, run| format!("{key} {} {}", run.number, run.state.word()));
+    let follows_runs = (request.state.is_open() && RELEASE_ACTIONS.contains(&request.action)).then_some("");
     let has_payload = payload.is_some() || !removed.is_empty();
     let card = has_payload.then(|| {
         view! { <PayloadCard rendered=payload digest=request.payload.digest download_url=download removed state=request.state /> }
@@ -271,7 +273,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 </div>
                 <div id="bypassed" data-live="">{bypassed} {session.map(|session| view! { <SessionCoverageNotice session /> })}</div>
                 <div id="timing" data-live=""><TimingCard request=request.clone() moment /></div>
-                <div id="changes" class="stack" data-live=summary_key>{summary}</div>
+                <div id="changes" class="stack" data-live=summary_key data-live-runs=follows_runs>{summary}</div>
                 <div id="warnings" class="stack" data-live="">{rejection} {warnings}</div>
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded}</div>

@@ -40,10 +40,7 @@ impl LinkedSummary {
             let (id, number) = (view.id, view.number);
             let compared = context.comparison.map(|comparison| {
                 let summary = comparison.shown_summary();
-                ChangeSummary {
-                    headline: t!(release.row, number = comparison.base.number, changes = summary.headline),
-                    ..summary
-                }
+                ChangeSummary { headline: format!("{} {}", comparison.heading(false), summary.headline), ..summary }
             });
             let Some(summary) = compared.or(view.payload.summary) else { continue };
             match groups.iter_mut().find(|(known, ..)| *known == summary) {

@@ -3,10 +3,10 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use governance::ids::ClusterId;
 use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView, ConnectionBody, ConnectionView};
 use governance::wire::policies::Gated;
 use serde::Deserialize;
+use service::directory::slugs;
 use service::{System, cluster_gates};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
@@ -40,8 +40,9 @@ struct GateReason {
 async fn show_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
 ) -> Result<Json<ClusterGateView>, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(Json(cluster_gates::show(&system, &caller, id).await?))
 }
 
@@ -55,10 +56,11 @@ async fn show_gate(
 async fn change_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
     Query(GateReason { reason }): Query<GateReason>,
     Json(body): Json<ClusterGateBody>,
 ) -> Result<Response, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(gated_response(cluster_gates::change(&system, &caller, id, &body, &reason.unwrap_or_default()).await?))
 }
 
@@ -71,9 +73,10 @@ async fn change_gate(
 async fn connect_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
     OptionalJson(body): OptionalJson<ConnectionBody>,
 ) -> Result<Json<ConnectionView>, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(Json(cluster_gates::connect(&system, &caller, id, &body).await?))
 }
 
@@ -86,8 +89,9 @@ async fn connect_gate(
 async fn rotate_gate_key(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
 ) -> Result<StatusCode, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     cluster_gates::rotate_key(&system, &caller, id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -3,11 +3,11 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use governance::ids::ClusterId;
 use governance::wire::Page;
 use governance::wire::directory::{ClusterBody, ClusterView};
 use service::System;
 use service::directory::clusters;
+use service::directory::slugs;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -55,8 +55,9 @@ async fn create(
 async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
 ) -> Result<Json<ClusterView>, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(Json(clusters::show(&system, &caller, id).await?))
 }
 
@@ -69,9 +70,10 @@ async fn show(
 async fn update(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
     Json(body): Json<ClusterBody>,
 ) -> Result<Json<ClusterView>, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(Json(clusters::update(&system, &caller, id, body).await?))
 }
 
@@ -84,8 +86,9 @@ async fn update(
 async fn delete(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
 ) -> Result<StatusCode, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     clusters::delete(&system, &caller, id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

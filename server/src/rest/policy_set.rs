@@ -101,7 +101,7 @@ struct PolicyOnlyBinding {
 /// Plan a policy file
 ///
 /// Shows the changes that applying the file would make, and whether they weaken or strengthen protection. Nothing is
-/// saved. Needs `policies.manage`.
+/// saved. API tokens need the scope `requests.read` or `policies.manage`.
 #[utoipa::path(post, path = "/policy-set/plan", tag = "Policy set",
     responses((status = 200, description = "The changes. Empty if nothing differs", body = Plan)))]
 async fn plan(

@@ -2,12 +2,12 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use governance::ids::ProjectId;
 use governance::wire::Page;
 use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::wire::policies::Gated;
 use service::System;
 use service::directory::projects;
+use service::directory::slugs;
 use service::requests::gated::delete_project;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -57,8 +57,9 @@ async fn create(
 async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ProjectId>,
+    Id(name): Id<String>,
 ) -> Result<Json<ProjectView>, Problem> {
+    let id = slugs::project_id(&system, &caller, &name).await?;
     Ok(Json(projects::show(&system, &caller, id).await?))
 }
 
@@ -70,9 +71,10 @@ async fn show(
 async fn update(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ProjectId>,
+    Id(name): Id<String>,
     Json(body): Json<ProjectBody>,
 ) -> Result<Json<ProjectView>, Problem> {
+    let id = slugs::project_id(&system, &caller, &name).await?;
     Ok(Json(projects::update(&system, &caller, id, body).await?))
 }
 
@@ -87,8 +89,9 @@ async fn update(
 async fn delete(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ProjectId>,
+    Id(name): Id<String>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
+    let id = slugs::project_id(&system, &caller, &name).await?;
     Ok(gated_response(delete_project(&system, &caller, id, &query.reason).await?))
 }

@@ -1,8 +1,8 @@
 //! REST endpoints for the access to projects and clusters.
 
 use axum::extract::State;
-use governance::ids::{ClusterId, ProjectId};
 use governance::wire::grants::AccessBody;
+use service::directory::slugs;
 use service::{System, resource_access};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -24,8 +24,9 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 async fn show_for_project(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ProjectId>,
+    Id(name): Id<String>,
 ) -> Result<Json<AccessBody>, Problem> {
+    let id = slugs::project_id(&system, &caller, &name).await?;
     Ok(Json(resource_access::show(&system, &caller, id.into()).await?))
 }
 
@@ -38,10 +39,11 @@ async fn show_for_project(
 async fn set_for_project(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ProjectId>,
+    Id(name): Id<String>,
     Query(Confirm { confirm }): Query<Confirm>,
     Json(body): Json<AccessBody>,
 ) -> Result<Json<AccessBody>, Problem> {
+    let id = slugs::project_id(&system, &caller, &name).await?;
     Ok(Json(resource_access::set(&system, &caller, id.into(), &body, confirm).await?))
 }
 
@@ -51,8 +53,9 @@ async fn set_for_project(
 async fn show_for_cluster(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
 ) -> Result<Json<AccessBody>, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(Json(resource_access::show(&system, &caller, id.into()).await?))
 }
 
@@ -65,9 +68,10 @@ async fn show_for_cluster(
 async fn set_for_cluster(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Id(id): Id<ClusterId>,
+    Id(name): Id<String>,
     Query(Confirm { confirm }): Query<Confirm>,
     Json(body): Json<AccessBody>,
 ) -> Result<Json<AccessBody>, Problem> {
+    let id = slugs::cluster_id(&system, &caller, &name).await?;
     Ok(Json(resource_access::set(&system, &caller, id.into(), &body, confirm).await?))
 }

@@ -25,7 +25,7 @@ fn every_operation_is_described_in_full() {
     let mut names = BTreeSet::new();
     for (method, path, operation) in operations() {
         let name = format!("{method} {path}");
-        assert!(names.insert(operation["operationId"].clone().to_string() + operation["tags"][0].as_str().unwrap()));
+        assert!(names.insert(operation["operationId"].as_str().unwrap()), "{name} has an ID of its own");
         assert!(!operation["summary"].as_str().unwrap_or_default().is_empty(), "{name} has a summary");
         assert!(operation["security"].is_array(), "{name} says how to authenticate");
         let problem = &operation["responses"]["default"]["content"]["application/problem+json"]["schema"]["$ref"];
@@ -45,6 +45,33 @@ fn every_operation_is_described_in_full() {
         );
     }
     assert!(names.len() > 50, "{}", names.len());
+}
+
+#[test]
+fn every_schema_is_valid_and_accepts_its_default() {
+    fn check(value: &Value) {
+        if let Some(default) = value.get("default").filter(|_| value.get("type").is_some()) {
+            let mut schema = value.clone();
+            schema["components"] = DOCUMENT["components"].clone();
+            assert!(!default.is_null() && jsonschema::draft202012::is_valid(&schema, default), "{value}");
+        }
+        value.as_object().into_iter().flat_map(|fields| fields.values()).for_each(check);
+        value.as_array().into_iter().flatten().for_each(check);
+    }
+    for (name, schema) in DOCUMENT["components"]["schemas"].as_object().unwrap() {
+        assert!(name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte)), "{name}");
+        assert!(jsonschema::draft202012::meta::is_valid(schema), "{name}");
+    }
+    check(&DOCUMENT);
+}
+
+#[test]
+fn every_part_of_a_path_is_declared_once() {
+    for (method, path, operation) in operations() {
+        let parameters = operation["parameters"].as_array().into_iter().flatten().filter(|one| one["in"] == "path");
+        let declared = Vec::from_iter(parameters.map(|one| format!("{{{}}}", one["name"].as_str().unwrap())));
+        assert_eq!(declared, Vec::from_iter(path.split('/').filter(|part| part.starts_with('{'))), "{method} {path}");
+    }
 }
 
 #[test]

@@ -41,6 +41,7 @@ pub mod org_roles;
 pub mod organization;
 mod policy_guards;
 pub mod projects;
+pub mod slugs;
 pub mod teams;
 mod views;
 

@@ -12,7 +12,7 @@ use governance::policy::{Change, ChangeSet};
 use governance::policy_file::{CurrentVersion, Plan, PolicyFile, Verb};
 use governance::wire::directory::TokenScope;
 use governance::wire::policies::Gated;
-use governance::{Digest, Facts, FieldErrors, Permission};
+use governance::{Digest, Facts, FieldErrors};
 use uuid::Uuid;
 
 #[derive(Clone, Debug, Default)]
@@ -33,20 +33,24 @@ pub struct ApplyOptions {
 /// Exports all live policies, bindings and custom actions as a file. Every member can see them.
 #[operation]
 pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Error> {
+    let tx = begin_read(system, caller).await?;
+    Ok(PolicyFile::from_facts(&facts::load(&tx, caller.organization).await?))
+}
+
+async fn begin_read(system: &System, caller: &Caller) -> Result<crate::store::Tx, Error> {
     // A token that can change policies can also read them.
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(PolicyFile::from_facts(&facts::load(&tx, caller.organization).await?))
+    Ok(tx)
 }
 
-/// Returns the changes that applying a file would make. Writes nothing. Needs `policies.manage`.
+/// Returns the changes that applying a file would make. Writes nothing, so everyone who can [`export`] can plan.
 ///
 /// [`Error::Invalid`] names fields by path, such as `policies[2].quorum.requiredTeamIds`.
 #[operation]
 pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
-    let tx = system.store.read().await?;
-    tx.authorize(caller, Permission::PoliciesManage).await?;
+    let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let stored = policies::list(&tx, caller.organization, false).await?;
     drop(tx);

@@ -55,8 +55,26 @@ never weakens a policy. Lists have pages: pass `next` of one page as `after` of 
 another organization.";
 
 /// The document as JSON. It's built once, because it doesn't depend on the caller.
-pub static DOCUMENT: LazyLock<Value> =
-    LazyLock::new(|| serde_json::to_value(document()).unwrap_or_else(|error| Value::String(error.to_string())));
+pub static DOCUMENT: LazyLock<Value> = LazyLock::new(|| {
+    let mut json = serde_json::to_value(document()).unwrap_or_else(|error| Value::String(error.to_string()));
+    remove_false_defaults(&mut json);
+    json
+});
+
+/// Removes the defaults that only stand for a missing field: `null`, and a number below the minimum. Generators refuse them.
+fn remove_false_defaults(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            let minimum = fields.get("minimum").and_then(Value::as_f64);
+            if fields.get("default").is_some_and(|default| default.is_null() || default.as_f64() < minimum) {
+                fields.remove("default");
+            }
+            fields.values_mut().for_each(remove_false_defaults);
+        }
+        Value::Array(items) => items.iter_mut().for_each(remove_false_defaults),
+        _ => {}
+    }
+}
 
 /// Handles `GET /api/openapi.json`.
 pub async fn serve() -> Json<&'static Value> {

@@ -13,8 +13,9 @@ use super::{BEARER_SCHEME, COOKIE_SCHEME};
 pub fn add_shared_parts(document: &mut OpenApi) {
     for (path, item) in &mut document.paths.paths {
         for operation in operations(item) {
+            qualify_id(operation);
             if path.contains("{id}") {
-                operation.parameters.get_or_insert_default().insert(0, RefOr::T(id_parameter()));
+                operation.parameters.get_or_insert_default().insert(0, RefOr::T(id_parameter(path)));
             }
             for parameter in operation.parameters.iter_mut().flatten() {
                 if let RefOr::T(parameter) = parameter {
@@ -35,14 +36,24 @@ fn operations(item: &mut PathItem) -> impl Iterator<Item = &mut Operation> {
     [&mut item.get, &mut item.post, &mut item.put, &mut item.patch, &mut item.delete].into_iter().flatten()
 }
 
-fn id_parameter() -> Parameter {
-    let uuid =
-        ObjectBuilder::new().schema_type(Type::String).format(Some(SchemaFormat::KnownFormat(KnownFormat::Uuid)));
+/// Puts the tag before the handler's name, as in `service_accounts_list`, because an operation's ID must be unique.
+fn qualify_id(operation: &mut Operation) {
+    let tag = operation.tags.iter().flatten().next().map(|tag| tag.to_lowercase().replace([' ', '-'], "_"));
+    if let Some((tag, id)) = tag.zip(operation.operation_id.as_mut()) {
+        *id = format!("{tag}_{id}");
+    }
+}
+
+fn id_parameter(path: &str) -> Parameter {
+    let takes_slug = path.starts_with("/projects/") || path.starts_with("/clusters/");
+    let format = (!takes_slug).then_some(SchemaFormat::KnownFormat(KnownFormat::Uuid));
+    let schema = ObjectBuilder::new().schema_type(Type::String).format(format);
     ParameterBuilder::new()
         .name("id")
+        .description(takes_slug.then_some("The ID or the slug"))
         .parameter_in(ParameterIn::Path)
         .required(Required::True)
-        .schema(Some(RefOr::T(Schema::Object(uuid.build()))))
+        .schema(Some(RefOr::T(Schema::Object(schema.build()))))
         .build()
 }
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Builds a container image without a container engine and without root.
 
-    image.py server|cli PROGRAM VERSION ARCHITECTURE EPOCH_SECONDS FILE
+    image.py server|cli PROGRAM VERSION ARCHITECTURE EPOCH_SECONDS DOWNLOADS FILE
 
 FILE is a tar archive with an OCI image layout, plus the manifest that `docker load` reads. The image contains the
 program, the shared libraries it needs (with their licenses) and the CA certificates, all copied from this machine. Only
-the command's image has a shell.
+the command's image has a shell. The server's image has the folder DOWNLOADS, with the static command and its licenses.
 """
 
 import dataclasses
@@ -27,7 +27,10 @@ DATA_DIR = "/data"
 NONROOT_UID = 65532
 # Debian's copyright files for the libraries and the CA certificates.
 LICENSES = [f"/usr/share/doc/{package}/copyright" for package in ("ca-certificates", "libc6", "libgcc-s1")]
-SHELL_LICENSE = "/usr/share/doc/dash/copyright"
+SHELL_LICENSES = [f"/usr/share/doc/{package}/copyright" for package in ("dash", "grep", "libpcre2-8-0")]
+# GitLab needs grep in a job's image.
+SHELL_PROGRAMS = {"/bin/sh": "/bin/sh", "/bin/grep": "/bin/grep"}
+DOWNLOADS_DIR = "/usr/lib/countersign/downloads"
 # The libraries that glibc before 2.34 loads at run time for name resolution.
 RESOLVER_LIBRARIES = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"]
 ETC_FILES = {
@@ -63,11 +66,11 @@ IMAGES = {
 
 
 def main() -> None:
-    kind, program, version, architecture, epoch_seconds, file = sys.argv[1:]
+    kind, program, version, architecture, epoch_seconds, downloads, file = sys.argv[1:]
     image, mtime = IMAGES[kind], int(epoch_seconds)
     created = datetime.datetime.fromtimestamp(mtime, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
 
-    layer_tar = build_layer(image, program, mtime)
+    layer_tar = build_layer(image, program, pathlib.Path(downloads), mtime)
     layer_gzip = gzip.compress(layer_tar, compresslevel=6, mtime=0)
     labels = {
         "org.opencontainers.image.title": "Countersign",
@@ -123,11 +126,15 @@ def main() -> None:
             add_entry(archive, blob_path(contents), contents, mtime)
 
 
-def build_layer(image: Image, program: str, mtime: int) -> bytes:
+def build_layer(image: Image, program: str, downloads: pathlib.Path, mtime: int) -> bytes:
     """Returns the image's file system as a tar archive."""
-    programs = {image.entrypoint: program} | ({"/bin/sh": "/bin/sh"} if image.has_shell else {})
-    licenses = LICENSES + ([SHELL_LICENSE] if image.has_shell else [])
+    programs = {image.entrypoint: program} | (SHELL_PROGRAMS if image.has_shell else {})
+    licenses = LICENSES + (SHELL_LICENSES if image.has_shell else [])
     files = programs | {CERTIFICATES: CERTIFICATES}
+    if image is IMAGES["server"]:
+        files |= {f"{DOWNLOADS_DIR}/{path.name}": str(path) for path in downloads.iterdir()}
+    else:
+        files["/usr/share/doc/countersign/copyright"] = str(downloads / "countersign-licenses.txt")
     files |= {path: path for source in programs.values() for path in shared_libraries(source)}
     files |= {path: path for path in licenses if pathlib.Path(path).exists()}
     for path in files.values():

@@ -63,6 +63,17 @@ release() {
   rm "$started"
 }
 
+# build_static_command: builds a `countersign` that needs no shared library, and sets $COMMAND. Uses musl if its target and its C
+# compiler are installed, and otherwise glibc.
+build_static_command() {
+  local target
+  target="$(uname -m)-unknown-linux-musl"
+  if [ ! -d "$(in_root rustc --print sysroot)/lib/rustlib/$target" ] || ! command -v musl-gcc >/dev/null; then target="${target%musl}gnu"; fi
+  step "Building the command for $target" in_root env RUSTFLAGS="-C target-feature=+crt-static" \
+    cargo build --release --package cli --target "$target"
+  COMMAND="$CARGO_TARGET_DIR/$target/release/countersign"
+}
+
 # The functions below serve and test from source. They use neither cargo-leptos nor LTO, because each adds minutes to the build.
 
 # build_first_server: builds an unoptimized server into $FIRST. It reads its site from a folder.

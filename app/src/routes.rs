@@ -29,8 +29,8 @@ use crate::pages::settings::{
     ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, DeactivateMemberPage,
     DeliveryPage, EmailPage, EnvironmentPage, InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage,
     NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage,
-    OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage,
-    SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
+    OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, RecipePage, ServiceAccountPage, ServiceAccountsPage,
+    SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -118,6 +118,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/service-accounts/new") view=NewServiceAccountPage/>
                 <Route path=path!("/settings/service-accounts/ids") view=CodeHostIdsPage/>
                 <Route path=path!("/settings/service-accounts/:id") view=ServiceAccountPage/>
+                <Route path=path!("/settings/service-accounts/:id/pipelines/:pipeline") view=RecipePage/>
                 <Route path=path!("/settings/slack") view=SlackPage/>
                 <Route path=path!("/settings/webhooks") view=WebhooksPage/>
                 <Route path=path!("/settings/webhooks/new") view=NewWebhookPage/>

@@ -1,4 +1,8 @@
-//! Reads the environment variables that GitHub Actions and GitLab set for their jobs.
+//! Reads the environment variables that GitHub Actions, GitLab and Jenkins set for their jobs.
+
+mod job;
+
+pub(crate) use job::CiJob;
 
 /// The endpoint that issues ID tokens to a GitHub Actions job. Only available with the permission `id-token: write`.
 #[derive(Clone)]

@@ -33,7 +33,7 @@ export class Pipeline {
     await writeFile(join(folder, "release.yaml"), "image: api:1.4.2\n");
     await writeFile(join(folder, "deploy.sh"), '#!/bin/sh\necho "ran $COUNTERSIGN_REQUEST_NUMBER" >> ran\n', { mode: 0o755 });
     const path = `${dirname(command)}${delimiter}${process.env.PATH}`;
-    return new Pipeline(folder, { ...process.env, PATH: path, HOME: folder, COUNTERSIGN_URL: server.url, COUNTERSIGN_TOKEN: token });
+    return new Pipeline(folder, { ...process.env, GITHUB_ACTIONS: "", GITLAB_CI: "", PATH: path, HOME: folder, COUNTERSIGN_URL: server.url, COUNTERSIGN_TOKEN: token });
   }
 
   /** Starts a Bash script. */

@@ -132,7 +132,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/settings/webhooks/new?preset=teams",
       "/settings/slack?transport=http",
       ...(await createWebhookPaths(page)),
-      await createServiceAccountPath(page),
+      ...(await createServiceAccountPaths(page)),
       "/settings/service-accounts/ids",
     ];
   },
@@ -157,14 +157,15 @@ async function createWebhookPaths(page: Page): Promise<string[]> {
   return ["", "?state=dead", `/deliveries/${delivery}`].map((rest) => `/settings/webhooks/${id}${rest}`);
 }
 
-/** Creates a service account with a token and a trusted pipeline, and returns its path. */
-async function createServiceAccountPath(page: Page): Promise<string> {
+/** Creates a service account with a token and a trusted pipeline, and returns its path and that of its recipe. */
+async function createServiceAccountPaths(page: Page): Promise<string[]> {
   const data = { name: `Deployments ${Date.now()}`, scopes: ["requests.open"] };
   const made = await page.request.post("/api/v1/service-accounts", { data });
   const id = made.ok() ? (await made.json()).id : UNKNOWN_ID;
   await page.request.post(`/api/v1/service-accounts/${id}/tokens`, { data: { name: "runner" } });
-  await page.request.post(`/api/v1/service-accounts/${id}/pipelines`, { data: { host: "github", repository: "acme/shop" } });
-  return `/settings/service-accounts/${id}`;
+  const trusted = await page.request.post(`/api/v1/service-accounts/${id}/pipelines`, { data: { host: "github", repository: "acme/shop" } });
+  const pipeline = trusted.ok() ? (await trusted.json()).id : UNKNOWN_ID;
+  return [`/settings/service-accounts/${id}`, `/settings/service-accounts/${id}/pipelines/${pipeline}`];
 }
 
 const signInAs = (page: Page, person: string) => signIn(page, { email: `${person}@northwind.example`, password: "northwind-demo" });

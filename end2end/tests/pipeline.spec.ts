@@ -125,24 +125,27 @@ const readYamlDocuments = async (file: string) => parseAllDocuments(await readIn
 /** Runs scripts in sequence, stopping at the first failure. */
 const chainJobs = (...scripts: string[]) => scripts.map((script) => `(${script}\n)`).join(" && ");
 
+/** script/try-pipelines tests the download, which needs HTTPS. */
+const withoutDownload = (script: string) => script.replace(/curl .*/, 'ln -sf "$COUNTERSIGN_COMMAND" countersign');
+
 /** Returns each recipe's name, its shell script, and the variables that its CI system would set. */
 async function loadRecipes(): Promise<[string, string, Record<string, string>][]> {
   const [github] = await readYamlDocuments("github-actions.yml");
   const [gitlab] = await readYamlDocuments("gitlab-ci.yml");
-  const [githubRetry] = await readYamlDocuments("github-actions-retry.yml");
-  const [gitlabRetry] = await readYamlDocuments("gitlab-ci-retry.yml");
+  const [oldGithub] = await readYamlDocuments("../../end2end/support/recipes-0.4.0/github-actions.yml");
+  const [oldGitlab] = await readYamlDocuments("../../end2end/support/recipes-0.4.0/gitlab-ci.yml");
   const [tekton] = await readYamlDocuments("tekton.yaml");
   const [argocd] = await readYamlDocuments("argocd-presync.yaml");
   const jenkins = (await readIntegration("Jenkinsfile")).split("'''");
   const shell = new URL("../../docs/integrations/deploy-gate.sh", import.meta.url).pathname;
   return [
     ["any shell", `bash ${shell} api production 'Fix checkout' release.yaml -- ./deploy.sh`, {}],
-    ["GitHub Actions", chainJobs(github.jobs.approval.steps[1].run, github.jobs.deploy.steps[1].run), { REASON: "Fix checkout", KEY: "github-1-1" }],
-    ["GitLab CI", chainJobs(gitlab.approval.script.join("\n"), gitlab.deploy.script.join("\n")), { CI_COMMIT_TITLE: "Fix checkout", CI_PIPELINE_URL: "https://ci.example/1", KEY: "gitlab-1" }],
-    ["GitHub Actions, retried", githubRetry.jobs.deploy.steps[1].run, { REASON: "Fix checkout", KEY: "github-2" }],
-    ["GitLab CI, retried", gitlabRetry.deploy.script.join("\n"), { CI_PIPELINE_URL: "https://ci.example/2", KEY: "gitlab-2" }],
+    ["GitHub Actions", withoutDownload(github.jobs.deploy.steps[2].run), { GITHUB_ACTIONS: "true", GITHUB_REPOSITORY: "acme/api", GITHUB_RUN_ID: "1", GITHUB_SHA: "abc123" }],
+    ["GitLab CI", withoutDownload(gitlab.deploy.script.join("\n")), { GITLAB_CI: "true", CI_PROJECT_ID: "1", CI_PIPELINE_ID: "1", CI_COMMIT_SHA: "abc123" }],
+    ["GitHub Actions, 0.4.0", chainJobs(oldGithub.jobs.approval.steps[1].run, oldGithub.jobs.deploy.steps[1].run), { REASON: "Fix checkout", KEY: "github-1-1" }],
+    ["GitLab CI, 0.4.0", chainJobs(oldGitlab.approval.script.join("\n"), oldGitlab.deploy.script.join("\n")), { CI_PIPELINE_URL: "https://ci.example/1", KEY: "gitlab-1" }],
     ["Tekton", tekton.spec.steps[0].script, { PROJECT: "api", ENVIRONMENT: "production", REASON: "Fix checkout", STARTED_BY: "", KEY: "tekton-1" }],
-    ["Jenkins", chainJobs(jenkins[1]!, jenkins[3]!), { GIT_COMMIT: "abc123", JOB_URL: "https://ci.example/api", KEY: "jenkins-api-abc123-1" }],
+    ["Jenkins", withoutDownload(jenkins[1]!), { JENKINS_URL: "https://ci.example", JOB_NAME: "api", GIT_COMMIT: "abc123" }],
     ["Argo CD", argocd.spec.template.spec.containers[0].args[0], { JOB: "5f0c9a1e" }],
   ];
 }
@@ -161,9 +164,6 @@ test("every CI recipe deploys an approved request once", async ({ pipeline, ana,
 });
 
 test("every CI recipe keeps its request when its job is killed and retried", async ({ pipeline, rest }) => {
-  for (const file of ["github-actions.yml", "github-actions-retry.yml", "gitlab-ci.yml", "gitlab-ci-retry.yml", "Jenkinsfile"]) {
-    expect(await readIntegration(file), "what changes with each attempt").not.toMatch(/run_attempt|CI_JOB_ID|BUILD_/);
-  }
   for (const [name, script, env] of await loadRecipes()) {
     const paths: string[] = [];
     for (const _attempt of [1, 2]) {
@@ -176,6 +176,22 @@ test("every CI recipe keeps its request when its job is killed and retried", asy
     expect(paths[1], name).toBe(paths[0]);
     expect((await rest.get(`/requests/${paths[0]!.split("/").pop()}`)).state, name).toBe("pending");
   }
+});
+
+test("--ci waits while another run deploys to the environment", async ({ pipeline, ana }) => {
+  const deploy = async (commit: string, command: string) => {
+    const flags = "--ci --action release.deploy --project api --environment production";
+    const running = pipeline.start(`exec countersign run ${flags} -- ${command}`, { JENKINS_URL: "https://ci.example", JOB_NAME: "api", GIT_COMMIT: commit });
+    await decide(ana, await waitForRequestPath(running), "approve", "Go.");
+    return running;
+  };
+  const older = await deploy("abc1", "sleep 600");
+  await expect.poll(older.output).toContain("claimed");
+  const newer = await deploy("abc2", "./deploy.sh");
+  await expect.poll(newer.output).toContain("#2 is still running here");
+  expect(await pipeline.readRunLog()).toBe("");
+  older.signal("SIGTERM");
+  await expectExit(newer, 0, "succeeded");
 });
 
 test("--ask-again opens one new request after one that ran, and none after one that was stopped", async ({ pipeline, ana, rest }) => {

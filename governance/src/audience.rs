@@ -73,7 +73,9 @@ pub fn audience(
     let after = &outcome.request;
     let should_notify = |id: &MemberId| !acting.contains(id) && roster.active(*id).is_some();
     let reviewers = after.reviews.iter().flat_map(|review| [review.by, review.attribution().of]);
-    let involved: BTreeSet<MemberId> = reviewers.chain([after.requester]).filter(should_notify).collect();
+    let co_requester = roster.co_requester(after.id).filter(|id| before.is_some() && after.is_readable_by(*id, roster));
+    let involved: BTreeSet<MemberId> =
+        reviewers.chain([after.requester]).chain(co_requester).filter(should_notify).collect();
     let again = outcome.events().iter().position(|event| renotifies_approvers(&event.happening));
     let is_unchanged = |before: &Request| {
         before.state.name() == after.state.name() && before.reviews == after.reviews && before.matched == after.matched

@@ -1,6 +1,7 @@
 //! The roster: an organization's members, teams, org roles and permissions (docs/rules.md, section 11).
 
 mod accounts;
+mod co_requesters;
 mod delegation;
 mod duplicates;
 mod grants;
@@ -93,6 +94,7 @@ struct RosterData {
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
     /// Maps each member who is the same person as another member to the one who counts in their place.
     duplicates: BTreeMap<MemberId, MemberId>,
+    co_requesters: BTreeMap<crate::ids::RequestId, MemberId>,
     access: Shared<AccessByResource>,
     has_restrictions: bool,
     caches: RosterCaches,

@@ -2,10 +2,14 @@
 //! trusts, and who started them. The ID token itself is verified elsewhere.
 
 mod claims;
+mod job;
 mod origin;
+mod trust_body;
 
 pub use claims::{JobClaims, NameKind, NamedId};
+pub use job::{MAX_CLAIM_DELAY, MERGE_QUEUE_BOT, VerifiedJob};
 pub use origin::{Origin, RunClaims};
+pub use trust_body::PipelineTrustBody;
 
 use crate::fields::{FieldErrors, required_line};
 use crate::glob::matches_glob;
@@ -36,26 +40,19 @@ pub struct TrustedPipeline {
     pub allow_outside_events: Option<bool>,
 }
 
-/// The body of `POST /service-accounts/{id}/pipelines`. In each pattern, `*` matches any text.
+/// The fields of a [`PipelineTrustBody`] that select the jobs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = TrustedPipelineBody))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewPipelineBody {
     pub host: CodeHost,
-    /// The issuer of the ID tokens, for a self-hosted server: `https://gitlab.example.com`, or
-    /// `https://github.example.com/_services/token`. Defaults to the issuer of github.com or gitlab.com.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
-    /// The repository with its owner, such as `acme/shop` or `acme/*`.
     pub repository: String,
-    /// The branch, such as `main` or `release/*`. For a tag, use `refs/tags/` and its name. Omit to match any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<String>,
-    /// The deployment environment's name in GitHub or GitLab. Omit to match jobs with any environment or none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// GitHub only. Whether to trust jobs triggered by events that outsiders can cause, such as `workflow_run` and
-    /// `issue_comment`. Those jobs run on the default branch. Defaults to true, but false is safer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_outside_events: Option<bool>,
 }

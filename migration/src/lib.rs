@@ -77,6 +77,7 @@ mod m0058_gate_records;
 mod m0059_access;
 mod m0060_webhook_targets;
 mod m0061_releases;
+mod m0062_job_starters;
 mod postgres_options;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
@@ -149,6 +150,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0059_access::Migration),
             Box::new(m0060_webhook_targets::Migration),
             Box::new(m0061_releases::Migration),
+            Box::new(m0062_job_starters::Migration),
         ]
     }
 }

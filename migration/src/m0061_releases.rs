@@ -1,11 +1,12 @@
 //! A release keeps its source, its comparison with the last deployment, and the newer release that has overtaken it.
 
-use crate::build::{drop_all, index, table};
+use crate::build::{drop_all, table};
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::*;
 
 /// Partial indexes, so that only the few rows that they concern pay for them.
-const INDEXES: [(&str, &str); 4] = [
+const INDEXES: [(&str, &str); 5] = [
+    ("requests_run", "requests (run) WHERE run IS NOT NULL"),
     ("requests_overtaken", "requests (overtaken_by_id) WHERE overtaken_by_id IS NOT NULL"),
     ("requests_rejected", "requests (digest, number) WHERE state = 'rejected'"),
     ("change_summaries_base", "change_summaries (base_id) WHERE base_id IS NOT NULL"),
@@ -45,11 +46,12 @@ const BACKFILL: [&str; 7] = [
 #[derive(DeriveMigrationName)]
 pub struct Migration;
 
-fn columns() -> [(&'static str, ColumnDef); 7] {
+fn columns() -> [(&'static str, ColumnDef); 8] {
     [
         ("requests", uuid_null("overtaken_by_id")),
         ("requests", big_integer_null("overtaken_by_number")),
-        ("pipeline_sessions", text_null("origin")),
+        ("requests", text_null("run")),
+        ("pipeline_sessions", text_null("job")),
         ("change_summaries", boolean("is_release").default(false).to_owned()),
         ("change_summaries", uuid_null("base_id")),
         ("change_summaries", timestamp_with_time_zone_null("compare_at")),
@@ -63,9 +65,8 @@ impl MigrationTrait for Migration {
         for (table, column) in columns() {
             manager.alter_table(Table::alter().table(table).add_column(column).to_owned()).await?;
         }
-        let origin = vec![uuid("request_id").primary_key().to_owned(), text_null("run"), text("origin")];
+        let origin = vec![uuid("request_id").primary_key().to_owned(), text("origin")];
         table(manager, "request_origins", origin, &[("request_id", "requests", ForeignKeyAction::Restrict)]).await?;
-        index(manager, "request_origins", &["run"]).await?;
         let database = manager.get_connection();
         for (name, definition) in INDEXES {
             database.execute_unprepared(&format!("CREATE INDEX {name} ON {definition}")).await?;

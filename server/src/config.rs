@@ -191,6 +191,9 @@ pub struct Config {
     #[arg(long, env = "LEPTOS_SITE_ROOT", global = true)]
     #[arg(help = t!(help.site_root))]
     pub site_root: Option<PathBuf>,
+    #[arg(long, env = "COUNTERSIGN_DOWNLOADS", global = true, value_name = "FOLDER")]
+    #[arg(help = t!(help.downloads))]
+    pub downloads: Option<PathBuf>,
     /// Email settings.
     #[command(flatten)]
     pub mail: MailConfig,

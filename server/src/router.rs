@@ -22,8 +22,8 @@ use crate::config::Config;
 use crate::security_log::{self, SecurityLog};
 use crate::state::AppState;
 use crate::web::{
-    account, base_path, files, forms, headers, health, live, manual, outage, pages, payload, shortcuts, single_sign_on,
-    theme,
+    account, base_path, downloads, files, forms, headers, health, live, manual, outage, pages, payload, shortcuts,
+    single_sign_on, theme,
 };
 use crate::{admission, auth, body, metrics, rest, scim, sessions, slack};
 
@@ -52,6 +52,7 @@ pub fn router(state: AppState) -> Router {
         .leptos_routes_with_handler(site, get(pages::serve_page))
         .route_layer(from_fn(outage::fail_fast))
         // The routes below need no session.
+        .route("/download/{name}", get(downloads::serve))
         .route("/healthz", get(health::liveness))
         .route("/readyz", get(health::readiness))
         .route(&admission::route(), post(admission::review))

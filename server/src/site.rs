@@ -81,7 +81,7 @@ pub fn startup_warning(config: &Config) -> Option<String> {
     }
 }
 
-fn find_next_to_executable(name: &str) -> Option<PathBuf> {
+pub(crate) fn find_next_to_executable(name: &str) -> Option<PathBuf> {
     let path = std::env::current_exe().ok()?.parent()?.join(name);
     path.exists().then_some(path)
 }

@@ -37,6 +37,8 @@ pub struct AppState {
     /// The demo accounts that the login page offers. Empty outside demo mode.
     #[from_ref(skip)]
     pub demo: Arc<DemoLogins>,
+    #[from_ref(skip)]
+    pub(crate) downloads: app::recipes::DownloadFolder,
 }
 
 impl AppState {
@@ -49,6 +51,7 @@ impl AppState {
         let slack = SlackClient::new(&config, system.egress());
         let system = system.with_slack(Arc::new(slack.clone()));
         Self {
+            downloads: crate::web::downloads::folder(&config),
             slack: SlackApp::new(slack),
             options: site::leptos_options(&config),
             config: Arc::new(config),

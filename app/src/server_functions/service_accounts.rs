@@ -1,7 +1,7 @@
 //! Server functions for service accounts, their API tokens and their trusted pipelines.
 
 use governance::ids::MemberId;
-use governance::pipelines::NewPipelineBody;
+use governance::pipelines::{NewPipelineBody, PipelineTrustBody};
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
 use governance::{CodeHost, names};
 use leptos::prelude::*;
@@ -71,20 +71,24 @@ pub async fn trust_pipeline(
     #[server(default)]
     #[server(rename = "allowOutsideEvents")]
     allow_outside_events: bool,
+    #[server(default)]
+    #[server(rename = "allowMergeQueue")]
+    allow_merge_queue: bool,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let body = NewPipelineBody {
+    let mut body = PipelineTrustBody::from(NewPipelineBody {
         host,
         issuer: Some(issuer),
         repository,
         branch: Some(branch),
         environment: Some(environment),
         allow_outside_events: Some(allow_outside_events),
-    };
+    });
+    body.allow_merge_queue = allow_merge_queue;
     let key = Idempotency::for_form(&once, &format!("pipelines of service account {id}"), &body)?;
-    let token = service_accounts::trust_pipeline(&system()?, &caller().await?, id, body, key.as_ref()).await?;
+    let token = service_accounts::add_trust(&system()?, &caller().await?, id, body, key.as_ref()).await?;
     form::redirect_with_notice(
-        &service_account_url(id),
+        &format!("{}/pipelines/{}", service_account_url(id), token.id),
         &t!(service_accounts.trusted, account = token.owner.name, pipeline = token.name),
     );
     Ok(())

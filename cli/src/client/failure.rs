@@ -3,6 +3,7 @@
 use super::Flags;
 use crate::exit;
 use crate::output::{BOLD, DIM, RED};
+use governance::ids::RequestId;
 use governance::impact::{Impact, PolicyImpact};
 use governance::wire::requests::RequestRef;
 use governance::{Digest, FieldError, Violation};
@@ -45,6 +46,9 @@ pub struct ProblemDetails {
     /// The newer request, if approving an older one needs confirmation.
     #[serde(default)]
     pub superseded_by: Option<RequestRef>,
+    /// The request that the idempotency key has opened with another body.
+    #[serde(default)]
+    pub key_used_for: Option<RequestId>,
     /// The policies that the change would make impossible to satisfy. Set if the user can confirm the change anyway.
     #[serde(default)]
     pub impact: Option<Impact>,
@@ -149,7 +153,11 @@ impl ProblemDetails {
         if let Some(confirm) = &self.confirm {
             writeln!(err, "  {DIM}{}{DIM:#}", t!(connection.confirm_hint, digest = confirm))?;
         }
-        if self.violations.iter().any(|violation| violation.code == "unknown-trigger") {
+        if self
+            .violations
+            .iter()
+            .any(|violation| violation.code == "unknown-trigger" && violation.message.contains("triggeredBy"))
+        {
             writeln!(err, "  {DIM}{}{DIM:#}", t!(connection.triggered_by_hint))?;
         }
         if self.code() == "unauthenticated" {

@@ -6,7 +6,7 @@ use crate::credentials::{Credentials, ServerCredentials};
 use std::path::PathBuf;
 
 /// The server's URL and CA file, without a credential.
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(next_help_heading = t!(help.server_heading))]
 pub struct ConnectionArgs {
     #[arg(help = t!(help.server_url))]
@@ -18,7 +18,7 @@ pub struct ConnectionArgs {
 }
 
 /// The connection arguments, plus the arguments that select a credential.
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(next_help_heading = t!(help.server_heading))]
 pub struct ServerArgs {
     #[command(flatten)]

@@ -38,7 +38,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 /// Prints the command and files that the approval is bound to. Prints nothing if the server is too old or the token
 /// can't read payloads.
 fn print_bound_inputs(client: &Client, request: &RequestView, out: &mut dyn io::Write) -> io::Result<()> {
-    let bound: BoundInputs = client.get(&format!("/requests/{}/bound", request.id), &[]).unwrap_or_default();
+    let bound: BoundInputs =
+        client.get(&format!("/requests/{}/bound", request.id), &[("hideSecrets", "true")]).unwrap_or_default();
     if !bound.command.is_empty() {
         writeln!(out, "  {}", t!(requests.bound_command, command = sanitize(&bound.command_line())))?;
     }

@@ -7,16 +7,17 @@ mod payload;
 pub use inputs::{RecheckResult, RequestInputs};
 pub use payload::PayloadInput;
 
-use crate::ci;
+use crate::ci::{self, CiJob};
 use crate::client::{CliFailure, Client};
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
+use governance::options::NEXT_WINDOW;
 use governance::payload::BoundInputs;
 use governance::wire::requests::{NewRequestBody, TargetBody};
 use governance::{Action, Executor};
 use std::ffi::OsStr;
 use std::time::Duration;
 
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(next_help_heading = t!(help.new_request_heading))]
 pub struct RequestArgs {
     #[arg(help = t!(help.new_request_action))]
@@ -70,9 +71,26 @@ pub struct RequestArgs {
     #[arg(help = t!(help.new_request_triggered_by))]
     #[arg(long, env = "COUNTERSIGN_TRIGGERED_BY", value_name = "WHO")]
     triggered_by: Option<String>,
+    #[arg(skip)]
+    merge_queue_author: Option<String>,
 }
 
 impl RequestArgs {
+    /// Takes from the job what no flag gives.
+    pub(crate) fn complete_from(&mut self, job: &CiJob) {
+        if !self.has_idempotency_key() {
+            let [project, environment, cluster] =
+                [&self.project, &self.environment, &self.cluster].map(|name| name.as_deref().unwrap_or_default());
+            self.idempotency_key = Some(job.key(&[self.action.key(), project, environment, cluster]));
+        }
+        if self.reason.is_empty() {
+            self.reason = job.reason();
+        }
+        self.artifact.get_or_insert_with(|| job.commit.clone());
+        self.not_before.get_or_insert_with(|| NEXT_WINDOW.to_owned());
+        self.merge_queue_author = job.merge_queue_author();
+    }
+
     /// Returns whether the caller or Countersign runs the action after approval.
     pub fn executor(&self) -> Executor {
         self.action.executor()
@@ -97,6 +115,9 @@ impl RequestArgs {
     pub fn body(&self, inputs: &RequestInputs, client: &Client) -> NewRequestBody {
         let explicit_trigger =
             self.triggered_by.as_deref().map(str::trim).filter(|who| !who.is_empty()).map(str::to_owned);
+        let author = self.merge_queue_author.clone();
+        // An ID token names its starter, and its exchange names who ran the job again.
+        let starter = if client.has_token() { ci::rerun_by().or(author).or_else(ci::started_by) } else { author };
         NewRequestBody {
             action: self.action.key().to_owned(),
             target: TargetBody {
@@ -112,7 +133,7 @@ impl RequestArgs {
             not_after: self.not_after.clone(),
             artifact: self.artifact.clone(),
             ticket: self.ticket.clone(),
-            triggered_by: explicit_trigger.or_else(|| ci::started_by().filter(|_| client.has_token())),
+            triggered_by: explicit_trigger.or(starter),
         }
     }
 

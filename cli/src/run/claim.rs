@@ -89,7 +89,7 @@ impl RunContext<'_> {
         if let CliFailure::Refused(problem) = failure
             && problem.violations.iter().any(Violation::is_newer_released)
         {
-            self.progress.log(t!(run.allow_older_hint));
+            self.progress.log(self.args.hint(t!(run.allow_older_hint), t!(run.ci_allow_older_hint)));
         }
         for file in changed {
             self.progress.log(&t!(run.payload_changed_hint, file));

@@ -10,14 +10,17 @@ mod interrupts;
 mod on_interrupt;
 mod open;
 mod report;
+mod step_summary;
+mod turn;
 mod wait;
 
+use crate::ci::CiJob;
 use crate::client::{CliFailure, Client, Flags, Retrier, ServerArgs};
 use crate::output::{OutputFormat, YELLOW, sanitize, write_json};
 use crate::progress::ProgressWriter;
 use crate::request_args::{RequestArgs, RequestInputs};
 use crate::{Streams, exit, value_or_status};
-use clap::ValueEnum;
+use clap::{ArgGroup, ValueEnum};
 use governance::wire::executors::ExecutorRef;
 use governance::wire::requests::RequestWithContext;
 use governance::{Executor, Violation};
@@ -27,12 +30,16 @@ use std::io;
 use std::time::Duration;
 
 /// The arguments of `run`.
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(after_help = t!(help.run_notes))]
+#[command(group(ArgGroup::new("key").args(["idempotency_key", "ci"]).multiple(true)))]
 pub struct Args {
     #[arg(help = t!(help.run_command))]
     #[arg(last = true, required_unless_present_any = ["no_wait", "wait_only"], value_name = "COMMAND")]
     command: Vec<OsString>,
+    #[arg(help = t!(help.run_ci))]
+    #[arg(long, num_args = 0..=1, default_missing_value = "", value_name = "LEG")]
+    ci: Option<String>,
     #[arg(help = t!(help.run_bind_command))]
     #[arg(long, requires = "command")]
     bind_command: bool,
@@ -40,10 +47,10 @@ pub struct Args {
     #[arg(long)]
     no_wait: bool,
     #[arg(help = t!(help.run_wait_only))]
-    #[arg(long, conflicts_with = "no_wait", requires = "idempotency_key")]
+    #[arg(long, conflicts_with = "no_wait", requires = "key")]
     wait_only: bool,
     #[arg(help = t!(help.run_ask_again))]
-    #[arg(long, requires = "idempotency_key")]
+    #[arg(long, requires = "key")]
     ask_again: bool,
     #[arg(help = t!(help.run_timeout))]
     #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
@@ -64,6 +71,24 @@ pub struct Args {
     request: RequestArgs,
     #[command(flatten)]
     server: ServerArgs,
+}
+
+impl Args {
+    /// Applies `--ci`, if it's given. Other flags win.
+    fn completed(&self) -> Result<Self, CliFailure> {
+        let mut args = self.clone();
+        if let Some(leg) = &self.ci {
+            args.request.complete_from(&CiJob::from_env(leg)?);
+            args.ask_again = true;
+            args.on_interrupt.get_or_insert(OnInterrupt::Leave);
+        }
+        Ok(args)
+    }
+
+    /// Chooses between two hints. Someone who re-runs a job can't change its flags.
+    const fn hint(&self, usual: &'static str, for_ci: &'static str) -> &'static str {
+        if self.ci.is_some() { for_ci } else { usual }
+    }
 }
 
 /// Whether to cancel the request or leave it open when a signal interrupts the wait.
@@ -90,6 +115,10 @@ struct RunContext<'a> {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
+    let args = &match value_or_status(args.completed(), streams)? {
+        Ok(args) => args,
+        Err(status) => return Ok(status),
+    };
     let ready = validate_action(args).and_then(|()| Ok((Client::new(&args.server)?, read_inputs(args)?)));
     let (client, inputs) = match value_or_status(ready, streams)? {
         Ok(ready) => ready,
@@ -120,6 +149,9 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let status = run.run_steps().unwrap_or_else(|status| status);
     let request = run.request.take();
     drop(run);
+    if args.ci.is_some() {
+        step_summary::append(request.as_deref(), status);
+    }
     if let (OutputFormat::Json, Some(request)) = (args.output, request) {
         // Keep COMMAND's exit status even if stdout was closed.
         let _ = write_json(streams.out, &request);
@@ -166,6 +198,7 @@ impl RunContext<'_> {
         }
         loop {
             self.wait()?;
+            self.wait_for_turn()?;
             if let Some(claim) = self.claim()? {
                 let result = self.execute();
                 self.report(claim, &result);

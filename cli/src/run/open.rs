@@ -4,31 +4,37 @@ use super::RunContext;
 use super::interrupts::WaitResult;
 use crate::client::CliFailure;
 use crate::exit;
-use crate::output::{BOLD, YELLOW, sanitize};
-use crate::progress::{change_lines, start_notice, superseded_notice, token_not_covered_notice, whole_payload_note};
+use crate::output::{BOLD, RED, YELLOW, sanitize};
+use crate::progress::{
+    ProgressChange, change_lines, changes_between, start_notice, superseded_notice, token_not_covered_notice,
+    whole_payload_note,
+};
 use governance::StateName;
+use governance::ids::RequestId;
 use governance::request::ACCESS_MEDIA_TYPE;
-use governance::wire::requests::{RequestView, RequestWithContext};
+use governance::wire::requests::{NewRequestBody, RequestView, RequestWithContext};
 
 impl RunContext<'_> {
     /// Opens the request, or finds the one with the same idempotency key, and prints its URL.
     ///
     /// A lost connection is safe: a retry with the same key returns the request that was already opened.
     pub(super) fn open(&mut self) -> Result<(), u8> {
-        let mut request = self.find_or_open(self.key.clone())?;
+        let mut request = self.find_or_open(self.key.clone(), None)?;
+        // Naming the first request keeps its starter from approving a colleague's re-run.
+        let first = self.args.ci.is_some().then_some(request.id);
         // Each key follows from the request before, so a later run comes to the same one.
         let mut previous = None;
         while self.args.ask_again && can_ask_again(&request) && previous.replace(request.number) < Some(request.number)
         {
-            request = self.find_or_open(format!("{}#{}", self.key, request.number))?;
+            request = self.find_or_open(format!("{}#{}", self.key, request.number), first)?;
         }
         self.handle_opened(request);
         Ok(())
     }
 
-    fn find_or_open(&mut self, key: String) -> Result<RequestWithContext, u8> {
+    fn find_or_open(&mut self, key: String, resubmission_of: Option<RequestId>) -> Result<RequestWithContext, u8> {
         let (client, retrier) = self.retrying_client();
-        let body = self.args.request.body(&self.inputs, &client);
+        let body = NewRequestBody { resubmission_of, ..self.args.request.body(&self.inputs, &client) };
         let task =
             self.interrupts.spawn(move || client.post_idempotent::<RequestWithContext>("/requests", &key, &body));
         let progress = &mut self.progress;
@@ -38,6 +44,11 @@ impl RunContext<'_> {
         match event {
             WaitResult::Done(Ok(request)) => Ok(request),
             WaitResult::Done(Err(failure)) => {
+                if let CliFailure::Refused(problem) = &failure
+                    && let (Some(id), Some(_)) = (problem.key_used_for, &self.args.ci)
+                {
+                    return self.load_earlier_attempt(id);
+                }
                 let status = self.print_failure(&failure);
                 if matches!(&failure, CliFailure::Refused(problem) if problem.detail.contains("Idempotency-Key")) {
                     self.progress.log(t!(run.differs_from_first_run));
@@ -54,6 +65,18 @@ impl RunContext<'_> {
             }
             WaitResult::TimedOut => Err(exit::UNREACHABLE),
         }
+    }
+
+    /// Loads the request of an attempt with other inputs, such as a payload that was built again. It can't be continued,
+    /// so only one that has ended is returned.
+    fn load_earlier_attempt(&mut self, id: RequestId) -> Result<RequestWithContext, u8> {
+        let found = self.retrying_client().0.get::<RequestWithContext>(&format!("/requests/{id}"), &[]);
+        let earlier = found.map_err(|failure| self.print_failure(&failure))?;
+        if earlier.state.is_final() {
+            return Ok(earlier);
+        }
+        self.progress.log(&t!(run.ci_inputs_differ, RED, number = earlier.number, url = earlier.url));
+        Err(exit::REFUSED)
     }
 
     fn handle_opened(&mut self, request: RequestWithContext) {
@@ -80,6 +103,13 @@ impl RunContext<'_> {
             self.progress.log(&format!("{YELLOW}{notice}{YELLOW:#}"));
         }
         superseded_notice(&request).iter().for_each(|notice| self.progress.log(notice));
+        // A re-run names the reviews that came while no job was waiting.
+        let unreviewed = RequestView { reviews: Vec::new(), ..request.view.clone() };
+        for change in changes_between(&unreviewed, &request) {
+            if let ProgressChange::Message(message) = change {
+                self.progress.log(&message);
+            }
+        }
         self.request = Some(request);
     }
 }

@@ -30,7 +30,7 @@ impl RunContext<'_> {
             }
             if let Some(newer) = request.context.overtaken_by.as_ref().filter(|_| !self.args.allow_older) {
                 self.progress.log(&t!(run.overtaken, RED, number = request.number, newer = newer.number));
-                self.progress.log(t!(run.overtaken_hint));
+                self.progress.log(self.args.hint(t!(run.overtaken_hint), t!(run.ci_overtaken_hint)));
                 return Err(exit::REFUSED);
             }
             let timed_out_after = self.args.timeout.filter(|timeout| started_at.elapsed() >= *timeout);
@@ -81,7 +81,7 @@ impl RunContext<'_> {
 
     pub(super) fn say_how_to_resume(&mut self) {
         match self.args.request.has_idempotency_key() {
-            true => self.progress.log(t!(run.retry_hint)),
+            true => self.progress.log(self.args.hint(t!(run.retry_hint), t!(run.ci_retry_hint))),
             false => self.progress.log(&t!(run.resume_hint, key = sanitize(&self.key))),
         }
     }
@@ -138,12 +138,12 @@ impl RunContext<'_> {
         }
         self.progress.log(&format!("{RED}{message}{RED:#}"));
         if self.args.request.has_idempotency_key() && is_stopped(request) {
-            self.progress.log(t!(run.stopped_hint));
+            self.progress.log(self.args.hint(t!(run.stopped_hint), t!(run.ci_stopped_hint)));
         }
         match exit_status_for(request.state) {
             // Someone else has already claimed the request, so COMMAND must not run again.
             exit::SUCCESS => {
-                self.progress.log(t!(run.runs_only_once));
+                self.progress.log(self.args.hint(t!(run.runs_only_once), t!(run.ci_runs_only_once)));
                 Err(exit::REFUSED)
             }
             status => Err(status),

@@ -36,7 +36,16 @@ impl Sandbox {
         command.args(["--default-signal", env!("CARGO_BIN_EXE_countersign")]);
         command.current_dir(self.0.path()).env("HOME", self.0.path()).env("COUNTERSIGN_URL", stub.url());
         // Remove variables that the tests would inherit when they run in CI.
-        let ci_vars = ["ACTIONS_ID_TOKEN_REQUEST_URL", "ACTIONS_ID_TOKEN_REQUEST_TOKEN", "GITHUB_ACTIONS", "GITLAB_CI"];
+        let ci_vars = [
+            "ACTIONS_ID_TOKEN_REQUEST_URL",
+            "ACTIONS_ID_TOKEN_REQUEST_TOKEN",
+            "GITHUB_ACTIONS",
+            "GITLAB_CI",
+            "GITHUB_EVENT_PATH",
+            "GITHUB_STEP_SUMMARY",
+            "JENKINS_URL",
+            "JENKINS_HOME",
+        ];
         let countersign_vars = ["TOKEN", "ID_TOKEN", "ORGANIZATION", "SERVICE_ACCOUNT", "TRIGGERED_BY", "CA_FILE"];
         let countersign_vars = countersign_vars.map(|name| format!("COUNTERSIGN_{name}"));
         for name in ci_vars.into_iter().chain(["XDG_CONFIG_HOME"]).chain(countersign_vars.iter().map(String::as_str)) {

@@ -67,7 +67,8 @@ fn describe_unmet_requirement(request: &Request, approval: Approval, roster: &Ro
         t!(notifications.missing_your_approval).to_owned()
     };
     let verdicts = request.verdicts(roster);
-    let counts = |policy: &Policy| approval.eligibility(policy, request.requesters(), roster).is_eligible();
+    let counts =
+        |policy: &Policy| approval.eligibility(policy, request.barred_requesters(roster), roster).is_eligible();
     let open = request.enforced().map(|matched| &matched.policy).zip(&verdicts).filter(|(policy, _)| counts(policy));
     let needs = open.flat_map(|(policy, verdict)| verdict.missing.iter().map(move |missing| (policy, *missing)));
     let candidates = needs.filter_map(|(policy, missing)| Some((requirement_rank(missing, person)?, policy, missing)));

@@ -31,7 +31,7 @@ impl ApprovalBasis {
             return Self::BreakGlass;
         }
         let counted = request.enforced().flat_map(|matched| counted_approvals(&matched.policy, request, roster));
-        Self::from_approvals(counted, roster.counted_requesters(request.requesters()))
+        Self::from_approvals(counted, roster.counted_requesters(request.barred_requesters(roster)))
     }
 
     pub(crate) fn from_approvals(counted: impl Iterator<Item = Approval>, requesters: Requesters) -> Self {

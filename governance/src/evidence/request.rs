@@ -24,6 +24,8 @@ pub(crate) struct Opening {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub other_actions: Vec<Action>,
     pub requester: MemberId,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub co_requester: Option<MemberId>,
     pub target: String,
     pub projects: Vec<Ref>,
     pub environments: BTreeSet<String>,
@@ -58,13 +60,7 @@ impl Evidence {
             EventKind::RequestOpened => {
                 let scope = scope().filter(|_| request.needs_grant() && request.session.is_none());
                 let origin = outcome.origin().cloned().map(Box::new);
-                Self {
-                    request: Some(Opening::new(request, &facts.directory)),
-                    origin,
-                    digest,
-                    scope,
-                    ..Self::default()
-                }
+                Self { request: Some(Opening::new(request, facts)), origin, digest, scope, ..Self::default() }
             }
             EventKind::RequestApproved | EventKind::RequestClaimed | EventKind::RequestReevaluated => {
                 let quorums =
@@ -81,7 +77,7 @@ impl Evidence {
 }
 
 impl Opening {
-    fn new(request: &Request, directory: &Directory) -> Self {
+    fn new(request: &Request, Facts { directory, roster, .. }: &Facts) -> Self {
         let (mut projects, mut clusters) = (Vec::new(), Vec::new());
         for place in request.places(directory) {
             match place {
@@ -95,6 +91,7 @@ impl Opening {
             action: request.action,
             other_actions: request.actions().split_off(1),
             requester: request.requester,
+            co_requester: roster.co_requester(request.id),
             target: request.logged_target(),
             projects,
             environments: environment_names(request, directory),

@@ -52,7 +52,7 @@ impl QuorumSnapshot {
         let role =
             |role: &OrgRole| (role.id, (role.name.clone(), role.permissions.contains(&Permission::RequestsReview)));
         let membership = |Member { id, active, teams, roles, .. }| Membership { id, active, teams, roles };
-        let people = approvers.iter().copied().chain(request.requesters().iter());
+        let people = approvers.iter().copied().chain(request.barred_requesters(roster).iter());
         let bindings = request.matched.iter().flat_map(|matched| &matched.bindings);
         Self {
             members: members().cloned().map(membership).collect(),
@@ -85,6 +85,7 @@ impl QuorumSnapshot {
         // Those who approved come last, and replace the entries that only carry a name.
         Roster::new(named.chain(self.members.clone()).map(member), teams, roles)
             .with_duplicates(self.duplicates.clone())
+            .with_co_requesters(today.co_requester(request.id).map(|member| (request.id, member)))
             .narrowed_to(self.insiders.clone())
     }
 
@@ -100,7 +101,7 @@ impl QuorumSnapshot {
 }
 
 pub(crate) fn counted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Approval> {
-    eligible_approvals(policy, request.approvals(), request.requesters(), &request.narrow(roster))
+    eligible_approvals(policy, request.approvals(), request.barred_requesters(roster), &request.narrow(roster))
 }
 
 /// An approval, with the names of the teams and roles by which it counted.

@@ -181,9 +181,9 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
         let scope = &request.access_scope();
         for matched in request.enforced() {
             let policy = &matched.policy;
-            was_approvable &= old.reasons_within(scope, policy, request.requesters()).is_empty();
+            was_approvable &= old.reasons_within(scope, policy, request.barred_requesters(after)).is_empty();
             let name = &policy.template.name;
-            let new_reasons = new.reasons_within(scope, policy, request.requesters());
+            let new_reasons = new.reasons_within(scope, policy, request.barred_requesters(after));
             reasons.extend(new_reasons.iter().map(|reason| format!("{name} {reason}")));
         }
         if was_approvable && !reasons.is_empty() {
@@ -209,7 +209,8 @@ pub fn reopened_requests(before: &Roster, after: &Roster, requests: &[Request]) 
         for (matched, verdict) in request.enforced().zip(request.verdicts(after)) {
             let Some(missing) = verdict.describe_missing(&matched.policy, &request.narrow(after)) else { continue };
             let policy = &matched.policy.template.name;
-            let reasons = blocked.reasons_within(&request.access_scope(), &matched.policy, request.requesters());
+            let reasons =
+                blocked.reasons_within(&request.access_scope(), &matched.policy, request.barred_requesters(after));
             needs.push(if !reasons.is_empty() {
                 t!(impact.would_need_in_vain, policy, missing)
             } else {

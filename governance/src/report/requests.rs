@@ -209,7 +209,9 @@ impl TrackedRequest {
         let opening = evidence.request.as_ref();
         self.requester = starter.or(entry.actor);
         self.open = Some(Box::new(OpenRequest {
-            requesters: Requesters::from(self.requester).and(entry.actor),
+            requesters: Requesters::from(self.requester)
+                .and(entry.actor)
+                .with_co_requester(opening.and_then(|opening| opening.co_requester)),
             actions: opening
                 .iter()
                 .flat_map(|opening| opening.other_actions.iter().copied().chain([opening.action]))

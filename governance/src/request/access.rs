@@ -157,7 +157,7 @@ impl Request {
     /// Whether this access is running, and the member can end it: its requester, an approver or a manager.
     pub fn can_end_access(&self, member: MemberId, facts: &Facts) -> bool {
         let roster = &self.narrow(&facts.roster);
-        let names = |policy| eligible(policy, self.requesters(), roster).any(|(one, _)| one.id == member);
+        let names = |policy| eligible(policy, self.barred_requesters(roster), roster).any(|(one, _)| one.id == member);
         let has_approved = || self.reviews.iter().any(|review| review.by == member);
         self.is_access()
             && matches!(self.state, State::Executing { .. })

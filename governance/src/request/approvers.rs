@@ -20,7 +20,12 @@ impl Request {
     fn open_stage_after(&self, count: usize, roster: &Roster) -> Option<u32> {
         let roster = &self.narrow(roster);
         let approvals = self.reviews[..count].iter().filter(|review| review.verdict == Verdict::Approve);
-        open_stage(&self.enforced_policies(), approvals.map(Review::attribution), self.requesters(), roster)
+        open_stage(
+            &self.enforced_policies(),
+            approvals.map(Review::attribution),
+            self.barred_requesters(roster),
+            roster,
+        )
     }
 
     /// Returns the enforced policies whose stage is open.
@@ -45,7 +50,7 @@ impl Request {
         let counts = |policy: &&Policy| {
             !policy.template.quorum.asks_for_nothing()
                 && policy.is_asked_in(Some(stage))
-                && approval.eligibility(policy, self.requesters(), roster).is_eligible()
+                && approval.eligibility(policy, self.barred_requesters(roster), roster).is_eligible()
         };
         if self.enforced_policies().iter().any(counts) { Ok(()) } else { Err(Refusal::NotYourTurn(stage)) }
     }
@@ -54,7 +59,7 @@ impl Request {
     /// Costs one call of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
     pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
         let roster = &self.narrow(roster);
-        let (policies, requester) = (self.asked_policies(roster), self.requesters());
+        let (policies, requester) = (self.asked_policies(roster), self.barred_requesters(roster));
         let approved: BTreeSet<Approval> = self.approvals().collect();
         let mut all = self.compute_cached(&policies, roster, possible_contributors);
         let delegated =
@@ -77,7 +82,11 @@ impl Request {
         work: fn(&[&Policy], &BTreeSet<Approval>, Requesters, &Roster) -> A,
     ) -> A {
         let roster = &self.narrow(roster);
-        let key = (self.requesters(), self.approvals().collect(), Vec::from_iter(policies.iter().copied().cloned()));
+        let key = (
+            self.barred_requesters(roster),
+            self.approvals().collect(),
+            Vec::from_iter(policies.iter().copied().cloned()),
+        );
         roster
             .caches()
             .recent
@@ -101,7 +110,7 @@ impl Request {
         ApprovalNeedCheck::new(approval, roster).is_needed_by(
             &self.enforced_policies(),
             &self.approvals().collect(),
-            self.requesters(),
+            self.barred_requesters(roster),
         )
     }
 
@@ -112,7 +121,7 @@ impl Request {
         let reviewer: Approval = reviewer.into();
         let mut bar = IneligibilityReason::NotNamed;
         for policy in self.reviewing_policies() {
-            match reviewer.eligibility(policy, self.requesters(), roster) {
+            match reviewer.eligibility(policy, self.barred_requesters(roster), roster) {
                 Eligibility::Eligible(_) => return Ok(()),
                 // "Is the requester" and "is inactive" are more informative reasons than "isn't named".
                 Eligibility::NotEligible(next) if bar == IneligibilityReason::NotNamed => bar = next,
@@ -138,7 +147,7 @@ impl Request {
     /// Returns the reasons why too few members can approve for a policy. Empty if enough can.
     pub(crate) fn obstacles_to(&self, policy: &Policy, roster: &Roster) -> Vec<String> {
         let roster = &self.narrow(roster);
-        let reasons = feasibility(policy, self.requesters(), roster).reasons;
+        let reasons = feasibility(policy, self.barred_requesters(roster), roster).reasons;
         let spent = self.spent_delegates(policy, &self.approvals().collect::<Vec<_>>(), roster);
         let describe = |Approval { of, by }| {
             t!(timing.stuck_by_delegate, delegate = roster.member_name(by), delegator = roster.member_name(of))
@@ -169,19 +178,21 @@ impl Request {
     /// them. Everyone reviews once.
     fn spent_delegates(&self, policy: &Policy, approvals: &[Approval], roster: &Roster) -> Vec<Approval> {
         let roster = &self.narrow(roster);
-        let is_approver =
-            |given: &Approval| Approval::from(given.by).eligibility(policy, self.requesters(), roster).is_eligible();
+        let is_approver = |given: &Approval| {
+            Approval::from(given.by).eligibility(policy, self.barred_requesters(roster), roster).is_eligible()
+        };
         let spent: Vec<Approval> =
             approvals.iter().copied().filter(|given| given.is_delegated() && is_approver(given)).collect();
         if spent.is_empty() {
             return spent;
         }
-        let own = eligible(policy, self.requesters(), roster).map(|(member, _)| Approval::from(member.id));
+        let own = eligible(policy, self.barred_requesters(roster), roster).map(|(member, _)| Approval::from(member.id));
         let delegated =
             roster.delegations().iter().map(|delegation| Approval { of: delegation.from, by: delegation.to });
         let possible = own.chain(delegated).filter(|next| approvals.iter().all(|given| given.by != next.by));
         let can_be_satisfied =
-            evaluate(policy, possible.chain(approvals.iter().copied()), self.requesters(), roster).satisfied;
+            evaluate(policy, possible.chain(approvals.iter().copied()), self.barred_requesters(roster), roster)
+                .satisfied;
         if can_be_satisfied { Vec::new() } else { spent }
     }
 

@@ -45,7 +45,7 @@ impl Request {
         let roster = &self.narrow(&facts.roster);
         let names = |policy: &Policy| {
             let mut options = Approval::available_to(member, roster);
-            options.any(|option| option.eligibility(policy, self.requesters(), roster).is_eligible())
+            options.any(|option| option.eligibility(policy, self.barred_requesters(roster), roster).is_eligible())
         };
         // Lists load no history, so there the recorded wait says whether staging comes first.
         let waits = || match self.history.is_none() && self.promotion_rules().next().is_some() {
@@ -61,6 +61,9 @@ impl Request {
         let is_silent =
             |policy: &&Policy| policy.template.quorum.asks_for_nothing() && policy.template.cool_off().is_some();
         let policies = self.enforced_policies().into_iter().filter(is_silent).filter(|_| self.cool_off(now).is_some());
-        policies.flat_map(|policy| eligible(policy, self.requesters(), roster)).map(|(member, _)| member.id).collect()
+        policies
+            .flat_map(|policy| eligible(policy, self.barred_requesters(roster), roster))
+            .map(|(member, _)| member.id)
+            .collect()
     }
 }

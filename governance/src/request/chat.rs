@@ -15,7 +15,7 @@ pub struct ChatContext {
     pub requires_second_factor: bool,
     /// Whether the message shows every danger of the change.
     pub shows_all_dangers: bool,
-    /// Whether the approval covers a command line. No message shows one, because it can hold secrets.
+    /// Whether the approval covers a command line that the message doesn't show.
     pub has_bound_command: bool,
     /// Whether someone requested changes, and hasn't reviewed since.
     pub has_open_change_request: bool,

@@ -76,15 +76,16 @@ impl Request {
         self.session.is_some()
             || policy.template.approvers.is_some()
             || roster.insiders_of(scope).0.is_subset(&roster.insiders_of(&self.access_scope()).0)
-            || evaluate(policy, self.approvals(), self.requesters(), &roster.within(scope)).satisfied
+            || evaluate(policy, self.approvals(), self.barred_requesters(roster), &roster.within(scope)).satisfied
     }
 
     /// Whether a member or service account can see the payload's secrets.
     pub fn can_reveal_secrets(&self, member: MemberId, roster: &Roster) -> bool {
         let is_approver = |matched: &PolicyMatch| {
             let roster = &self.narrow(roster);
-            Approval::available_to(member, roster)
-                .any(|approval| approval.eligibility(&matched.policy, self.requesters(), roster).is_eligible())
+            Approval::available_to(member, roster).any(|approval| {
+                approval.eligibility(&matched.policy, self.barred_requesters(roster), roster).is_eligible()
+            })
         };
         !roster.is_restricted(&self.access_scope())
             || self.is_requested_by(member)

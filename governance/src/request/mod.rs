@@ -226,7 +226,12 @@ impl Request {
         self.opened_by.filter(|owner| *owner != self.requester)
     }
 
-    /// Returns the members who can't approve if a policy bars the requester: the requester and the API token's owner.
+    /// Returns the members who can't approve if a policy bars the requester.
+    pub fn barred_requesters(&self, roster: &Roster) -> Requesters {
+        self.requesters().with_co_requester(roster.co_requester(self.id))
+    }
+
+    /// Returns the requester and the API token's owner. Evaluate policies with [`Self::barred_requesters`].
     pub fn requesters(&self) -> Requesters {
         Requesters::from(self.requester).and(self.opened_by)
     }
@@ -295,7 +300,9 @@ impl Request {
     /// Evaluates every enforced policy against the current roster.
     pub fn verdicts(&self, roster: &Roster) -> Vec<PolicyVerdict> {
         let roster = &self.narrow(roster);
-        self.enforced().map(|matched| evaluate(&matched.policy, self.approvals(), self.requesters(), roster)).collect()
+        self.enforced()
+            .map(|matched| evaluate(&matched.policy, self.approvals(), self.barred_requesters(roster), roster))
+            .collect()
     }
 
     /// Returns whether every enforced policy is satisfied.

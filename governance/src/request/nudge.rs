@@ -33,7 +33,7 @@ impl Request {
         recipients.retain(|id| *id != by);
         if recipients.is_empty() {
             let reasons = self.enforced().flat_map(|matched| {
-                feasibility(&matched.policy, self.requesters(), roster).reasons.into_iter().map(|reason| {
+                feasibility(&matched.policy, self.barred_requesters(roster), roster).reasons.into_iter().map(|reason| {
                     let name = &matched.policy.template.name;
                     format!("{name} {reason}")
                 })

@@ -76,7 +76,7 @@ impl Request {
 
     fn is_policy_satisfied(&self, matched: &PolicyMatch, roster: &Roster) -> bool {
         let roster = &self.narrow(roster);
-        evaluate(&matched.policy, self.approvals(), self.requesters(), roster).satisfied
+        evaluate(&matched.policy, self.approvals(), self.barred_requesters(roster), roster).satisfied
     }
 
     /// Returns the earliest time at which [`Request::due_reminders`] can return something, or `None` if no stage is

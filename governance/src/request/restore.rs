@@ -26,7 +26,8 @@ impl Request {
         if !roster.has_permission(by, Permission::RequestsManage) {
             return Err(Refusal::MayNot(Permission::RequestsManage));
         }
-        let is_requester = self.requesters().iter().any(|member| roster.counted_as(member) == roster.counted_as(by));
+        let is_requester =
+            self.barred_requesters(roster).iter().any(|member| roster.counted_as(member) == roster.counted_as(by));
         let needed_others = self.reviews.iter().any(|review| review.by != by);
         if is_requester && needed_others { Err(Refusal::NotEligible) } else { Ok(()) }
     }

@@ -15,5 +15,5 @@ pub use interaction::{ButtonTarget, Click, Interaction, MAX_CLICK_AGE, Origin};
 pub use manifest::{BOT_SCOPES, SlackTransport, create_app_url, manifest};
 pub use message::{DirectMessage, notice};
 pub use modal::{reason_error, rejection_modal};
-pub use request::{Decision, RequestMessage, RequestNews, describe_changes};
+pub use request::{Decision, JobBrief, RequestMessage, RequestNews, describe_changes};
 pub use signature::verify_signature;

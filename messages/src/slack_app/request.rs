@@ -79,13 +79,28 @@ pub struct RequestMessage<'a> {
     pub public_url: &'a str,
 }
 
+/// The parts of a message that concern the request's job.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct JobBrief {
+    /// The bound command, if the message can show it.
+    pub command: Option<String>,
+    /// The run at its code host, if no job is waiting for the approved request.
+    pub rerun_url: Option<String>,
+}
+
 impl RequestMessage<'_> {
     /// The short form of [`Self::render_with`], for a request that doesn't wait.
     pub fn render(&self) -> DirectMessage {
         self.render_with(&TimingBrief::default())
     }
 
+    /// The short form of [`Self::render_for_job`].
     pub fn render_with(&self, timing: &TimingBrief) -> DirectMessage {
+        self.render_for_job(timing, &JobBrief::default())
+    }
+
+    pub fn render_for_job(&self, timing: &TimingBrief, job: &JobBrief) -> DirectMessage {
         let request = self.request;
         let state_phrase = if timing.is_waiting { t!(brief.approved_and_waiting) } else { request.state_phrase() };
         let (phrase, sentence, quote) = match &self.news {
@@ -111,8 +126,9 @@ impl RequestMessage<'_> {
         blocks.extend(quote.map(|comment| section(&plain(&t!(slack_app.quote, comment), MAX_QUOTE_CHARS))));
         blocks.extend(field_sections(timing.waits.iter().cloned()));
         if !matches!(self.news, RequestNews::Update { .. }) {
-            blocks.extend(self.subject_blocks());
+            blocks.extend(self.subject_blocks(job));
         }
+        blocks.extend(job.rerun_url.as_ref().map(|url| link_section(t!(slack_app.rerun_job), url)));
         if let RequestNews::Needed { decision, .. } = &self.news {
             blocks.extend(self.decision_blocks(decision));
         } else {
@@ -130,12 +146,15 @@ impl RequestMessage<'_> {
     }
 
     /// Says who requests what, and why. The changes stand above the reason, so that a reason can't pose as them.
-    fn subject_blocks(&self) -> Vec<Value> {
+    fn subject_blocks(&self, job: &JobBrief) -> Vec<Value> {
         let request = self.request;
         let bound = (self.bound_files > 0)
             .then(|| (t!(slack_app.also_covers), t!(slack_app.bound_files, count = self.bound_files)));
         let options = option_details(self.options, self.zone);
         let mut blocks = field_sections(request.details().into_iter().chain(options).chain(bound));
+        blocks.extend(
+            job.command.as_ref().map(|command| section(&plain(&t!(slack_app.command, command), MAX_SECTION_CHARS))),
+        );
         if let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload {
             let (shown, more) = shorten_list(lines, MAX_CHANGES + SUMMARY_FRAME_LINES);
             let lines = shown.iter().map(|line| format!("• {}", one_line(line, MAX_CHANGE_CHARS)));

@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use governance::ids::MemberId;
-use governance::pipelines::NewPipelineBody;
+use governance::pipelines::PipelineTrustBody;
 use governance::wire::Page;
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::{
@@ -128,10 +128,10 @@ async fn trust(
     Authenticated(caller): Authenticated,
     Id(id): Id<MemberId>,
     key: IdempotencyKey,
-    Json(body): Json<NewPipelineBody>,
+    Json(body): Json<PipelineTrustBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("account-pipelines", &(id, &body))?;
-    let token = service_accounts::trust_pipeline(&system, &caller, id, body, key.as_ref()).await?;
+    let token = service_accounts::add_trust(&system, &caller, id, body, key.as_ref()).await?;
     Ok(created(&format!("/tokens/{}", token.id), token))
 }
 

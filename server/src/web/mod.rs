@@ -2,6 +2,7 @@
 
 pub mod account;
 pub mod base_path;
+pub(crate) mod downloads;
 pub mod files;
 mod flash;
 pub mod forms;

@@ -39,6 +39,7 @@ pub async fn serve_page(
     let wasm = site::wasm_files(&options);
     let provide = move || {
         provide_context(visit.clone());
+        provide_context(state.downloads.clone());
         provide_context::<DemoLogins>((*state.demo).clone());
     };
     render(&session, &cookies, request, provide, move || app::shell::shell(options.clone(), wasm.clone())).await

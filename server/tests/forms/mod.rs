@@ -33,6 +33,7 @@ mod outgoing;
 mod path_prefix;
 mod payload;
 mod pipeline;
+mod pipelines;
 mod policy_editor;
 mod policy_versions;
 mod privacy;

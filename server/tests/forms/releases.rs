@@ -143,7 +143,12 @@ async fn page_rest_and_command_give_the_same_warning_and_comparison() {
     let base = deploy(&acme, &bo, "1.0").await;
     let request = open_request(&cy.rest(), release("1.1")).await;
     acme.create("/teams", json!({ "name": "Search", "members": ["bo@acme.example"] })).await;
-    acme.rest.put("/projects/api/access", json!({ "mode": "restricted", "grants": [{ "team": "Search" }] })).await;
+    acme.rest
+        .put(
+            "/projects/api/access",
+            json!({ "mode": "restricted", "grants": [{ "team": "Search", "level": "request" }] }),
+        )
+        .await;
 
     let shown = acme.rest.get(&format!("/requests/{}", request.id)).await;
     let warning = shown["warnings"][0].as_str().unwrap();

@@ -49,6 +49,7 @@ async fn a_pipelines_request_belongs_to_the_member_who_triggered_it_who_cannot_a
     trust.fill("Branch", "main");
     trust.press("Trust pipeline").await;
     owner.assert_notice("Deployments now trusts jobs of acme/shop, branch main.");
+    owner.main().follow("Deployments").await;
     owner.card("Trusted pipelines").assert_shows("Jobs at GitHub");
     owner.card("Trusted pipelines").find("table").assert_lacks("outsiders");
 

@@ -17,6 +17,7 @@ pub mod change_summaries;
 pub mod claims;
 pub mod cluster_gates;
 pub mod clusters;
+pub mod co_requesters;
 pub mod code_host_ids;
 pub mod delegations;
 pub mod deliveries;

@@ -14,8 +14,8 @@ pub struct Model {
     /// The names that identify the person who started the job, as a JSON list.
     pub started_by: String,
     pub expires_at: DateTimeUtc,
-    /// The job's repository, commit and run, as JSON.
-    pub origin: Option<String>,
+    /// The job's origin and starters, as JSON.
+    pub job: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -7,8 +7,6 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub request_id: Uuid,
-    /// A copy of the run's URL in `origin`, to find the requests of one run.
-    pub run: Option<String>,
     /// The origin, as JSON.
     pub origin: String,
 }

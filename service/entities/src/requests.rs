@@ -81,6 +81,8 @@ pub struct Model {
     /// The first newer release that succeeded while this one was open.
     pub overtaken_by_id: Option<Uuid>,
     pub overtaken_by_number: Option<i64>,
+    /// The URL of the verified pipeline run that opened the request, copied from its origin.
+    pub run: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -24,6 +24,8 @@ pub struct Model {
     pub revoked_at: Option<DateTimeUtc>,
     /// The trusted pipeline whose jobs can exchange their ID tokens for this token, as JSON.
     pub pipeline: Option<String>,
+    /// Whether the jobs of GitHub's merge queue can name their requester.
+    pub allow_merge_queue: bool,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -158,7 +158,7 @@ pub(super) async fn open(
         resubmission_of: None,
         triggered_by: None,
         admission: Some((draft.id, Admission { other_actions: others.to_vec() })),
-        origin: None,
+        job: None,
     };
     let caller = as_caller(draft.organization, draft.member, facts);
     let opened = open_in_transaction(tx, system, &caller, new, facts.clone()).await?;

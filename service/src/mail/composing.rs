@@ -149,7 +149,9 @@ impl RecipientContext {
         let caller = Caller::for_member(self.organization.id, self.member, &self.facts.roster);
         let views = notifications::build_views_with_outcomes(tx, system, &caller, to_send).await?;
         let mut updates = Vec::new();
-        for (id, (view, fate, text)) in ids.into_iter().zip(views) {
+        for (id, notifications::NotificationMessage { view, outcome_phrase, quote, rerun_url }) in
+            ids.into_iter().zip(views)
+        {
             let now = system.now();
             let request = requests::read(tx, Reader::system(self.organization.id), id, now).await?;
             if !request.is_readable_by(self.member, &self.facts.roster) {
@@ -159,11 +161,11 @@ impl RecipientContext {
             updates.push(NotificationEmail {
                 kind: view.kind,
                 handled,
-                state_phrase: fate,
+                state_phrase: outcome_phrase,
                 superseded_by: request.superseded_by.map(|(_, number)| number),
                 sentence: view.sentence,
                 explanation: why_notified(&request, self.member, view.kind, handled, &self.facts.roster, now),
-                text,
+                text: rerun_url.or(quote),
                 request: load_brief(tx, system, self.organization.id, Some(self.member), &request, &self.facts).await?,
             });
         }

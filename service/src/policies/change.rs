@@ -142,7 +142,7 @@ fn build_policy_update_request(
         resubmission_of: None,
         triggered_by: None,
         admission: None,
-        origin: None,
+        job: None,
     })
 }
 

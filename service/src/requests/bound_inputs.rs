@@ -1,17 +1,20 @@
 //! Reads a request's bound inputs: the files and the command line that its approval covers.
 
-use crate::store::{bound_inputs as store, requests};
+use crate::store::{bound_inputs as store, facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::payload::BoundInputs;
 use governance::wire::directory::TokenScope;
 
-/// Returns a request's bound inputs, which are empty for most requests. Every member can see them.
+/// Returns a request's bound inputs, which are empty for most requests. Hides the command's secrets from
+/// a caller who [can't reveal](super::can_reveal_secrets) them.
 #[operation]
 pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Result<BoundInputs, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    requests::read(&tx, caller.reader(), id, system.now()).await?;
-    store::read(&tx, id).await
+    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
+    let can_reveal = request.can_reveal_secrets(caller.member, &facts::roster(&tx, caller.organization).await?);
+    let bound = store::read(&tx, id).await?;
+    Ok(if can_reveal { bound } else { bound.with_secrets_hidden() })
 }

@@ -6,10 +6,11 @@ use super::view::ViewContext;
 use super::warnings::load_warnings;
 use crate::blocking::blocking_if_many_members;
 use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, other_requests, request_history};
+use crate::store::{Tx, other_requests, request_history, same_run};
 use crate::{Caller, Error, System};
 use governance::comparison::{Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
+use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{
     EarlierRejection, PolicyNote, RequestContext, RequestProgress, RequestView, RequestWithContext, RunView,
@@ -66,6 +67,8 @@ pub(super) async fn load_context(
 
     let elsewhere = other_requests::runs_elsewhere(tx, reader, request, &facts.directory, now).await?;
     context.runs_elsewhere = elsewhere.iter().map(|run| run_view(run, facts, now)).collect();
+    let parts = same_run::other_parts(tx, reader, &current.loaded, now).await?;
+    context.same_run = parts.iter().rev().map(|part| run_view(part, facts, now)).collect();
     if state.is_open() {
         let rejected = other_requests::find_rejected(tx, reader, request, now).await?;
         context.earlier_rejection = rejected.and_then(|rejected| EarlierRejection::new(&rejected, &facts.roster));
@@ -89,6 +92,8 @@ pub(super) async fn load_stored_context(
     let mut context = RequestContext::new(request, now);
     context.comparison = visible.remove(&request.id);
     context.origin = current.loaded.hints.origin()?;
+    let roster = &current.facts.roster;
+    context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));
     context.policy_notes = PolicyNote::for_request(request, context.comparison.as_ref());
     // "No changes" would mislead without the runs since the base.
     if let Some(comparison) = context.comparison.as_ref().filter(|_| request.state_at(now).is_open()) {

@@ -122,7 +122,7 @@ async fn open_resource_request(
         resubmission_of: None,
         triggered_by: None,
         admission: None,
-        origin: None,
+        job: None,
     };
     let request = open_in_transaction(&tx, system, caller, new, facts).await?.loaded.request;
     tx.commit().await?;

@@ -8,17 +8,17 @@ use super::gated::authorize_end_of_bindings;
 use super::summarize::summarize;
 use super::superseding::supersede;
 use super::transition::commit_with_view;
-use super::trigger::RequesterAttribution;
+use super::trigger::{RequesterAttribution, first_starter};
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, bound_inputs, events, executors, facts, pipeline_sessions, requests};
+use crate::store::{Tx, bound_inputs, co_requesters, events, executors, facts, pipeline_sessions, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::Comparison;
 use governance::ids::RequestId;
 use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::{self, BoundInputs, Payload};
-use governance::pipelines::Origin;
+use governance::pipelines::VerifiedJob;
 use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
@@ -106,17 +106,18 @@ pub async fn submit(
     let Submission { body, bound, options, secret_hash } = &submission;
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
     let (summary, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
-    let origin = load_origin(system, caller, secret_hash.as_deref()).await?;
-    let (summary, origin) = (summary.as_ref(), origin.as_ref());
+    let job = load_job(system, caller, secret_hash.as_deref()).await?;
+    let (summary, job) = (summary.as_ref(), job.as_ref());
+    let origin = job.and_then(|job| job.origin.as_ref());
     let early = comparison::compare_new(system, caller, body, summary, origin, &mut memory).await?;
-    let call = OpenCall { system, caller, body, bound, options, summary, origin, early: early.as_ref(), key };
+    let call = OpenCall { system, caller, body, bound, options, summary, job, early: early.as_ref(), key };
     retry_on_conflict(key, || Box::pin(validate_and_open(call))).await
 }
 
-async fn load_origin(system: &System, caller: &Caller, secret_hash: Option<&str>) -> Result<Option<Origin>, Error> {
+async fn load_job(system: &System, caller: &Caller, secret_hash: Option<&str>) -> Result<Option<VerifiedJob>, Error> {
     let job = caller.token.as_ref().filter(|token| token.started_by.is_some());
     let Some((job, secret_hash)) = job.zip(secret_hash) else { return Ok(None) };
-    pipeline_sessions::origin(&system.store.read_autocommit().await?, job.id, secret_hash).await
+    pipeline_sessions::job(&system.store.read_autocommit().await?, job.id, secret_hash).await
 }
 
 /// The arguments of [`submit`], with what was worked out before the transaction.
@@ -128,7 +129,7 @@ struct OpenCall<'a> {
     bound: &'a BoundInputs,
     options: &'a OptionsBody,
     summary: Option<&'a ChangeSummary>,
-    origin: Option<&'a Origin>,
+    job: Option<&'a VerifiedJob>,
     early: Option<&'a EarlyComparison>,
     key: Option<&'a Idempotency>,
 }
@@ -206,13 +207,13 @@ pub(crate) struct NewRequest {
     pub summary: Option<ChangeSummary>,
     pub bound: BoundInputs,
     pub options: RequestOptions,
-    /// The ID and number of the earlier request that this one resubmits.
-    pub resubmission_of: Option<(RequestId, u64)>,
+    /// The earlier request that this one resubmits.
+    pub resubmission_of: Option<Box<Request>>,
     /// The person who started the CI job, as reported by the caller.
     pub triggered_by: Option<String>,
     /// Set if a cluster's gate opens the request, with the ID that its denials have linked to.
     pub admission: Option<(RequestId, Admission)>,
-    pub origin: Option<Origin>,
+    pub job: Option<VerifiedJob>,
 }
 
 async fn validate(
@@ -262,7 +263,7 @@ async fn validate(
     }
     let resubmission_of = match body.resubmission_of {
         Some(id) => match requests::read(tx, caller.reader(), id, system.now()).await {
-            Ok(earlier) => Some((id, earlier.number)),
+            Ok(earlier) => Some(Box::new(earlier)),
             Err(Error::Refused(_)) => {
                 collect_errors(Err(FieldErrors::one("resubmissionOf", t!(requests.not_found))));
                 None
@@ -286,7 +287,7 @@ async fn validate(
             resubmission_of,
             triggered_by,
             admission: None,
-            origin: call.origin.cloned(),
+            job: call.job.cloned(),
         }),
         _ => Err(Error::internal("a validated request lacks a required field")),
     }
@@ -316,38 +317,50 @@ pub(crate) async fn open_in_transaction(
     system: &System,
     caller: &Caller,
     new: NewRequest,
-    facts: Facts,
+    mut facts: Facts,
 ) -> Result<RequestWithFacts, Error> {
     let number = events::next_request_number(tx, caller.organization).await?;
-    let RequesterAttribution { requester, opened_by, triggered_by } =
-        RequesterAttribution::resolve(caller, new.triggered_by.as_deref(), &facts.roster)?;
+    let artifact = new.options.artifact.as_deref();
+    let people =
+        RequesterAttribution::resolve(system, caller, new.job.as_ref(), new.triggered_by.as_deref(), &facts.roster)?
+            .with_co_requester(
+                new.resubmission_of.as_ref().and_then(|earlier| first_starter(caller, earlier, artifact)),
+            );
     let (id, admission) = new.admission.unzip();
+    let id = id.unwrap_or_else(|| system.new_id());
+    if let Some(member) = people.co_requester {
+        facts.roster = facts.roster.with_co_requesters([(id, member)]);
+    }
     let input = RequestInput {
-        id: id.unwrap_or_else(|| system.new_id()),
+        id,
         number: u64::try_from(number).or_internal()?,
         action: new.action,
         target: new.target,
         touches: new.touches,
-        requester,
+        requester: people.requester,
         token: caller.token.as_ref().map(|token| token.id),
-        opened_by,
-        triggered_by,
+        opened_by: people.opened_by,
+        triggered_by: people.triggered_by.clone(),
         reason: new.reason,
         digest: new.bound.digest_with(payload::digest(new.payload.as_ref())),
-        resubmission_of: new.resubmission_of,
+        resubmission_of: new.resubmission_of.map(|earlier| (earlier.id, earlier.number)),
     };
     let (outcome, summary) = if let Some(Ok(access)) = new.payload.as_ref().and_then(Access::from_payload) {
-        (access.open(input, new.options, &facts, system.now())?, Some(access.summary(&facts.directory)))
+        (access.open(input, new.options, &facts, system.now()), Some(access.summary(&facts.directory)))
     } else {
         // A payload says nothing about an action that Countersign runs itself.
         let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
         let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
-        (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now())?, summary)
+        (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now()), summary)
     };
-    let outcome = outcome.with_origin(new.origin);
+    let outcome = outcome.map_err(|refusal| people.add_advice(system, refusal))?;
+    let outcome = outcome.with_origin(new.job.and_then(|job| job.origin));
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
-    bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;
+    bound_inputs::insert(tx, id, &new.bound).await?;
+    if let Some(member) = people.co_requester {
+        co_requesters::insert(tx, caller.organization, id, member).await?;
+    }
     supersede(tx, &recorded, &facts, system.now()).await?;
     execute::run_if_approved(tx, system, RequestWithFacts::new(tx, recorded, facts, system.now()).await?).await
 }

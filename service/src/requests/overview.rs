@@ -3,25 +3,22 @@
 use super::comparison::update_if_due;
 use super::context::{load_context, progress};
 use super::large_payload::reserve;
-use super::show::{DetailParts, RequestDetail, token_idle_since};
+use super::show::{DetailParts, RequestDetail};
 use super::view::ViewContext;
 use crate::blocking::blocking;
 use crate::break_glass::{LetThroughOffer, find_offer};
 use crate::memory::Reservation;
 use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, requests};
+use crate::store::requests;
 use crate::{Caller, Error, System};
-use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{MemberId, RequestId};
 use governance::payload::Payload;
+use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestContext;
 use governance::{StateName, Timestamp};
-
-/// A waiting job claims its request within seconds. A later job of the same pipeline needs time to start.
-const MAX_CLAIM_DELAY: TimeDelta = TimeDelta::minutes(5);
 
 /// A request with its payload, its timeline and its context.
 #[derive(Clone, Debug)]
@@ -40,7 +37,9 @@ pub struct RequestOverview {
     pub can_reveal_secrets: bool,
     /// The same for the request that this one resubmits.
     pub can_reveal_earlier_secrets: bool,
-    /// Whether the request is ready for the job that opened it, but that job seems to have ended.
+    /// Whether the request is ready for the job that opened it.
+    pub awaits_job: bool,
+    /// Whether that job seems to have ended.
     pub is_job_missing: bool,
     /// The room for showing the payloads. Keep it until they're dropped.
     pub memory: Reservation,
@@ -64,7 +63,6 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         None => None,
     };
     let break_glass = find_offer(&tx, caller, &current, now).await?;
-    let is_token_idle = is_token_idle(&tx, &current, now).await?;
     drop(tx);
 
     let build = move || {
@@ -73,11 +71,12 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         let can_reveal_earlier_secrets = detail_parts.can_reveal_earlier_secrets;
         let detail = detail_parts.build(view_parts, &current);
         context.progress = progress(request, &detail.request, member, &facts.roster);
+        let ready_since = ready_for_job_since(&detail);
         RequestOverview {
             askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },
             can_reveal_secrets: request.can_reveal_secrets(member, &facts.roster),
-            is_job_missing: ready_for_job_since(&detail)
-                .is_some_and(|since| is_token_idle || now - since > MAX_CLAIM_DELAY),
+            awaits_job: ready_since.is_some(),
+            is_job_missing: ready_since.is_some_and(|since| now - since >= MAX_CLAIM_DELAY),
             detail,
             context,
             base_payload,
@@ -88,11 +87,6 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         }
     };
     blocking(build).await
-}
-
-async fn is_token_idle(tx: &Tx, current: &RequestWithFacts, now: Timestamp) -> Result<bool, Error> {
-    let request = &current.loaded.request;
-    Ok(request.state_at(now) == StateName::Approved && token_idle_since(tx, request, now).await?.is_some())
 }
 
 /// Returns since when the job that opened the request could have claimed it.

@@ -159,7 +159,7 @@ impl DetailParts {
 }
 
 /// Returns the last use of the API token that opened the request, if its pipeline seems to have stopped.
-pub(super) async fn token_idle_since(tx: &Tx, request: &Request, now: Timestamp) -> Result<Option<Timestamp>, Error> {
+async fn token_idle_since(tx: &Tx, request: &Request, now: Timestamp) -> Result<Option<Timestamp>, Error> {
     let Some(token) = request.token else { return Ok(None) };
     Ok(tokens::last_used(tx, token).await?.filter(|last| now - *last > PIPELINE_IDLE_TIMEOUT))
 }

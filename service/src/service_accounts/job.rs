@@ -8,7 +8,7 @@ use crate::store::{Tx, facts, organizations};
 use crate::tokens::new_secret;
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::pipelines::{JobClaims, Origin, RunClaims};
+use governance::pipelines::{JobClaims, MERGE_QUEUE_BOT, RunClaims, TrustedPipeline, VerifiedJob};
 use governance::wire::Ref;
 use governance::wire::service_accounts::PipelineSession;
 use governance::{Timestamp, names};
@@ -77,6 +77,11 @@ pub async fn sign_in_with_run(
     if let Some(pipeline) = &token.pipeline {
         code_host_ids::pin_or_verify(&tx, token.organization, pipeline, claims, now).await?;
     }
+    let job = token.pipeline.as_ref().map(|pipeline| {
+        let mut job = VerifiedJob::new(pipeline, claims, run);
+        job.allow_merge_queue = token.allow_merge_queue;
+        job
+    });
     let secret = new_secret();
     let session = Kept {
         organization: token.organization,
@@ -85,7 +90,7 @@ pub async fn sign_in_with_run(
         id_token_hash,
         started_by,
         expires_at: until.max(now + MIN_TOKEN_TTL),
-        origin: token.pipeline.as_ref().and_then(|pipeline| Origin::from_claims(pipeline, claims, run)),
+        job,
     };
     match pipeline_sessions::insert(&tx, &session, now).await {
         Err(Error::Conflict(_)) => return Err(id_token_used_error()),
@@ -116,12 +121,13 @@ async fn find_trusting_token(
         Some(text) => Some(organizations::find_by_slug_or_id(tx, text).await?),
         None => None,
     };
-    let mut matching = Vec::new();
+    let (mut matching, mut needed_environment) = (Vec::new(), None);
     for (token, name) in tokens::list_pipeline_tokens(tx).await? {
-        let started_by = token.pipeline.as_ref().and_then(|pipeline| pipeline.admits(claims));
-        if let Some(started_by) = started_by
-            .filter(|_| token.is_usable(now) && organization_filter.is_none_or(|id| id == Some(token.organization)))
-        {
+        if !token.is_usable(now) || organization_filter.is_some_and(|id| id != Some(token.organization)) {
+            continue;
+        }
+        needed_environment = needed_environment.or_else(|| missing_environment(token.pipeline.as_ref()?, claims));
+        if let Some(started_by) = token.pipeline.as_ref().and_then(|pipeline| pipeline.admits(claims)) {
             matching.push((token, name, started_by));
         }
     }
@@ -138,7 +144,10 @@ async fn find_trusting_token(
     if accounts.len() > 1 {
         return Err(Error::field("serviceAccount", t!(tokens.several_accounts)));
     }
-    matching.into_iter().min_by_key(|(token, ..)| token.id).ok_or_else(|| {
+    // The oldest trust keeps its idempotency keys, unless only a newer one serves the merge queue's job.
+    let is_merge_queue = claims.actor.as_deref() == MERGE_QUEUE_BOT.strip_prefix("github:");
+    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, token.id);
+    matching.into_iter().min_by_key(|(token, ..)| rank(token)).ok_or_else(|| {
         let part = |text: &Option<String>| text.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
         let (repository, branch) = (part(&repository), part(&claims.git_ref));
@@ -150,8 +159,16 @@ async fn find_trusting_token(
             None => String::new(),
         };
         let job = format!("{repository}{branch}{purpose}{}", environment.unwrap_or_default());
-        Error::IdToken(t!(tokens.job_not_trusted, job))
+        let advice = needed_environment.map(|name| t!(tokens.needs_environment, name)).unwrap_or_default();
+        Error::IdToken(t!(tokens.job_not_trusted, job) + &advice)
     })
+}
+
+/// Returns the environment that the pipeline asks for, if that is all that keeps it from trusting the job.
+fn missing_environment(pipeline: &TrustedPipeline, claims: &JobClaims) -> Option<String> {
+    let name = pipeline.environment.clone()?;
+    TrustedPipeline { environment: None, ..pipeline.clone() }.admits(claims)?;
+    pipeline.admits(claims).is_none().then_some(name)
 }
 
 fn id_token_used_error() -> Error {

@@ -12,12 +12,14 @@ pub mod code_host_ids;
 mod create;
 pub mod job;
 mod list;
+mod newest_request;
 mod tokens;
 
 pub use change::change;
 pub use create::{create, create_with_access};
 pub use list::{list, names, show};
-pub use tokens::{issue, trust, trust_pipeline};
+pub use newest_request::newest_request;
+pub use tokens::{add_trust, issue, trust, trust_pipeline};
 
 use crate::store::service_accounts::ServiceAccountRecord;
 use crate::store::tokens::Token;

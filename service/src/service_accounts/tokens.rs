@@ -11,10 +11,10 @@ use chrono::TimeDelta;
 use governance::event::Happening;
 use governance::ids::{MemberId, TokenId};
 use governance::people::Roster;
-use governance::pipelines::{NewPipelineBody, TrustedPipelineBody};
+use governance::pipelines::{NewPipelineBody, PipelineTrustBody, TrustedPipelineBody};
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::AccountTokenBody;
-use governance::{FieldErrors, Timestamp};
+use governance::{CodeHost, FieldErrors, Timestamp};
 use messages::outgoing::Endpoint;
 
 /// Issues an API token with the service account's scopes. The caller needs every permission that the scopes carry.
@@ -56,11 +56,11 @@ pub async fn issue(
 /// Makes a service account trust a pipeline, whose jobs can then exchange their ID tokens for secrets ([`super::job`]).
 /// The trust is stored as a token, and ends when that token is revoked. Requires the same permissions as [`issue`].
 #[operation]
-pub async fn trust_pipeline(
+pub async fn add_trust(
     system: &System,
     caller: &Caller,
     id: MemberId,
-    body: NewPipelineBody,
+    body: PipelineTrustBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
     let body = &body;
@@ -71,15 +71,19 @@ pub async fn trust_pipeline(
             let token = kept::lock(&tx, caller.organization, TokenId(id)).await?;
             return Ok(token.into_view(&roster, system.now()));
         }
-        let pipeline = body.check()?;
+        let pipeline = body.jobs().check()?;
         // The server fetches keys from the issuer, so the egress rules apply.
         Endpoint::validate("issuer", &pipeline.issuer, system.egress())?;
         check_can_issue(&tx, caller, &account, None, &roster).await?;
-        let description = pipeline.describe();
+        let allow_merge_queue = body.allow_merge_queue && pipeline.host == CodeHost::GitHub;
+        let mut description = pipeline.describe();
+        if allow_merge_queue {
+            description = t!(tokens.with_merge_queue, pipeline = description);
+        }
         // The secret is discarded, so no one can authenticate with it.
         let base =
             build_token(system, caller.organization, id, description.clone(), &new_secret(), account.scopes, None);
-        let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..base };
+        let token = Token { prefix: String::new(), pipeline: Some(pipeline), allow_merge_queue, ..base };
         kept::insert(&tx, &token).await?;
         let happening = Happening::ServiceAccountChanged {
             change: t!(tokens.trusted_jobs, name = account.name, pipeline = description),
@@ -90,6 +94,18 @@ pub async fn trust_pipeline(
         Ok(token.into_view(&roster, system.now()))
     })
     .await
+}
+
+/// Like [`add_trust`], without the merge queue.
+#[operation]
+pub async fn trust_pipeline(
+    system: &System,
+    caller: &Caller,
+    id: MemberId,
+    body: NewPipelineBody,
+    key: Option<&Idempotency>,
+) -> Result<TokenView, Error> {
+    add_trust(system, caller, id, body.into(), key).await
 }
 
 /// Like [`trust_pipeline`], but trusts the pipeline's jobs whichever event triggered them.

@@ -1,16 +1,17 @@
 //! Loads what a direct message shows of a request. A click loads the same, so both agree on who can decide.
 
 use crate::requests::{ShownChanges, load_brief_without_changes, load_discussions};
-use crate::store::{Tx, bound_inputs, organizations};
+use crate::store::{Tx, bound_inputs, message_settings, organizations};
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::request::{ChatContext, Request};
 use messages::brief::{PayloadBrief, RequestBrief};
-use messages::slack_app::describe_changes;
+use messages::slack_app::{JobBrief, describe_changes};
 
 pub(crate) struct ChatView {
     pub brief: RequestBrief,
     pub bound_files: usize,
+    pub job: JobBrief,
     pub context: ChatContext,
 }
 
@@ -31,11 +32,15 @@ pub(crate) async fn load_for_chat(
     let has_reviewed = |member| request.reviews.iter().any(|review| review.by == member);
     let discussion = load_discussions(tx, organization, &[request.id]).await?.remove(&request.id).unwrap_or_default();
     let bound = bound_inputs::read(tx, request.id).await?;
+    let mut job = JobBrief::default();
+    if !bound.command.is_empty() && message_settings::read(tx, organization).await?.show_changes {
+        job.command = bound.command_for_chat(request.options.artifact_for_chat());
+    }
     let context = ChatContext {
         requires_second_factor: organizations::requires_second_factor(tx, organization).await?,
         shows_all_dangers,
-        has_bound_command: !bound.command.is_empty(),
+        has_bound_command: !bound.command.is_empty() && job.command.is_none(),
         has_open_change_request: discussion.awaits_changes(has_reviewed),
     };
-    Ok(ChatView { brief, bound_files: bound.files.len(), context })
+    Ok(ChatView { brief, bound_files: bound.files.len(), job, context })
 }

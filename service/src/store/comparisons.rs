@@ -4,7 +4,7 @@
 //! The base changes in the transaction of a success. Comparing payloads is too slow for that, so it's only made due.
 
 use super::entities::change_summaries::{Column as C, Entity};
-use super::entities::{request_origins, requests};
+use super::entities::requests;
 use super::{MAX_ROWS_PER_STATEMENT, Tx, json};
 use crate::Error;
 use governance::comparison::Comparison;
@@ -58,16 +58,14 @@ pub(crate) async fn find_base(tx: &Tx, environment: EnvironmentId) -> Result<Opt
 /// Returns the releases with another payload that the request's run opened for the same environment, as a matrix does.
 /// An attempt that came to nothing isn't one, because a re-run can render another payload. Nor is a run's own rollback.
 pub(crate) async fn siblings(tx: &Tx, request: &Request, origin: Option<&Origin>) -> Result<Vec<Uuid>, Error> {
-    use request_origins::{Column as O, Entity as Origins};
     use requests::Column as R;
     let Some(run_url) = origin.and_then(|origin| origin.run_url.as_ref()) else { return Ok(Vec::new()) };
-    let rows = Origins::find()
+    let rows = requests::Entity::find()
         .select_only()
         .columns([R::Id, R::EnvironmentId, R::Digest, R::Action, R::State])
         .column(C::IsRelease)
-        .join(JoinType::InnerJoin, Origins::belongs_to(requests::Entity).from(O::RequestId).to(R::Id).into())
-        .join(JoinType::InnerJoin, Origins::belongs_to(Entity).from(O::RequestId).to(C::RequestId).into())
-        .filter(O::Run.eq(run_url))
+        .join(JoinType::InnerJoin, requests::Entity::belongs_to(Entity).from(R::Id).to(C::RequestId).into())
+        .filter(R::Run.eq(run_url))
         .into_model::<RequestOfRun>()
         .all(&**tx)
         .await?;

@@ -72,6 +72,7 @@ tables! {
     bound_inputs,
     change_summaries,
     request_origins,
+    co_requesters,
     request_policies,
     request_places,
     request_reminders,

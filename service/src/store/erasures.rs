@@ -21,6 +21,7 @@ use governance::event::{EventKind, Happening};
 use governance::ids::{EventId, LoginId, MemberId, OrganizationId};
 use governance::names;
 use governance::people::{Member, Roster};
+use governance::pipelines::VerifiedJob;
 use governance::request::State;
 use sea_orm::sea_query::{CaseStatement, Expr, ExprTrait, LockType, Query};
 use sea_orm::{
@@ -319,9 +320,12 @@ async fn erase_jobs(tx: &Tx, organization: OrganizationId, person: &Person) -> R
     use pipeline_sessions::{Column as C, Entity};
     for session in Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await? {
         let started_by: Vec<String> = json::deserialize(&session.started_by)?;
-        if started_by.iter().any(|name| person.is_job_starter(name)) {
+        let job: VerifiedJob = session.job.as_deref().map(json::deserialize).transpose()?.unwrap_or_default();
+        if started_by.iter().chain(&job.starter).chain(&job.rerun_by).any(|name| person.is_job_starter(name)) {
             let erased = json::serialize(&[person.alias()])?;
-            let update = Entity::update_many().col_expr(C::StartedBy, Expr::value(erased));
+            let update = Entity::update_many()
+                .col_expr(C::StartedBy, Expr::value(erased))
+                .col_expr(C::Job, Expr::value(None::<String>));
             update.filter(C::Id.eq(session.id)).exec(&**tx).await?;
         }
     }

@@ -49,6 +49,12 @@ impl Idempotency {
     pub async fn created_id(&self, system: &System, caller: &Caller) -> Result<Option<Uuid>, Error> {
         find_created(&system.store.read().await?, caller, Some(self)).await
     }
+
+    /// Like [`Self::created_id`], also if the key was used with another body.
+    pub async fn used_for(&self, system: &System, caller: &Caller) -> Result<Option<Uuid>, Error> {
+        let query = idempotency_keys::Entity::find_by_id((caller.organization.0, caller_id(caller), self.key.clone()));
+        Ok(query.one(&*system.store.read().await?).await?.map(|row| row.resource_id))
+    }
 }
 
 fn caller_id(caller: &Caller) -> Uuid {

@@ -1,7 +1,6 @@
 //! Updates the open requests of a target when a release has succeeded there. They get a new base, and older ones are
 //! overtaken ([`Request::overtaken_by`]). That changes no state, so they get no event.
 
-use super::entities::request_origins;
 use super::entities::requests::{Column as C, Entity};
 use super::notifications::{self, RequestKey};
 use super::requests::LoadedRequest;
@@ -11,7 +10,7 @@ use governance::event::EventKind;
 use governance::ids::RequestId;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, JoinType, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
 #[derive(FromQueryResult)]
@@ -32,13 +31,10 @@ pub(super) async fn after_success(
     now: Timestamp,
 ) -> Result<(), Error> {
     let Some(environment) = release.target.environment else { return Ok(()) };
-    let origin = Entity::belongs_to(request_origins::Entity).from(C::Id).to(request_origins::Column::RequestId);
     let open = Entity::find()
         .select_only()
-        .columns([C::Id, C::Number, C::Action, C::OvertakenById])
+        .columns([C::Id, C::Number, C::Action, C::OvertakenById, C::Run])
         .column_as(C::SupersedeKey, "supersede_key")
-        .column(request_origins::Column::Run)
-        .join(JoinType::LeftJoin, origin.into())
         .filter(C::OrganizationId.eq(before.organization.0))
         .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
         // `COALESCE` keeps the database from using the index of the environment's whole past.

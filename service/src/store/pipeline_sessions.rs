@@ -6,7 +6,7 @@ use super::{Tx, json};
 use crate::Error;
 use governance::Timestamp;
 use governance::ids::{OrganizationId, TokenId};
-use governance::pipelines::Origin;
+use governance::pipelines::VerifiedJob;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 
@@ -20,7 +20,7 @@ pub struct PipelineSession {
     /// The names that identify the member who started the job.
     pub started_by: Vec<String>,
     pub expires_at: Timestamp,
-    pub origin: Option<Origin>,
+    pub job: Option<VerifiedJob>,
 }
 
 /// Inserts a session, and deletes expired ones. Fails with [`Error::Conflict`] if the ID token was already exchanged.
@@ -35,7 +35,7 @@ pub async fn insert(tx: &Tx, session: &PipelineSession, now: Timestamp) -> Resul
         id_token_hash: Set(session.id_token_hash.clone()),
         started_by: Set(json::serialize(&session.started_by)?),
         expires_at: Set(session.expires_at),
-        origin: Set(session.origin.as_ref().map(json::serialize).transpose()?),
+        job: Set(session.job.as_ref().map(json::serialize).transpose()?),
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -56,9 +56,9 @@ pub(super) async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Optio
     Ok(Some((TokenId(row.token_id), json::deserialize(&row.started_by)?)))
 }
 
-/// Returns the origin of the job that uses `token` with the secret that has this hash.
-pub(crate) async fn origin(tx: &Tx, token: TokenId, hash: &str) -> Result<Option<Origin>, Error> {
+/// Returns the job that uses `token` with the secret that has this hash.
+pub(crate) async fn job(tx: &Tx, token: TokenId, hash: &str) -> Result<Option<VerifiedJob>, Error> {
     use pipeline_sessions::{Column, Entity};
     let row = Entity::find().filter(Column::SecretHash.eq(hash)).filter(Column::TokenId.eq(token.0)).one(&**tx).await?;
-    row.and_then(|row| row.origin).as_deref().map(json::deserialize).transpose()
+    row.and_then(|row| row.job).as_deref().map(json::deserialize).transpose()
 }

@@ -3,7 +3,7 @@
 use super::entities::claims;
 use super::entities::requests::{self as rows, Column as C};
 use super::requests::{LoadedRequest, from_rows};
-use super::{Reader, Tx, artifacts, json, superseding};
+use super::{Reader, Tx, artifacts, json, same_run, superseding};
 use crate::{Error, OrInternal};
 use governance::ids::RequestId;
 use governance::queue::{QueuePosition, QueueRun};
@@ -47,6 +47,9 @@ pub(super) async fn position(
         .filter(C::WaitedUntil.gte(approved_at))
         .filter(on_target(request.target))
         .filter(C::Id.ne(request.id.0))
+        .apply_if(request.definition.replaces_older.then_some(request.id), |query, id| {
+            query.filter(same_run::is_apart_from(id))
+        })
         .filter(C::Admission.is_null())
         .filter(C::Action.is_not_in(own_actions.map(|action| action.key().to_owned())))
         .apply_if((!hints.has_waited).then_some(request.action), |query, action| {

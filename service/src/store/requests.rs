@@ -309,6 +309,7 @@ pub async fn insert(
         skipped_turn_at: Set(None),
         overtaken_by_id: Set(None),
         overtaken_by_number: Set(None),
+        run: Set(outcome.origin().and_then(|origin| origin.run_url.clone())),
     };
     requests::Entity::insert(row).exec_without_returning(&**tx).await?;
     if let Some(payload) = payload {
@@ -332,8 +333,7 @@ pub async fn insert(
     }
     let origin = outcome.origin().map(json::serialize).transpose()?;
     if let Some(origin) = origin.clone() {
-        let run = Set(outcome.origin().and_then(|origin| origin.run_url.clone()));
-        let row = request_origins::ActiveModel { request_id: Set(request.id.0), run, origin: Set(origin) };
+        let row = request_origins::ActiveModel { request_id: Set(request.id.0), origin: Set(origin) };
         request_origins::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;

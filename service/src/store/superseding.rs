@@ -3,7 +3,7 @@
 
 use super::entities::{claims, requests};
 use super::requests::{LoadedRequest, from_row};
-use super::{Reader, Tx};
+use super::{Reader, Tx, same_run};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
@@ -26,7 +26,7 @@ pub async fn load_superseded(
 ) -> Result<Vec<LoadedRequest>, Error> {
     let Some(supersede_key) = new.supersede_key() else { return Ok(Vec::new()) };
     let number = i64::try_from(new.number).or_internal()?;
-    let waiting = select_superseded(organization, supersede_key, number, now);
+    let waiting = select_superseded(organization, supersede_key, number, now).filter(same_run::is_apart_from(new.id));
     let rows = match mode {
         // The older pending requests were already marked as superseded, and there can be thousands.
         Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
@@ -74,7 +74,8 @@ pub(crate) async fn find_newer_run(
         .column(claims::Column::ClaimedAt)
         .join(JoinType::InnerJoin, claim.into())
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.is_in(has_run));
+        .filter(C::State.is_in(has_run))
+        .filter(same_run::is_apart_from(request.id));
     let number = i64::try_from(request.number).or_internal()?;
     // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
     let mut newer = runs.clone().filter(C::SupersedeKey.eq(&supersede_key)).filter(C::Number.gt(number));
@@ -111,6 +112,7 @@ pub(super) fn join_superseding_request(query: &mut SelectStatement, now: Expr) {
         .and_where(candidate(C::SupersedeKey).eq(outer(C::SupersedeKey)))
         .and_where(candidate(C::Number).gt(outer(C::Number)))
         .and_where(candidate(C::State).is_in(superseding_states))
+        .and_where(same_run::is_part_with("ahead").not())
         .and_where(candidate(C::Deadline).is_null().or(candidate(C::Deadline).gt(now)))
         .order_by(("ahead", C::Number), Order::Desc)
         .limit(1);

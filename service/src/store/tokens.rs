@@ -39,6 +39,8 @@ pub struct Token {
     pub revoked_at: Option<Timestamp>,
     /// The CI jobs that can use this token in exchange for their ID token. Such a token has no secret of its own.
     pub pipeline: Option<TrustedPipeline>,
+    /// Whether the jobs of GitHub's merge queue can name their requester.
+    pub allow_merge_queue: bool,
 }
 
 /// The token that a presented secret belongs to.
@@ -96,6 +98,7 @@ fn from_row(row: tokens::Model) -> Result<Token, Error> {
         expires_at: row.expires_at,
         last_used_at: row.last_used_at,
         revoked_at: row.revoked_at,
+        allow_merge_queue: row.allow_merge_queue,
         pipeline: row.pipeline.as_deref().map(json::deserialize).transpose()?,
     })
 }
@@ -117,6 +120,7 @@ pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
         expires_at: Set(token.expires_at),
         last_used_at: Set(token.last_used_at),
         revoked_at: Set(token.revoked_at),
+        allow_merge_queue: Set(token.allow_merge_queue),
         pipeline: Set(token.pipeline.as_ref().map(json::serialize).transpose()?),
     };
     row.insert(&**tx).await?;
@@ -179,6 +183,18 @@ pub async fn names(
 pub async fn last_used(tx: &Tx, id: TokenId) -> Result<Option<Timestamp>, Error> {
     let token = tokens::Entity::find_by_id(id.0).one(&**tx).await?;
     Ok(token.and_then(|token| token.last_used_at))
+}
+
+/// Returns the number of the newest request that was opened with a token, among the organization's latest.
+pub(crate) async fn newest_request(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<Option<u64>, Error> {
+    use super::entities::requests::{Column as C, Entity};
+    /// No index has the token, so this limits the search.
+    const MAX_REQUESTS: u64 = 1_000;
+    let query =
+        Entity::find().select_only().columns([C::Number, C::TokenId]).filter(C::OrganizationId.eq(organization.0));
+    let latest: Vec<(i64, Option<Uuid>)> =
+        query.order_by_desc(C::Number).limit(MAX_REQUESTS).into_tuple().all(&**tx).await?;
+    Ok(latest.into_iter().find(|(_, token)| *token == Some(id.0)).map(|(number, _)| number.unsigned_abs()))
 }
 
 /// Loads and locks a token for an update.

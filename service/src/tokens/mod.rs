@@ -94,5 +94,6 @@ pub(crate) fn build_token(
         last_used_at: None,
         revoked_at: None,
         pipeline: None,
+        allow_merge_queue: false,
     }
 }

@@ -2,8 +2,11 @@
 
 mod asking;
 mod comparing;
+mod jobs;
+mod matrix;
 mod origin;
 mod overtaking;
+mod starters;
 
 use crate::resource_access::{approvals, approve, body, world_with};
 use crate::support::{SampleOrganization, World};

@@ -1,55 +1,27 @@
 //! The commit and run that a job's ID token proves, and the artifact's runs elsewhere.
 
 use super::{Releases, manifests, request_body, run};
-use crate::resource_access::{approve, body};
-use chrono::TimeDelta;
+use crate::resource_access::approve;
 use governance::wire::requests::RequestView;
 use serde_json::{Value, json};
-use service::accounts::code_hosts;
 use service::requests::{self, Submission};
-use service::service_accounts::{self, job};
-use service::tokens;
 
 const REPOSITORY: &str = "https://github.com/acme/shop";
 
-/// Creates releases whose jobs Cy starts at GitHub.
-async fn releases_from_github() -> Releases {
-    let scene = Releases::new().await;
-    let (system, cast) = (scene.system(), &scene.cast);
-    let account =
-        body(json!({ "name": "Deployments", "scopes": ["requests.open", "requests.read", "requests.claim"] }));
-    let account = service_accounts::create(system, &cast.di, account, None).await.unwrap();
-    let pipeline = body(json!({ "host": "github", "repository": "acme/shop" }));
-    service_accounts::trust(system, &cast.di, account.id.into(), pipeline, None).await.unwrap();
-    code_hosts::set(system, &cast.cy, &body(json!({ "github": "octocat" }))).await.unwrap();
-    scene
-}
-
 /// Opens a release from a new job of this run. If `succeeds`, it's also approved and run.
 async fn open_in_run(scene: &Releases, run_id: u32, payload: Value, succeeds: bool) -> RequestView {
-    let system = scene.system();
-    scene.world.clock.advance(TimeDelta::minutes(1));
-    let claims = json!({
-        "iss": "https://token.actions.githubusercontent.com", "jti": system.now(), "actor": "octocat",
-        "repository": "acme/shop", "ref": "refs/heads/main", "sha": format!("abc{run_id}"), "run_id": run_id,
-    });
-    let (job_claims, run_claims) = (body(claims.clone()), body(claims));
-    let session = job::sign_in_with_run(system, &job_claims, &run_claims, system.now(), Default::default()).await;
-    let secret = session.unwrap().token;
-    let caller = tokens::authenticate(system, &secret).await.unwrap();
-    let submission = Submission::new(request_body("release.deploy", "production", payload));
-    let submission = submission.with_token_secret(Some(&secret));
-    let request = requests::submit(system, &caller, submission, None).await.unwrap().request.view;
+    let job = scene.start_job(json!({ "sha": format!("abc{run_id}"), "run_id": run_id })).await;
+    let request = job.submit(Submission::new(request_body("release.deploy", "production", payload))).await.unwrap();
     if succeeds {
-        approve(system, &scene.cast.ana, request.id).await.unwrap();
-        run(system, &caller, request.id, "succeeded").await;
+        approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
+        run(scene.system(), &job.caller, request.id, "succeeded").await;
     }
     request
 }
 
 #[tokio::test]
 async fn request_links_to_its_commit_its_run_and_the_commits_since_the_base() {
-    let scene = releases_from_github().await;
+    let scene = Releases::new().await.at_github().await;
     open_in_run(&scene, 1, manifests("1.0"), true).await;
     let next = open_in_run(&scene, 2, manifests("1.1"), false).await;
     let context = scene.context(&next).await;
@@ -66,7 +38,7 @@ async fn request_links_to_its_commit_its_run_and_the_commits_since_the_base() {
 
 #[tokio::test]
 async fn requests_of_one_run_are_not_compared_are_no_base_and_do_not_overtake_each_other() {
-    let scene = releases_from_github().await;
+    let scene = Releases::new().await.at_github().await;
     open_in_run(&scene, 1, manifests("1.0"), true).await;
     let europe = open_in_run(&scene, 2, manifests("1.1-eu"), false).await;
     assert!(scene.gist(&europe).await.is_some());
@@ -80,7 +52,7 @@ async fn requests_of_one_run_are_not_compared_are_no_base_and_do_not_overtake_ea
 
 #[tokio::test]
 async fn second_attempt_of_a_run_is_compared_and_becomes_the_base() {
-    let scene = releases_from_github().await;
+    let scene = Releases::new().await.at_github().await;
     open_in_run(&scene, 1, manifests("1.0"), true).await;
     let attempt = open_in_run(&scene, 2, manifests("1.1-a"), false).await;
     requests::cancel(scene.system(), &scene.cast.di, attempt.id, "").await.unwrap();

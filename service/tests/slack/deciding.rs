@@ -142,7 +142,7 @@ async fn button_needs_every_danger_in_the_message() {
 }
 
 #[tokio::test]
-async fn bound_files_are_counted_and_a_bound_command_gives_a_link() {
+async fn bound_files_are_counted_and_a_command_that_could_hold_a_secret_gives_a_link() {
     let mut slack = workspace(json!({})).await;
     let files = vec![BoundFile { path: "plan".into(), digest: Digest::compute("plan"), file_count: None }];
     for (command, actions) in
@@ -165,6 +165,18 @@ async fn bound_files_are_counted_and_a_bound_command_gives_a_link() {
         assert!(message.text().contains("Also covers: 1 file or folder") && !message.text().contains("hunter2"));
     }
     assert_refused(slack.approve("ana", &slack.click("ana")).await, "covers a command");
+}
+
+#[tokio::test]
+async fn harmless_command_is_shown_and_can_be_approved() {
+    let mut slack = workspace(json!({})).await;
+    let mut submission = requests::Submission::new(deployment(dropped_tables(1)));
+    submission.bound.command = vec!["./deploy.sh".into(), "release.yaml".into()];
+    let id = requests::submit(slack.system(), &slack.cast.el, submission, None).await.unwrap().request.id;
+    slack.deliver().await;
+    assert!(slack.newest_to("ana").text().contains("Command: ./deploy.sh release.yaml"));
+    slack.approve("ana", &slack.click("ana")).await;
+    assert_eq!(requests::show(slack.system(), &slack.cast.el, id).await.unwrap().reviews.len(), 1);
 }
 
 #[tokio::test]

@@ -120,6 +120,7 @@ impl History<'_> {
             skipped_turn_at: Set(None),
             overtaken_by_id: Set(None),
             overtaken_by_number: Set(None),
+            run: Set(None),
             id: Set(Uuid::now_v7()),
             organization_id: Set(self.organization.0),
             number: Set(i64::from(number) + 1_000),

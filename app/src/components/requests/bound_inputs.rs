@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::hidden_chars::reveal_hidden;
+use crate::components::payload::ViewerOptions;
 use crate::kit::{Card, Code, Fact, Facts};
 
 /// Lists the bound inputs. Renders nothing if there are none.
@@ -14,14 +15,20 @@ pub fn BoundInputsCard(
     /// The bound inputs of the earlier request that this one resubmits, used to mark differences.
     #[prop(default = None)]
     earlier: Option<BoundInputs>,
+    /// Whether the user can reveal the command's secrets here, and has. Otherwise they stay hidden.
+    #[prop(optional_no_strip)]
+    options: Option<ViewerOptions>,
 ) -> impl IntoView {
     let changed = |differs: bool| differs.then(|| view! { <p class="text-muted">{t!(request.bound_changed)}</p> });
     let differs =
         |is_same: &dyn Fn(&BoundInputs) -> bool| changed(earlier.as_ref().is_some_and(|earlier| !is_same(earlier)));
     let command = (!bound.command.is_empty()).then(|| {
-        let (line, note) =
-            (reveal_hidden(&bound.command_line()).0, differs(&|earlier| earlier.command == bound.command));
-        view! { <Fact term=t!(request.bound_command)><p class="break-all"><Code>{line}</Code></p>{note}</Fact> }
+        let hidden = bound.with_secrets_hidden();
+        let is_revealed = options.as_ref().is_some_and(|options| options.reveal_secrets);
+        let line = reveal_hidden(&if is_revealed { bound.command_line() } else { hidden.command_line() }).0;
+        let secrets = (hidden != bound).then(|| secrets_note(options));
+        let note = differs(&|earlier| earlier.command == bound.command);
+        view! { <Fact term=t!(request.bound_command)><p class="break-all"><Code>{line}</Code></p>{secrets}{note}</Fact> }
     });
     let file = |file: &BoundFile| {
         let term = if file.file_count.is_some() { t!(request.bound_folder) } else { t!(request.bound_file) };
@@ -44,4 +51,17 @@ pub fn BoundInputsCard(
             </Card>
         }
     })
+}
+
+fn secrets_note(options: Option<ViewerOptions>) -> impl IntoView {
+    let (status, label) = match &options {
+        Some(options) if options.reveal_secrets => (t!(payload.secrets_visible), t!(payload.hide_secrets)),
+        _ => (t!(payload.secrets_hidden), t!(payload.show_secrets)),
+    };
+    let link = options.filter(|options| !options.locks_secrets).map(|mut options| {
+        options.reveal_secrets = !options.reveal_secrets;
+        let href = format!("{}#bound", options.href().split('#').next().unwrap_or_default());
+        view! { " " <a class="link" href=href>{label}</a> }
+    });
+    view! { <p class="text-sm text-muted">{status} {link}</p> }
 }

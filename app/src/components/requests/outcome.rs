@@ -116,6 +116,9 @@ pub fn OutcomeCard(
                     (Some(_), _) => view! { <ExecutionFacts request moment /> }.into_any(),
                     (None, StateName::Approved) => view! { <ClaimInstructions request can_run is_own missing_job moment /> }.into_any(),
                     (None, StateName::Executing) if is_run_by_user => report_form(&request),
+                    (None, StateName::Executing) if request.admission.is_none() && !is_only_approver => {
+                        view! { <Disclosure summary=t!(request_run.job_stopped)>{report_form(&request)}</Disclosure> }.into_any()
+                    }
                     (None, _) => ().into_any(),
                 }}
                 {can_resubmit.then(|| view! {
@@ -192,6 +195,7 @@ fn ClaimInstructions(
     moment: Moment,
 ) -> impl IntoView {
     let can_run = can_run && !request.blocked_by.iter().any(|violation| violation.code == "too-early");
+    let is_job_missing = missing_job.is_some();
     let expiry = request.expires_at.filter(|_| request.start.is_none()).map(|at| {
         let when = moment.relative_time(at);
         match missing_job {
@@ -244,7 +248,7 @@ fn ClaimInstructions(
             view! { <Disclosure summary><CodeBlock label=t!(request_run.claim_label) wrap=true text /></Disclosure> }
         });
         view! {
-            <p class="text-muted">{runner_text}</p>
+            {(!is_job_missing).then(|| view! { <p class="text-muted">{runner_text}</p> })}
             {start}
             {claim}
         }

@@ -1,10 +1,12 @@
 //! Says where a release comes from: "Succeeded in staging 2 hours ago. Commit 4f2a91c · Compare · Run".
 
 use governance::StateName;
+use governance::wire::Ref;
 use governance::wire::requests::{RequestContext, RunView};
 use leptos::prelude::*;
 use words::view;
 
+use super::badges::StateBadge;
 use super::hidden_chars::reveal_hidden;
 use crate::moment::Moment;
 
@@ -39,4 +41,16 @@ fn describe_run(run: &RunView, moment: Moment) -> AnyView {
     } else {
         view! { <span class="text-warn">{rich!(release.failed_in, environment, when)}</span> " " }.into_any()
     }
+}
+
+/// Links the other requests of the job's run, and names the second person behind a re-run.
+#[component]
+pub fn SameRunLine(parts: Vec<RunView>, co_requester: Option<Ref>) -> impl IntoView {
+    let link = |(index, part): (usize, RunView)| {
+        view! { {(index > 0).then_some(", ")} <a class="link" href=format!("/approvals/{}", part.id)>{format!("#{}", part.number)}</a> " " <StateBadge state=part.state plain=true /> }
+    };
+    let links: Vec<_> = parts.into_iter().enumerate().map(link).collect();
+    let parts = (!links.is_empty()).then(|| view! { <p class="request-source">{rich!(release.same_run, links)}</p> });
+    let rerun = co_requester.map(|member| view! { <p class="request-source">{t!(release.co_requester, name = reveal_hidden(&member.name).0)}</p> });
+    view! { {parts} {rerun} }
 }

@@ -53,4 +53,5 @@ pub use retention::{RetentionCard, RetentionForm};
 pub use same_names::DuplicateNamesNotice;
 pub use section::SettingsSection;
 pub use service_account::ServiceAccountFields;
+pub(crate) use token::shell_quote;
 pub use token::{ROTATE_LABELS, TokenRow, example_run_command, format_scopes, lifetime_choices};

@@ -75,6 +75,9 @@ pub fn TokenRow(
     let can_rotate = token.pipeline.is_none() && (token.owner.id == current_user.0 || !return_to.is_empty());
     let rotate = (!is_inactive && can_rotate)
         .then(|| view! { <RotateTokenDialog token=token.clone() has_previous_secret=previous.is_some() return_to=return_to.clone() /> });
+    let recipe = (!is_inactive && token.pipeline.is_some() && !return_to.is_empty()).then(|| {
+        view! { <p class="text-sm"><a class="link" href=format!("{return_to}/pipelines/{}", token.id)>{t!(recipe.show)}</a></p> }
+    });
     let revoke = (!is_inactive)
         .then(|| view! { <RevokeTokenDialog id=token.id.to_string() name=token.name.clone() return_to /> });
     let at_github = token.pipeline.as_ref().filter(|pipeline| pipeline.host == CodeHost::GitHub);
@@ -94,6 +97,7 @@ pub fn TokenRow(
                 <p class="cell-title">{token.name}</p>
                 <p class="text-sm text-muted">{rich!(tokens.owned_by, token = known_by, owner = token.owner.name)}</p>
                 {outside_events}
+                {recipe}
                 {previous}
             </Cell>
             <Cell label=t!(tokens.scopes)><span class="text-sm text-muted">{scopes}</span></Cell>
@@ -168,7 +172,7 @@ pub fn example_run_command(
 }
 
 /// Quotes a word for the shell, if necessary.
-fn shell_quote(word: &str) -> String {
+pub(crate) fn shell_quote(word: &str) -> String {
     let plain = word.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_./@".contains(letter));
     if plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }

@@ -46,7 +46,7 @@ use crate::components::requests::policies::PoliciesCard;
 use crate::components::requests::policy_changes::PolicyChangesCard;
 use crate::components::requests::progress::{ApprovalProgress, ApprovalsLine};
 use crate::components::requests::review::{AfterReviewRedirect, submitted_text};
-use crate::components::requests::source::source_line;
+use crate::components::requests::source::{SameRunLine, source_line};
 use crate::components::requests::stale::StaleCard;
 use crate::components::requests::superseded::{OvertakenNotice, SupersededBadge, SupersededNotice};
 use crate::components::requests::timing::TimingCard;
@@ -66,6 +66,8 @@ use crate::server_functions::requests::{
 
 /// A change that passes under access writes no event, so the page asks for new ones this often.
 const PASSED_POLL_INTERVAL_MS: u32 = 5_000;
+/// Nor does a job that fails to claim its request.
+const JOB_POLL_INTERVAL_MS: &str = "8000";
 
 /// `/approvals/{id}`
 #[component]
@@ -98,9 +100,10 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         changes_since_earlier: since,
         sidebar: beside,
         step_up,
+        viewer_options,
         passed,
     } = data;
-    let RequestOverview { detail, context, approvers, askable, break_glass, is_job_missing, .. } = overview;
+    let RequestOverview { detail, context, approvers, askable, break_glass, awaits_job, is_job_missing, .. } = overview;
     let RequestDetail {
         request,
         payload: requested_payload,
@@ -201,6 +204,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let rejection = context.earlier_rejection.map(|rejection| view! { <EarlierRejectionNotice rejection moment /> });
     let ask_key = askable.len().to_string();
     let descriptions = pending.then(|| view! { <PolicyDescriptions policies=context.policy_notes /> });
+    let same_run = view! { <SameRunLine parts=context.same_run co_requester=context.co_requester /> };
     let origin = context.origin;
     let missing_job =
         is_job_missing.then(|| MissingJob { run_url: origin.as_ref().and_then(|origin| origin.run_url.clone()) });
@@ -216,7 +220,8 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let outcome = (!pending).then(
         || view! { <OutcomeCard request=request.clone() claimed_by approved_at approvers given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running is_only_approver is_own={request.requester.id == me.0} missing_job moment /> },
     );
-    let again = executor::poll_interval_ms(&request);
+    let again =
+        executor::poll_interval_ms(&request).or((awaits_job && !is_job_missing).then_some(JOB_POLL_INTERVAL_MS));
     let passed_again = passed.access_ends_at.map(|_| PASSED_POLL_INTERVAL_MS);
     let cancel_form = form::state_for::<CancelRequest>();
     let bypassed = request.bypass.clone().map(|bypass| view! { <BypassNotice bypass moment /> });
@@ -274,6 +279,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <div id="bypassed" data-live="">{bypassed} {session.map(|session| view! { <SessionCoverageNotice session /> })}</div>
                 <div id="timing" data-live=""><TimingCard request=request.clone() moment /></div>
                 <div id="changes" class="stack" data-live=summary_key data-live-runs=follows_runs>{summary}</div>
+                <div id="same-run" class="stack" data-live="">{same_run}</div>
                 <div id="warnings" class="stack" data-live="">{rejection} {warnings}</div>
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded}</div>
@@ -286,7 +292,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <div id="comments" data-live=""><RecentComments comments moment /></div>
                 {since.map(|since| view! { <ResubmissionCard diff=since /> })}
                 <PolicyChangesCard changes />
-                <BoundInputsCard bound earlier=earlier.map(|earlier| earlier.bound) />
+                <BoundInputsCard bound earlier=earlier.map(|earlier| earlier.bound) options=Some(viewer_options) />
                 <RequestedSession request=request.clone() payload=requested_payload />
                 {if request.action == Action::BreakGlassInitiate || is_access(&request) {
                     view! { <Disclosure summary=t!(request.show_payload)>{card}</Disclosure> }.into_any()

@@ -25,6 +25,7 @@ pub(super) struct RequestPageData {
     pub invited: usize,
     pub moment: Moment,
     pub payload: Option<RenderedPayload>,
+    pub viewer_options: ViewerOptions,
     /// The differences from the earlier request that this one follows, if any.
     pub changes_since_earlier: Option<RenderedResubmissionDiff>,
     pub sidebar: InboxSidebar,
@@ -56,6 +57,7 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
     };
     let (own, since) = (read(""), read("since-"));
     let (own, since) = (own.clone().preserving_options_of(&since), since.preserving_options_of(&own));
+    let viewer_options = own.clone();
     let memory = std::mem::take(&mut overview.memory);
     let is_large = memory.is_large();
     let work = move || {
@@ -73,6 +75,7 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
         invited,
         moment: Moment::load().await?,
         payload,
+        viewer_options,
         changes_since_earlier,
         sidebar,
         step_up,

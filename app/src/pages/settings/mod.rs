@@ -31,7 +31,9 @@ pub use org_roles::{NewOrgRolePage, OrgRolePage, OrgRolesPage};
 pub use organization::OrganizationPage;
 pub use overview::SettingsPage;
 pub use projects::{NewProjectPage, ProjectPage, ProjectsPage};
-pub use service_accounts::{CodeHostIdsPage, NewServiceAccountPage, ServiceAccountPage, ServiceAccountsPage};
+pub use service_accounts::{
+    CodeHostIdsPage, NewServiceAccountPage, RecipePage, ServiceAccountPage, ServiceAccountsPage,
+};
 pub use single_sign_on::SingleSignOnPage;
 pub use slack::SlackPage;
 pub use teams::{NewTeamPage, TeamPage, TeamsPage};

@@ -8,20 +8,21 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 
 /// Programs that tests can't run. The `stand-in` script replaces them.
-const STUBBED_PROGRAMS: [&str; 9] = [
+const STUBBED_PROGRAMS: [&str; 10] = [
     "bin/cargo",
     "bin/kubectl",
     "bin/kustomize",
     "bin/sleep",
     "bin/terraform",
     "deploy.sh",
+    "render.sh",
     "script/serve",
     "script/server",
     "script/test",
 ];
 
 /// Variables that snippets expect from their CI system or from earlier snippets.
-const ENV_VARS: [(&str, &str); 17] = [
+const ENV_VARS: [(&str, &str); 20] = [
     ("COUNTERSIGN_TOKEN", "csn_secret"),
     ("TOKEN", "csn_secret"),
     ("KEY", "job-7"),
@@ -29,6 +30,9 @@ const ENV_VARS: [(&str, &str); 17] = [
     ("PROJECT", "api"),
     ("ENVIRONMENT", "production"),
     ("JOB", "7b1d6c0e"),
+    ("GITLAB_CI", "true"),
+    ("CI_PROJECT_ID", "3"),
+    ("CI_COMMIT_SHA", "1fbefb3"),
     ("CI_PIPELINE_ID", "7"),
     ("CI_COMMIT_TITLE", "Fix checkout"),
     ("CI_COMMIT_SHORT_SHA", "1fbefb3"),
@@ -74,6 +78,9 @@ impl SnippetShell {
         // Replace the demo URL, the token placeholder and system directories.
         let script = script.replace("http://127.0.0.1:3000", url).replace("csn_…", "csn_secret");
         let script = script.replace("/etc/countersign/", "").replace("/etc/ssl/certs/", "");
+        // `script/try-pipelines` tests the download, which needs HTTPS.
+        let download = r#"curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)""#;
+        let script = script.replace(download, "ln -sf bin/countersign");
         let path = format!("{}:{}", self.0.path("bin").display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("bash");
         shell.args(options).args(["-c", &script]).current_dir(self.0.path("")).envs(ENV_VARS);
@@ -82,7 +89,14 @@ impl SnippetShell {
             .env("HOME", self.0.path(""))
             .env("COUNTERSIGN_URL", url)
             .env("api", format!("{url}/api/v1"));
-        for name in ["COUNTERSIGN_CA_FILE", "XDG_CONFIG_HOME", "GATE_KEY", "GATE_TIMEOUT"] {
+        for name in [
+            "GITHUB_ACTIONS",
+            "GITHUB_STEP_SUMMARY",
+            "COUNTERSIGN_CA_FILE",
+            "XDG_CONFIG_HOME",
+            "GATE_KEY",
+            "GATE_TIMEOUT",
+        ] {
             shell.env_remove(name);
         }
         // Use a new process group, so that `kill_process_group` also reaches the shell's children.

@@ -12,6 +12,7 @@
 //! note, and policies then assume every danger.
 
 mod advice;
+mod command;
 mod dangers;
 mod diff;
 mod documents;

@@ -4,7 +4,7 @@ use super::{RequestProgress, RequestRef, RequestView, ReviewView};
 use crate::Timestamp;
 use crate::comparison::Comparison;
 use crate::evidence::ApprovalBasis;
-use crate::ids::{MemberId, RequestId};
+use crate::ids::{MemberId, Ref, RequestId};
 use crate::pipelines::Origin;
 use crate::policy::PolicyMatch;
 use crate::request::{Request, StateName};
@@ -75,6 +75,13 @@ pub struct RequestContext {
     /// Present if a job with an ID token opened the request. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<Origin>,
+    /// The other requests of the job's run with the same action and target, such as those of a matrix. Left out in
+    /// lists and long polls.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub same_run: Vec<RunView>,
+    /// After a colleague's re-run, the second person who counts as the requester. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub co_requester: Option<Ref>,
     /// The last rejection of the same payload for this target, while the request is open. Left out in lists and long
     /// polls.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -98,7 +105,7 @@ impl RequestContext {
     }
 }
 
-/// Another request that was claimed.
+/// Another request, with its state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[non_exhaustive]
@@ -106,7 +113,6 @@ pub struct RunView {
     pub id: RequestId,
     pub number: u64,
     pub environment: String,
-    /// `executing`, `succeeded` or `failed`.
     pub state: StateName,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub since: Timestamp,

@@ -37,7 +37,7 @@ impl RequestView {
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.eligible = outstanding_approvers(policy, request, roster).collect();
-            progress.away = Absence::for_policy(policy, request.requesters(), &request.reviews, roster);
+            progress.away = Absence::for_policy(policy, request.barred_requesters(roster), &request.reviews, roster);
         })
     }
 
@@ -54,7 +54,7 @@ impl RequestView {
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.eligible_count = Some(count_outstanding_approvers(policy, request, roster));
-            progress.away = Absence::for_policy(policy, request.requesters(), &request.reviews, roster);
+            progress.away = Absence::for_policy(policy, request.barred_requesters(roster), &request.reviews, roster);
         })
     }
 
@@ -73,8 +73,9 @@ impl RequestView {
         view.with_each_policy(request, |progress, policy| {
             let others = request.enforced().map(|other| &other.policy).filter(|other| other.id != policy.id);
             let common = |other: &Policy| {
-                let is_common =
-                    |member: &Ref| eligibility(other, member.id.into(), request.requesters(), roster).is_eligible();
+                let is_common = |member: &Ref| {
+                    eligibility(other, member.id.into(), request.barred_requesters(roster), roster).is_eligible()
+                };
                 outstanding_approvers(policy, request, roster).find(is_common)
             };
             progress.eligible = others.filter_map(common).collect();
@@ -282,7 +283,7 @@ impl PolicyProgress {
     pub(super) fn new(matched: &PolicyMatch, request: &Request, facts: &Facts) -> Self {
         let roster = &request.narrow(&facts.roster);
         let (policy, is_open) = (&matched.policy, request.state.name().is_open());
-        let verdict = evaluate(policy, request.approvals(), request.requesters(), roster);
+        let verdict = evaluate(policy, request.approvals(), request.barred_requesters(roster), roster);
         let needed = verdict.needed_approvals(policy, roster);
         let quorum = &policy.template.quorum;
         let groups = quorum.required_team_ids.len() + quorum.required_org_roles.len();
@@ -328,7 +329,7 @@ pub(super) fn outstanding_approvers<'a>(
     request: &'a Request,
     roster: &'a Roster,
 ) -> impl Iterator<Item = Ref> + 'a {
-    eligible(policy, request.requesters(), roster)
+    eligible(policy, request.barred_requesters(roster), roster)
         .take_while(|_| !policy.template.quorum.asks_for_nothing())
         .filter(move |(member, _)| !reviewers(policy, request).any(|id| id == member.id))
         .map(|(member, _)| Ref::new(member.id.0, &member.name))
@@ -339,8 +340,10 @@ pub(super) fn count_outstanding_approvers(policy: &Policy, request: &Request, ro
     if policy.template.quorum.asks_for_nothing() {
         return 0;
     }
-    let barred =
-        roster.counted_requesters(request.requesters()).iter().filter(|_| !policy.template.requester_can_approve);
+    let barred = roster
+        .counted_requesters(request.barred_requesters(roster))
+        .iter()
+        .filter(|_| !policy.template.requester_can_approve);
     let left_out: BTreeSet<MemberId> = reviewers(policy, request).chain(barred).collect();
     let is_counted = |id: &&MemberId| eligibility(policy, **id, None, roster).is_eligible();
     count_eligible(policy, roster) - left_out.iter().filter(is_counted).count()
@@ -368,7 +371,7 @@ fn uncounted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> V
             t!(requests.bar_not_named, approvers)
         }
     };
-    let requesters = roster.counted_requesters(request.requesters());
+    let requesters = roster.counted_requesters(request.barred_requesters(roster));
     let barred = |approval: Approval| match approval.eligibility(policy, requesters, roster) {
         Eligibility::Eligible(_) => None,
         Eligibility::NotEligible(bar) => Some((approval, bar)),
@@ -490,7 +493,8 @@ fn is_last_approval(request: &Request, viewer: MemberId, roster: &Roster) -> boo
     let roster = &request.narrow(roster);
     let approval = request.review_options(viewer, roster).first().copied();
     let is_satisfied = |matched: &PolicyMatch| {
-        evaluate(&matched.policy, request.approvals().chain(approval), request.requesters(), roster).satisfied
+        evaluate(&matched.policy, request.approvals().chain(approval), request.barred_requesters(roster), roster)
+            .satisfied
     };
     request.enforced().all(is_satisfied)
 }

@@ -134,7 +134,7 @@ fn count_helpful_approvals(request: &Request, policies: &[&Policy], roster: &Ros
         count += usize::from(ApprovalNeedCheck::new(approval, roster).is_needed_by(
             policies,
             &earlier,
-            request.requesters(),
+            request.barred_requesters(roster),
         ));
         earlier.insert(approval);
     }

@@ -62,6 +62,9 @@ pub struct Details {
     /// The newer request that replaces this one. To approve the older one anyway, send its number as `supersededBy`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<RequestRef>,
+    /// The ID of the request that the Idempotency-Key has opened with another body.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key_used_for: Option<uuid::Uuid>,
     /// The id of an internal error in the server's log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_id: Option<String>,
@@ -79,9 +82,16 @@ impl Problem {
             impact: None,
             confirm: None,
             superseded_by: None,
+            key_used_for: None,
             request_id: None,
         };
         Self { details: Box::new(details), retry_after: None }
+    }
+
+    #[must_use]
+    pub fn with_key_used_for(mut self, id: Option<uuid::Uuid>) -> Self {
+        self.details.key_used_for = id;
+        self
     }
 
     /// Creates a validation problem for a single field.

@@ -5,8 +5,8 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use governance::wire::requests::{NewRequestBody, RequestView};
-use service::System;
 use service::requests::{self, Submission};
+use service::{Error, System};
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
@@ -54,7 +54,12 @@ async fn open(
     let (body, bound) = body.into_parts();
     let mut submission = Submission::new(body).with_token_secret(api_token(&headers).as_deref());
     (submission.bound, submission.options) = (bound, options);
-    let opened = requests::submit(&system, &caller, submission, key.as_ref()).await?;
+    let opened = match (requests::submit(&system, &caller, submission, key.as_ref()).await, &key) {
+        (Err(conflict @ Error::Conflict(_)), Some(key)) => {
+            return Err(Problem::from(conflict).with_key_used_for(key.used_for(&system, &caller).await?));
+        }
+        (opened, _) => opened?,
+    };
     Ok(if opened.created {
         created(&format!("/requests/{}", opened.request.id), opened.request)
     } else {

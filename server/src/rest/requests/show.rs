@@ -80,20 +80,32 @@ async fn payload(
     let _memory = requests::reserve_for_payload(&system, &caller, id).await?;
     let (_, payload) = requests::payload(&system, &caller, id).await?;
     let payload = WholePayload::from(payload.ok_or(Error::NotFound(t!(problems.payload)))?);
-    let digest = requests::bound_inputs(&system, &caller, id).await?.digest_with(payload.digest);
+    let is_bound = !requests::bound_inputs(&system, &caller, id).await?.is_empty();
+    let digest = if is_bound { requests::show(&system, &caller, id).await?.payload.digest } else { payload.digest };
     Ok(Json(WholePayload { digest, ..payload }))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(rename_all = "camelCase")]
+#[into_params(parameter_in = Query)]
+struct BoundParams {
+    /// Whether to hide the values that look like secrets, even if you can reveal them.
+    hide_secrets: Option<bool>,
 }
 
 /// Show a request's bound inputs
 ///
 /// Returns the files, folders and command line that the approval covers besides the payload. The object is empty if
-/// there are none. API tokens need the scope `requests.read`.
-#[utoipa::path(get, path = "/requests/{id}/bound", tag = "Requests",
+/// there are none. If the target is restricted, only those involved see the command's secrets. API tokens need the
+/// scope `requests.read`.
+#[utoipa::path(get, path = "/requests/{id}/bound", tag = "Requests", params(BoundParams),
     responses((status = 200, description = "The bound inputs", body = BoundInputs)))]
 async fn bound(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<RequestId>,
+    Query(params): Query<BoundParams>,
 ) -> Result<Json<BoundInputs>, Problem> {
-    Ok(Json(requests::bound_inputs(&system, &caller, id).await?))
+    let bound = requests::bound_inputs(&system, &caller, id).await?;
+    Ok(Json(if params.hide_secrets == Some(true) { bound.with_secrets_hidden() } else { bound }))
 }

@@ -3,6 +3,7 @@
 use super::SlackRecipient;
 use crate::requests::{load_brief, load_session_brief};
 use crate::slack::{ChatView, LINK_TTL, load_for_chat};
+use crate::store::notifications::NotificationMessage;
 use crate::store::request_with_facts::RequestWithFacts;
 use crate::store::slack::messages::{self as store, Purpose, StoredMessage};
 use crate::store::slack::users::{self, SlackAccount};
@@ -11,6 +12,7 @@ use crate::{Caller, Error, System, secret};
 use chrono::TimeDelta;
 use governance::audience::why_notified;
 use governance::event::NotificationKind;
+use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::request::{StateName, Verdict};
 use governance::wire::accounts::OrganizationRef;
 use governance::{Facts, Timestamp};
@@ -164,9 +166,18 @@ impl Addressee<'_> {
             {
                 return Ok(Plan::Defer(end));
             }
+            // Give a waiting job the time to claim the request, so that the message can say if there is none.
+            let is_for_starter = request.opened_by.is_some() && request.barred_requesters(roster).contains(row.member);
+            let awaits_job =
+                kind == K::Decided && is_for_starter && state == StateName::Approved && request.wait.is_none();
+            let claim_time = notification.as_ref().map(|notification| notification.at + MAX_CLAIM_DELAY);
+            if let Some(time) = claim_time.filter(|time| awaits_job && *time > now) {
+                return Ok(Plan::Defer(time));
+            }
         }
 
-        let ChatView { brief, bound_files, context } = load_for_chat(tx, system, &caller, request, facts).await?;
+        let ChatView { brief, bound_files, mut job, context } =
+            load_for_chat(tx, system, &caller, request, facts).await?;
         let news = if is_needed {
             let obstacle = |verdict| request.chat_obstacle(row.member, verdict, context, roster);
             let decision = Decision {
@@ -182,11 +193,12 @@ impl Addressee<'_> {
             RequestNews::NoLongerNeeded { verdict, rejected_by }
         } else {
             let rows = notification.into_iter().collect();
-            let Some((view, _, quote)) =
+            let Some(NotificationMessage { view, quote, rerun_url, .. }) =
                 notifications::build_views_with_outcomes(tx, system, &caller, rows).await?.pop()
             else {
                 return Ok(Plan::Discard);
             };
+            job.rerun_url = rerun_url;
             RequestNews::Update { sentence: view.sentence, quote }
         };
         let (organization, zone, public_url) = (&self.organization, facts.settings.timezone, system.base_url());
@@ -199,7 +211,7 @@ impl Addressee<'_> {
             zone,
             public_url,
         }
-        .render_with(&TimingBrief::new(request, facts, now));
+        .render_for_job(&TimingBrief::new(request, facts, now), &job);
         Ok(Plan::Send { recipient, content: Some(content), stays_live: row.is_live && can_change(kind, state) })
     }
 }

@@ -2,7 +2,9 @@
 
 use crate::Error;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
-use crate::store::{Tx, actions, delegations, json, policies, resource_access, schedules, service_accounts};
+use crate::store::{
+    Tx, actions, co_requesters, delegations, json, policies, resource_access, schedules, service_accounts,
+};
 use governance::Place;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrgRoleId, OrganizationId, ProjectId, TeamId};
 use governance::labels::Labels;
@@ -55,6 +57,7 @@ pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result
     let delegations = delegations::list_unended(tx, organization).await?.into_iter().filter(|unended| unended.started);
     let delegations = delegations.map(|unended| unended.delegation);
     let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates);
+    let roster = roster.with_co_requesters(co_requesters::load_all(tx, organization).await?);
     Ok(roster.with_access(resource_access::load_all(tx, organization).await?).with_delegations(delegations))
 }
 

@@ -14,8 +14,8 @@ pub use maintenance::{
     lock_purgeable, notified_approvers, organization_ttls, pending_requests, record_expiry_warning, save_sweep,
 };
 pub use read::{
-    NotificationCursor, UnreadCounts, build_views, build_views_with_outcomes, count_unread, find, for_requests,
-    has_unread_for_request, mark_all_read, mark_read, mark_read_for_request,
+    NotificationCursor, NotificationMessage, UnreadCounts, build_views, build_views_with_outcomes, count_unread, find,
+    for_requests, has_unread_for_request, mark_all_read, mark_read, mark_read_for_request,
 };
 pub(super) use settings::load_muted;
 pub use settings::{

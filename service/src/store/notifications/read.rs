@@ -6,6 +6,7 @@ use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
 use governance::event::{AttributedEvent, Happening, Notice, NotificationKind};
 use governance::ids::{MemberId, NotificationId, RequestId};
+use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::request::{State, StateName};
 use governance::wire::Ref;
 use governance::wire::notifications::{NotificationView, NotifiedRequest};
@@ -178,17 +179,27 @@ pub async fn build_views(
     caller: &Caller,
     rows: Vec<notifications::Model>,
 ) -> Result<Vec<NotificationView>, Error> {
-    Ok(build_views_with_outcomes(tx, system, caller, rows).await?.into_iter().map(|(view, ..)| view).collect())
+    Ok(build_views_with_outcomes(tx, system, caller, rows).await?.into_iter().map(|message| message.view).collect())
 }
 
-/// Builds the views of notifications for emails. Each comes with a phrase for the request's outcome (see
-/// [`Notice::outcome_phrase`]) and the event's text as plain text.
+/// A notification, with what an email or a direct message adds.
+pub struct NotificationMessage {
+    pub view: NotificationView,
+    /// See [`Notice::outcome_phrase`].
+    pub outcome_phrase: Option<&'static str>,
+    /// The event's text, as plain text.
+    pub quote: Option<String>,
+    /// The run at its code host, if no job is waiting for the approved request.
+    pub rerun_url: Option<String>,
+}
+
+/// Builds the views of notifications for emails and direct messages.
 pub async fn build_views_with_outcomes(
     tx: &Tx,
     system: &System,
     caller: &Caller,
     rows: Vec<notifications::Model>,
-) -> Result<Vec<(NotificationView, Option<&'static str>, Option<String>)>, Error> {
+) -> Result<Vec<NotificationMessage>, Error> {
     if rows.is_empty() {
         return Ok(Vec::new());
     }
@@ -216,8 +227,12 @@ fn build_view(
     notified_events: &NotificationEvents,
     system: &System,
     caller: &Caller,
-) -> Result<(NotificationView, Option<&'static str>, Option<String>), Error> {
+) -> Result<NotificationMessage, Error> {
     let is_requester = request.requester_id == caller.member.0;
+    let has_started_job =
+        is_requester || notified_events.roster.co_requester(RequestId(request.id)) == Some(caller.member);
+    let needs_rerun = has_started_job && is_job_missing(&row, request, system.now());
+    let rerun_url = if needs_rerun { request.run.clone() } else { None };
     let request = request_summary(system, request)?;
     let kind: NotificationKind =
         row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
@@ -229,19 +244,28 @@ fn build_view(
         handled: row.handled_at.map(|_| notified_events.attributed_event(row.handled_by, caller)),
         superseded_by,
     };
-    let (outcome_phrase, plain_text) = (notice.outcome_phrase(), notice.plain_text());
+    let (outcome_phrase, quote) = (notice.outcome_phrase(), notice.plain_text());
+    let sentence = notice.sentence();
     let view = NotificationView {
         id: NotificationId(row.id),
         kind,
         at: row.at,
-        sentence: notice.sentence(),
+        sentence: if needs_rerun { t!(requests.rerun_job, sentence) } else { sentence },
         text: notice.text().map(str::to_owned),
         actor: notified_events.actor(row.event_id),
         request,
         read_at: row.read_at,
         handled_at: row.handled_at,
     };
-    Ok((view, outcome_phrase, plain_text))
+    Ok(NotificationMessage { view, outcome_phrase, quote, rerun_url })
+}
+
+/// Whether the notification says that a job's request can run, and no job has claimed it since.
+fn is_job_missing(row: &notifications::Model, request: &requests::Model, now: Timestamp) -> bool {
+    let is_for_job = request.opened_by_id.is_some() && request.admission.is_none();
+    let is_approved = request.state == StateName::Approved.word() && request.deadline > Some(now);
+    let is_ready = is_approved && request.wait_state.is_none() && request.overtaken_by_id.is_none();
+    row.kind == NotificationKind::Decided.key() && is_for_job && is_ready && now - row.at >= MAX_CLAIM_DELAY
 }
 
 fn request_summary(system: &System, request: &requests::Model) -> Result<NotifiedRequest, Error> {

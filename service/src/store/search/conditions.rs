@@ -2,7 +2,9 @@
 
 use super::{RequestCriteria, RequestStateFilter, ScanSource};
 use crate::store::cache::open_requests::{ApprovablePolicies, DelegatedPolicies, PolicyVersionKey};
-use crate::store::entities::{claims, pending_policies, request_places, request_policies, requests, reviews};
+use crate::store::entities::{
+    claims, co_requesters, pending_policies, request_places, request_policies, requests, reviews,
+};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, TemplateId};
 use governance::insights::OpenedBetween;
@@ -130,7 +132,7 @@ fn can_approve(approvable: &ApprovablePolicies, now: Timestamp) -> Condition {
 }
 
 /// Matches pending requests that wait for an approvable policy. The `own` policies apply if one of `people` is the
-/// requester or owns the API token that opened the request. Otherwise, the `others` policies apply.
+/// requester, the co-requester or the owner of its API token. Otherwise, the `others` policies apply.
 fn waits_for_approvable_policy(
     people: &[Uuid],
     others: &BTreeSet<PolicyVersionKey>,
@@ -138,9 +140,19 @@ fn waits_for_approvable_policy(
 ) -> Condition {
     use requests::Column as C;
     let people = || people.iter().copied();
-    let is_own = Condition::any().add(C::RequesterId.is_in(people())).add(C::OpenedById.is_in(people()));
+    let mut co_requester = Query::select();
+    co_requester
+        .from(co_requesters::Entity)
+        .and_where(joins_request((co_requesters::Entity, co_requesters::Column::RequestId)))
+        .and_where(co_requesters::Column::MemberId.is_in(people()));
+    let is_co_requested = correlated_exists(co_requester);
+    let is_own = Condition::any()
+        .add(C::RequesterId.is_in(people()))
+        .add(C::OpenedById.is_in(people()))
+        .add(is_co_requested.clone());
     let no_owner = Condition::any().add(C::OpenedById.is_null()).add(C::OpenedById.is_not_in(people()));
-    let is_of_others = Condition::all().add(C::RequesterId.is_not_in(people())).add(no_owner);
+    let is_of_others =
+        Condition::all().add(C::RequesterId.is_not_in(people())).add(no_owner).add(is_co_requested.not());
     Condition::any()
         .add(Condition::all().add(is_of_others).add(waits_for(others)))
         .add(Condition::all().add(is_own).add(waits_for(own)))

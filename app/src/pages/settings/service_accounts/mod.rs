@@ -3,11 +3,13 @@
 mod ids;
 mod list;
 mod new;
+mod recipe;
 mod show;
 
 pub use ids::CodeHostIdsPage;
 pub use list::ServiceAccountsPage;
 pub use new::NewServiceAccountPage;
+pub use recipe::RecipePage;
 pub use show::ServiceAccountPage;
 
 use governance::Permission;

@@ -193,6 +193,12 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                         hint=t!(service_accounts.outside_events_hint)
                         checked=form.is_selected("allowOutsideEvents", "true", false)
                     />
+                    <Checkbox
+                        name="allowMergeQueue"
+                        label=t!(service_accounts.merge_queue)
+                        hint=t!(service_accounts.merge_queue_hint)
+                        checked=form.is_selected("allowMergeQueue", "true", false)
+                    />
                     <div class="actions"><Button icon=Glyph::Plus>{t!(service_accounts.trust)}</Button></div>
                 </Form>
             </Disclosure>

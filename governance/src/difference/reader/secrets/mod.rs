@@ -13,8 +13,8 @@ use base64::engine::general_purpose::STANDARD;
 use super::tree::{Entry, Node, Value, position};
 use super::yaml;
 pub(super) use inline::{find_in_templates, find_inline};
-pub(super) use names::is_secret_name;
-use names::{can_be_secret, describes_secret, is_flag, is_placeholder};
+pub(super) use names::{can_be_secret, is_secret_name};
+use names::{describes_secret, is_flag, is_placeholder};
 pub(super) use nested::within;
 
 /// The text that replaces a secret of any length.

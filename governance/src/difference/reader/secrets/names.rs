@@ -178,7 +178,7 @@ pub(super) fn describes_secret(key: &str, value: &str) -> bool {
 }
 
 /// Whether the value of a secret name is a secret, and not a flag, a placeholder or a reference.
-pub(super) fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
+pub fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
     let is_enclosed = |start: &str, end: &str| value.starts_with(start) && value.ends_with(end);
     let is_variable = value.strip_prefix('$').is_some_and(|name| {
         let is_name = name

@@ -26,7 +26,11 @@ impl OpenRequests {
             let mut available =
                 approvals.iter().filter(|approval| approval.is_available(request.reviews.iter().copied()));
             available.any(|approval| {
-                ApprovalNeedCheck::new(*approval, roster).is_needed_by(&policies, &approved, request.requesters())
+                ApprovalNeedCheck::new(*approval, roster).is_needed_by(
+                    &policies,
+                    &approved,
+                    request.barred_requesters(),
+                )
             })
         };
         // Many requests have the same policies and the same approvals so far, so compute each combination once.
@@ -42,7 +46,7 @@ impl OpenRequests {
                 // key.
                 let involved =
                     |id: MemberId| approvals.iter().chain(&request.reviews).any(|one| [one.of, one.by].contains(&id));
-                let requesters = roster.counted_requesters(request.requesters());
+                let requesters = roster.counted_requesters(request.barred_requesters());
                 let scope = Some(&request.scope).filter(|scope| roster.is_restricted(scope));
                 let memo_key = (&*request.pending_policies, &*request.reviews, requesters.filter(involved), scope);
                 let answer =
@@ -146,7 +150,8 @@ impl ApprovablePolicies {
             |reach: &BTreeSet<PolicyVersionKey>| request.pending_policies.iter().any(|key| reach.contains(key));
         let counted_as = |id: MemberId| self.duplicates.get(&id).copied().unwrap_or(id);
         let can_give = |approval: Approval, own: &BTreeSet<PolicyVersionKey>, others: &BTreeSet<PolicyVersionKey>| {
-            let is_own = request.requesters().iter().any(|id| [approval.of, approval.by].contains(&counted_as(id)));
+            let is_own =
+                request.barred_requesters().iter().any(|id| [approval.of, approval.by].contains(&counted_as(id)));
             has_policy_in(if is_own { own } else { others }) && approval.is_available(request.reviews.iter().copied())
         };
         let delegated = |delegation: &DelegatedPolicies| {

@@ -2,7 +2,7 @@
 
 use super::{AnswerCache, CachedRequest, NewestEvent, OpenRequests, PoliciesByVersion, PolicyVersionKey};
 use crate::store::entities::{
-    events, organizations, pending_policies, policy_versions, request_reminders, requests, reviews,
+    co_requesters, events, organizations, pending_policies, policy_versions, request_reminders, requests, reviews,
 };
 use crate::store::search::likely;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, actions, facts, json, overtaking};
@@ -170,6 +170,7 @@ struct JoinedRow {
     touches: String,
     deadline: Option<Timestamp>,
     overtaken_by_id: Option<Uuid>,
+    co_requester: Option<Uuid>,
     policy_id: Option<Uuid>,
     version: Option<i32>,
     member_id: Option<Uuid>,
@@ -188,6 +189,7 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
     let awaited = requests::Entity::belongs_to(pending_policies::Entity).from(C::Id).to(P::RequestId);
     let reviewed = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(R::RequestId);
     let reminded = requests::Entity::belongs_to(request_reminders::Entity).from(C::Id).to(M::RequestId);
+    let rerun = requests::Entity::belongs_to(co_requesters::Entity).from(C::Id).to(co_requesters::Column::RequestId);
     let mut rows = requests::Entity::find()
         .select_only()
         .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
@@ -198,6 +200,8 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
         .column_as(M::PolicyId, "reminded_policy_id")
         .column_as(M::Version, "reminded_version")
         .column(M::Stage)
+        .column_as(co_requesters::Column::MemberId, "co_requester")
+        .join(JoinType::LeftJoin, rerun.into())
         .join(JoinType::LeftJoin, awaited.into())
         .join(JoinType::LeftJoin, reviewed.into())
         .join(JoinType::LeftJoin, reminded.into())
@@ -229,6 +233,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         state: json::parse_variant(&row.state)?,
         requester: MemberId(row.requester_id),
         opened_by: row.opened_by_id.map(MemberId),
+        co_requester: row.co_requester.map(MemberId),
         opened_at: row.opened_at,
         kind: row.kind.clone(),
         risk_rank: row.risk_rank,

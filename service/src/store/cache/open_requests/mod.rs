@@ -60,6 +60,7 @@ pub(crate) struct CachedRequest {
     pub changes_policies: bool,
     /// Whether a newer release has succeeded, so that the request needs no one.
     is_overtaken: bool,
+    co_requester: Option<MemberId>,
     scope: AccessScope,
     deadline: Option<Timestamp>,
     /// The policies that a pending request must satisfy, sorted.
@@ -81,6 +82,10 @@ impl CachedRequest {
     /// Returns the members who can't approve the request if a policy excludes the requester.
     fn requesters(&self) -> Requesters {
         Requesters::from(self.requester).and(self.opened_by)
+    }
+
+    fn barred_requesters(&self) -> Requesters {
+        self.requesters().with_co_requester(self.co_requester)
     }
 
     /// Returns the request's pagination cursor for `order`.
@@ -178,7 +183,7 @@ impl OpenRequests {
         let is_newly_blocked = |request: &&CachedRequest| {
             let policies = || self.pending_policies_for(request);
             let [before, after] = &mut rosters;
-            let (scope, requesters) = (&request.scope, request.requesters());
+            let (scope, requesters) = (&request.scope, request.barred_requesters());
             policies().any(|policy| !after.reasons_within(scope, policy, requesters).is_empty())
                 && policies().all(|policy| before.reasons_within(scope, policy, requesters).is_empty())
         };

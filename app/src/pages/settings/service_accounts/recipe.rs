@@ -1,0 +1,161 @@
+//! `/settings/service-accounts/{id}/pipelines/{pipeline}`: a trusted pipeline's recipe, and its first request.
+
+use governance::CodeHost;
+use governance::ids::TokenId;
+use governance::names;
+use governance::pipelines::TrustedPipeline;
+use governance::policy::production::production_names;
+use governance::wire::directory::{EnvironmentView, TokenView};
+use governance::wire::requests::RequestWithContext;
+use leptos::prelude::*;
+use service::accounts::code_hosts;
+use service::directory::environments;
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter};
+use service::service_accounts;
+use words::view;
+
+use super::require_account_manager;
+use crate::components::requests::row::RequestRow;
+use crate::components::settings::{SettingsFrame, SettingsSection};
+use crate::kit::{Button, Card, Choice, Code, CodeBlock, CopyButton, Crumb, Field, Notice, Select, Tone};
+use crate::recipes::{DownloadFolder, Recipe, is_local};
+use crate::session::{Viewer, system};
+use crate::{AppError, page};
+
+struct RecipePageData {
+    viewer: Viewer,
+    token: TokenView,
+    pipeline: TrustedPipeline,
+    server_url: String,
+    environments: Vec<EnvironmentView>,
+    /// The environment that the recipe deploys to.
+    target: Option<EnvironmentView>,
+    has_download: bool,
+    /// Whether Countersign couldn't tell that the viewer started a job.
+    lacks_name: bool,
+    /// The number of the pipeline's newest request, and that request if the viewer can read it.
+    newest: Option<(u64, Option<RequestWithContext>)>,
+}
+
+#[component]
+pub fn RecipePage() -> impl IntoView {
+    page::load_in_frame(load(), render)
+}
+
+async fn load() -> Result<RecipePageData, AppError> {
+    let has_download = use_context::<DownloadFolder>().is_some_and(|folder| folder.serves_hosted_runners());
+    let (account, token_id): (_, TokenId) = (page::param("id")?, page::param("pipeline")?);
+    let (system, viewer) = (system()?, require_account_manager().await?);
+    let caller = &viewer.caller;
+    let mut tokens = service_accounts::show(&system, caller, account).await?.tokens.into_iter();
+    let token =
+        tokens.find(|token| token.id == token_id.0 && token.revoked_at.is_none()).ok_or_else(AppError::not_found)?;
+    let pipeline = token.pipeline.clone().ok_or_else(AppError::not_found)?;
+    let environments = environments::list(&system, caller).await?;
+    let chosen = page::query("environment").and_then(|id| environments.iter().find(|one| one.id.to_string() == id));
+    let mut newest = None;
+    if let Some(number) = service_accounts::newest_request(&system, caller, token_id).await? {
+        let filter = RequestListFilter { number: Some(number), ..RequestListFilter::default() };
+        let mut found =
+            requests::list_with_context(&system, caller, &(&filter).into(), &PageRequest::default()).await?;
+        newest = Some((number, found.items.pop()));
+    }
+    Ok(RecipePageData {
+        target: chosen.or_else(|| likely_target(&environments, &pipeline)).cloned(),
+        lacks_name: pipeline.host == CodeHost::GitHub && code_hosts::show(&system, caller).await?.github.is_none(),
+        server_url: system.base_url().to_owned(),
+        viewer,
+        token,
+        pipeline,
+        environments,
+        has_download,
+        newest,
+    })
+}
+
+/// Prefers the project that is named like the repository, then the trusted environment, then production.
+fn likely_target<'a>(all: &'a [EnvironmentView], pipeline: &TrustedPipeline) -> Option<&'a EnvironmentView> {
+    let repository = pipeline.repository.rsplit('/').next().unwrap_or_default();
+    let production = production_names(all.iter().map(|environment| environment.name.as_str()));
+    all.iter().rev().max_by_key(|environment| {
+        let is_trusted = pipeline.environment.as_ref().is_some_and(|name| names::same(name, &environment.name));
+        (names::same(&environment.project.name, repository), is_trusted, production.contains(&environment.name))
+    })
+}
+
+fn render(data: RecipePageData) -> impl IntoView {
+    let missing = missing_steps(&data);
+    let RecipePageData { viewer, token, pipeline, server_url, environments, target, newest, .. } = data;
+    let (project, environment) = target.as_ref().map_or(("api", "production"), |one| (&one.project.name, &one.name));
+    let Recipe { path, text } = Recipe::new(&pipeline, &server_url, project, environment);
+    let chooser = (environments.len() > 1).then(|| target_form(&environments, target.as_ref()));
+    let (me, moment) = (viewer.caller.member, viewer.moment);
+    let arrival = match newest {
+        Some((_, Some(request))) => view! { <ul class="rows"><RequestRow request me moment /></ul> }.into_any(),
+        Some((number, None)) => view! { <p class="p-4">{t!(recipe.private_request, number)}</p> }.into_any(),
+        None => view! { <p class="p-4 text-muted">{t!(recipe.waiting)}</p> }.into_any(),
+    };
+    let parent_crumbs = vec![Crumb::new(token.owner.name, format!("/settings/service-accounts/{}", token.owner.id))];
+    view! {
+        <SettingsFrame viewer section=SettingsSection::ServiceAccounts title=t!(recipe.title) description=token.name parent_crumbs>
+            {missing}
+            <Card title=t!(recipe.file_title)>
+                <div class="grid grid-cols-1 gap-3">
+                    {chooser}
+                    <p>{rich!(recipe.save_as, path = <Code>{path}</Code>, render = <Code>"./render.sh"</Code>, deploy = <Code>"./deploy.sh"</Code>)}</p>
+                    <CodeBlock label=path text=text.clone() />
+                    <div class="actions">
+                        <CopyButton text label=t!(recipe.copy).to_owned() />
+                        <a class="link" href="/docs/integrations">{t!(recipe.manual)}</a>
+                    </div>
+                </div>
+            </Card>
+            <Card title=t!(recipe.request_title) flush=true>
+                <div id="first-request" data-live="" data-live-requests="">{arrival}</div>
+            </Card>
+        </SettingsFrame>
+    }
+}
+
+fn target_form(environments: &[EnvironmentView], target: Option<&EnvironmentView>) -> AnyView {
+    let choice =
+        |one: &EnvironmentView| Choice::new(one.id.to_string(), format!("{} / {}", one.project.name, one.name));
+    let choices: Vec<Choice> = environments.iter().map(choice).collect();
+    let selected = target.map(|one| one.id.to_string()).unwrap_or_default();
+    view! {
+        <form method="get" class="flex flex-wrap items-end gap-2">
+            <Field name="environment" label=t!(recipe.target)><Select choices selected /></Field>
+            <Button>{t!(recipe.update)}</Button>
+        </form>
+    }
+    .into_any()
+}
+
+/// Names what would make the first run fail.
+fn missing_steps(data: &RecipePageData) -> AnyView {
+    let link = |href: &'static str, label: &'static str| view! { <a class="link" href=href>{label}</a> };
+    let mut steps = Vec::new();
+    if !data.has_download {
+        let link = link("/docs/install#downloads-for-jobs", t!(recipe.add_download));
+        steps.push(
+            view! { {rich!(recipe.no_download, link, command = <Code>"cargo install --path cli --locked"</Code>)} }
+                .into_any(),
+        );
+    }
+    if is_local(&data.server_url) {
+        steps.push(t!(recipe.local_server).into_any());
+    } else if !data.server_url.starts_with("https://") {
+        steps.push(t!(recipe.no_https).into_any());
+    }
+    if data.target.is_none() {
+        let link = link("/settings/projects/new", t!(recipe.create_project));
+        steps.push(view! { {rich!(recipe.no_target, link)} }.into_any());
+    }
+    if data.lacks_name {
+        let link = link("/account#code-hosts", t!(recipe.enter_name));
+        steps.push(view! { {rich!(recipe.no_name, link)} }.into_any());
+    }
+    let steps: Vec<_> = steps.into_iter().map(|step| view! { <p>{step}</p> }).collect();
+    (!steps.is_empty()).then(|| view! { <Notice tone=Tone::Warn title=t!(recipe.missing_title)><div class="grid gap-2">{steps}</div></Notice> }).into_any()
+}

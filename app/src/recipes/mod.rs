@@ -1,0 +1,106 @@
+//! Fills in the manual's recipe for a trusted pipeline.
+
+mod downloads;
+
+pub use downloads::DownloadFolder;
+
+use governance::CodeHost;
+use governance::pipelines::TrustedPipeline;
+
+use crate::components::settings::shell_quote;
+use crate::manual::FILES;
+
+pub(crate) struct Recipe {
+    /// The file's path in the user's repository.
+    pub path: &'static str,
+    pub text: String,
+}
+
+impl Recipe {
+    pub fn new(pipeline: &TrustedPipeline, server_url: &str, project: &str, environment: &str) -> Self {
+        let (source, path) = match pipeline.host {
+            CodeHost::GitHub => ("docs/integrations/github-actions.yml", ".github/workflows/deploy.yml"),
+            CodeHost::GitLab => ("docs/integrations/gitlab-ci.yml", ".gitlab-ci.yml"),
+        };
+        let bytes = FILES.iter().find(|file| file.path == source).map(|file| (file.read)()).unwrap_or_default();
+        let mut text = String::from_utf8_lossy(&bytes).replace("https://countersign.example.com", server_url);
+        if is_local(server_url) {
+            text = text.replace(" --proto =https", "");
+        }
+        let target = format!("--project {} --environment {}", shell_quote(project), shell_quote(environment));
+        text = text.replace("--project api --environment production", &target);
+        if let Some(pattern) = &pipeline.environment {
+            let name = if pattern.contains('*') { environment } else { pattern };
+            text = text.replace("# environment: production", &format!("environment: {}", quoted(name)));
+        }
+        if let Some(pattern) = &pipeline.branch {
+            text = with_trigger(&text, pipeline.host, pattern);
+        }
+        Self { path, text }
+    }
+}
+
+/// Whether only this machine reaches the server, so that a download needs no HTTPS.
+pub(crate) fn is_local(server_url: &str) -> bool {
+    let host = server_url.strip_prefix("http://").and_then(|rest| rest.split([':', '/']).next());
+    matches!(host, Some("127.0.0.1" | "localhost"))
+}
+
+/// Makes the recipe run for the trusted branches or tags. In their pattern, `*` also matches a slash.
+fn with_trigger(text: &str, host: CodeHost, pattern: &str) -> String {
+    let (kind, variable, name) = match pattern.strip_prefix("refs/tags/") {
+        Some(name) => ("tags", "$CI_COMMIT_TAG", name),
+        None => ("branches", "$CI_COMMIT_BRANCH", pattern.trim_start_matches("refs/heads/")),
+    };
+    if host == CodeHost::GitHub {
+        return text.replace("branches: [main]", &format!("{kind}: [{}]", quoted(&name.replace('*', "**"))));
+    }
+    let escape = |character: char| match character {
+        '*' => ".*".to_owned(),
+        _ if character.is_ascii_punctuation() && !"-_".contains(character) => format!("\\{character}"),
+        _ => character.to_string(),
+    };
+    let rule = if name.contains('*') {
+        format!("{variable} =~ /^{}$/", name.chars().map(escape).collect::<String>())
+    } else {
+        format!("{variable} == {}", quoted(name))
+    };
+    text.replace("$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH", &rule)
+}
+
+/// A JSON string is also one in YAML.
+fn quoted(text: &str) -> String {
+    serde_json::Value::from(text).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recipe_has_the_trusted_names_in_at_most_30_lines() {
+        for (host, branch, trigger) in [
+            (CodeHost::GitHub, "release/*", r#"branches: ["release/**"]"#),
+            (CodeHost::GitHub, "refs/tags/v*", r#"tags: ["v**"]"#),
+            (CodeHost::GitLab, "trunk", r#"$CI_COMMIT_BRANCH == "trunk""#),
+            (CodeHost::GitLab, "refs/tags/v1.*", r"$CI_COMMIT_TAG =~ /^v1\..*$/"),
+        ] {
+            let pipeline = TrustedPipeline {
+                host,
+                issuer: host.issuer().to_owned(),
+                repository: "acme/shop".into(),
+                branch: Some(branch.into()),
+                environment: Some("live".into()),
+                allow_outside_events: None,
+            };
+            let text = Recipe::new(&pipeline, "https://approve.acme.test", "shop", "prod eu").text;
+            let lines =
+                Vec::from_iter(text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')));
+            let target = "--project shop --environment 'prod eu'";
+            for part in [trigger, target, r#"environment: "live""#, "https://approve.acme.test", "--proto =https"] {
+                assert!(lines.iter().any(|line| line.contains(part)), "{part}: {text}");
+            }
+            assert!(lines.len() <= 30 && !text.contains("example.com"), "{text}");
+        }
+    }
+}

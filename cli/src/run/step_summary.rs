@@ -1,0 +1,46 @@
+//! Adds the request, its approvers and the result to the summary of a job at GitHub Actions.
+
+use crate::exit;
+use crate::output::sanitize;
+use crate::progress::describe_state;
+use governance::request::Verdict;
+use governance::wire::requests::{RequestView, ReviewView};
+use std::fs::OpenOptions;
+use std::io::Write;
+
+/// A summary only informs, so a failure to write it is ignored.
+pub(super) fn append(request: Option<&RequestView>, status: u8) {
+    let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") else { return };
+    let text = request.map_or_else(|| t!(run.summary_not_opened).to_owned(), |request| describe(request, status));
+    if let Ok(mut file) = OpenOptions::new().append(true).create(true).open(path) {
+        let _ = writeln!(file, "{text}");
+    }
+}
+
+fn describe(request: &RequestView, status: u8) -> String {
+    let approvals = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
+    let names = Vec::from_iter(approvals.map(ReviewView::reviewer_label)).join(", ");
+    let approvers = if names.is_empty() { t!(run.summary_no_one).to_owned() } else { escape(&names) };
+    let (target, result) = (escape(&request.target.name), escape(&describe_state(request)));
+    let summary = t!(
+        run.summary,
+        number = request.number,
+        url = request.url,
+        action = request.action.key(),
+        target,
+        approvers,
+        result
+    );
+    let is_waiting = status == exit::PENDING && request.state.is_open();
+    if is_waiting { format!("{summary}\n{}.", t!(run.ci_retry_hint)) } else { summary }
+}
+
+/// Keeps other people's words from being read as Markdown or HTML.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in sanitize(text).chars() {
+        escaped.extend("\\`*_[]<>#@&~".contains(character).then_some('\\'));
+        escaped.push(character);
+    }
+    escaped
+}

@@ -1,0 +1,106 @@
+//! Tests of `run --ci`.
+
+use crate::fake_server::{FakeServer, REQUEST_ID};
+use crate::process::{RunToCompletion, Sandbox};
+use crate::stub::Reply;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+type Variables<'a> = &'a [(&'a str, &'a str)];
+
+const GITHUB: Variables<'_> =
+    &[("GITHUB_ACTIONS", "true"), ("GITHUB_REPOSITORY", "acme/api"), ("GITHUB_RUN_ID", "7"), ("GITHUB_SHA", "4f2a91c")];
+const GITLAB: Variables<'_> =
+    &[("GITLAB_CI", "true"), ("CI_PROJECT_ID", "3"), ("CI_PIPELINE_ID", "7"), ("CI_COMMIT_SHA", "4f2a91c")];
+const JENKINS: Variables<'_> = &[("JENKINS_URL", "https://ci.example"), ("JOB_NAME", "api"), ("GIT_COMMIT", "4f2a91c")];
+
+/// Opens a request without waiting, and returns its idempotency key and its body.
+fn open(sandbox: &Sandbox, variables: &[Variables<'_>], options: &[&str]) -> (String, Value) {
+    let server = FakeServer::new(|_, _| None);
+    let options = [options, &["--no-wait"]].concat();
+    sandbox.run(&server, &options, "true").envs(variables.concat()).finish().expect(20, &["Re-run this job"]);
+    let call = server.stub.calls_to("POST", "/requests").remove(0);
+    (call.header("idempotency-key").unwrap().to_owned(), serde_json::from_str(&call.body).unwrap())
+}
+
+#[test]
+fn key_is_the_same_in_each_attempt_and_differs_by_run_target_and_leg() {
+    let sandbox = Sandbox::new();
+    let key = |variables: &[Variables<'_>], options: &[&str]| open(&sandbox, variables, options).0;
+    let next_attempt = &[("GITHUB_RUN_ATTEMPT", "2"), ("CI_JOB_ID", "9"), ("BUILD_NUMBER", "9")];
+    let next_run = &[("GITHUB_RUN_ID", "8"), ("CI_PIPELINE_ID", "8"), ("GIT_COMMIT", "9b1e44d")];
+    for host in [GITHUB, GITLAB, JENKINS] {
+        let first = key(&[host], &["--ci"]);
+        assert_eq!(key(&[host, next_attempt], &["--ci=null"]), first);
+        let all = [
+            first,
+            key(&[host, next_run], &["--ci"]),
+            key(&[host], &["--ci=eu"]),
+            key(&[host], &["--ci", "--cluster", "eu-1"]),
+        ];
+        assert_eq!(BTreeSet::from(all).len(), 4);
+    }
+}
+
+#[test]
+fn job_gives_the_reason_the_artifact_and_a_summary_and_flags_win() {
+    let sandbox = Sandbox::new();
+    let event = json!({ "head_commit": { "message": "Fix checkout", "author": { "username": "ana" } } });
+    let (event, summary) = (sandbox.write_file("event.json", &event.to_string()), sandbox.write_file("summary", ""));
+    let job: Variables<'_> = &[
+        ("GITHUB_EVENT_PATH", &event),
+        ("GITHUB_STEP_SUMMARY", &summary),
+        ("GITHUB_ACTOR", "github-merge-queue[bot]"),
+    ];
+    let fields = |body: Value| ["reason", "artifact", "notBefore", "triggeredBy"].map(|name| body[name].clone());
+    let (_, body) = open(&sandbox, &[GITHUB, job], &["--ci={\n  \"region\": \"eu\"\n}"]);
+    assert_eq!(fields(body), ["[eu] Fix checkout", "4f2a91c", "next-window", "github:ana"]);
+    let summary = sandbox.read("summary").unwrap();
+    assert!(
+        ["[#42](", "**Approved by:** no one", "Re-run this job"].iter().all(|part| summary.contains(part)),
+        "{summary}"
+    );
+
+    let flags =
+        ["--ci", "--idempotency-key=k", "--reason=r", "--artifact=a", "--not-before=2030-01-01", "--triggered-by=t"];
+    let (key, body) = open(&sandbox, &[GITHUB, job], &flags);
+    assert_eq!(key, "k");
+    assert_eq!(fields(body), ["r", "a", "2030-01-01", "t"]);
+}
+
+#[test]
+fn rebuilt_payload_asks_again_only_after_a_request_that_ran_or_expired() {
+    for (state, status, says) in [
+        ("failed", 20, "Re-run this job"),
+        ("rejected", 10, "A re-run ends the same way"),
+        ("approved", 13, "another payload"),
+    ] {
+        let server = FakeServer::new(move |call, request| {
+            let key = call.header("idempotency-key")?;
+            let is_first = !key.ends_with("#42");
+            request.view["state"] = json!(if is_first { state } else { "pending" });
+            is_first.then(|| Reply::json("409 Conflict", json!({ "title": "Conflict", "keyUsedFor": REQUEST_ID })))
+        });
+        Sandbox::new()
+            .run(&server, &["--ci", "--no-wait"], "true")
+            .envs(GITLAB.to_vec())
+            .finish()
+            .expect(status, &[says]);
+        assert_eq!(server.request().claims, 0);
+        let last = server.stub.calls_to("POST", "/requests").pop().unwrap();
+        assert_eq!(last.body.contains(REQUEST_ID), state == "failed", "a new request names the first");
+    }
+}
+
+#[test]
+fn unknown_system_or_missing_variable_opens_nothing() {
+    let (server, sandbox) = (FakeServer::new(|_, _| None), Sandbox::new());
+    sandbox.run(&server, &["--ci"], "true").finish().expect(2, &["--ci knows GitHub Actions"]);
+    sandbox
+        .run(&server, &["--ci"], "true")
+        .envs(JENKINS.to_vec())
+        .env("GIT_COMMIT", "")
+        .finish()
+        .expect(2, &["GIT_COMMIT"]);
+    assert!(server.stub.calls().is_empty());
+}

@@ -1,0 +1,47 @@
+//! The facts about a job that its requests need, from the exchange of its ID token.
+
+use super::{JobClaims, Origin, RunClaims, TrustedPipeline};
+use crate::people::CodeHost;
+use crate::visible::one_line;
+use chrono::TimeDelta;
+use serde::{Deserialize, Serialize};
+
+/// The starter of the jobs for a merge through GitHub's merge queue.
+pub const MERGE_QUEUE_BOT: &str = "github:github-merge-queue[bot]";
+
+/// A waiting job claims its request within this time. It's shorter than the delay of emails, so they can say that none did.
+pub const MAX_CLAIM_DELAY: TimeDelta = TimeDelta::seconds(15);
+
+const MAX_NAME_CHARS: usize = 255;
+
+/// A job with a verified ID token.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct VerifiedJob {
+    pub origin: Option<Origin>,
+    /// The names of the starter that the ID token gives. At GitHub, that's the starter of the first attempt.
+    pub starter: Vec<String>,
+    /// The colleague who ran the job again at GitHub, as the job reports them. Empty if it reports no one.
+    pub rerun_by: Option<String>,
+    /// Whether the job's trust lets the merge queue's jobs name their requester.
+    pub allow_merge_queue: bool,
+}
+
+impl VerifiedJob {
+    /// The claims must come from a verified ID token that `pipeline` admits.
+    pub fn new(pipeline: &TrustedPipeline, claims: &JobClaims, run: &RunClaims) -> Self {
+        let is_rerun = pipeline.host == CodeHost::GitHub && claims.is_rerun_by_another();
+        let first_attempt = JobClaims { run_attempt: None, ..claims.clone() };
+        Self {
+            origin: Origin::from_claims(pipeline, claims, run),
+            starter: pipeline.host.starter_identities(&first_attempt),
+            rerun_by: is_rerun.then(|| one_line(claims.triggered_by.as_deref().unwrap_or_default(), MAX_NAME_CHARS)),
+            allow_merge_queue: false,
+        }
+    }
+
+    pub fn is_from_merge_queue(&self) -> bool {
+        self.starter == [MERGE_QUEUE_BOT]
+    }
+}

@@ -1,0 +1,107 @@
+// The recipes, as the app prints them, on engines that imitate their hosts.
+import { expect } from "@playwright/test";
+import { execFileSync } from "node:child_process";
+import { expectExit, waitForRequestPath, type RunningScript } from "../support/pipeline";
+import { PATH, Repository } from "./repository";
+import { test, type Site } from "./site";
+
+const REGIONS = ["asia", "eu", "us"];
+
+async function requestOf(job: RunningScript): Promise<string> {
+  return (await waitForRequestPath(job)).split("/").pop()!;
+}
+
+async function approve(site: Site, job: RunningScript): Promise<RunningScript> {
+  expect(await site.review("cy", await requestOf(job))).toBe(201);
+  return job;
+}
+
+async function loseRunner(job: RunningScript): Promise<string> {
+  const id = await requestOf(job);
+  job.signal("SIGKILL");
+  await job.ended;
+  return id;
+}
+
+for (const host of ["github", "gitlab"] as const) {
+  test.describe(host, () => {
+    test("an approval deploys, a rejection stays final, and an old run rolls back", async ({ site }) => {
+      const repository = new Repository(site, host, await site.recipe(host));
+      const [first, second, third] = [repository.push("1.0"), repository.push("1.1"), repository.push("1.2")];
+      await expectExit(await approve(site, await repository.start(first)), 0, host === "github" ? "**Approved by:** cy" : "cy approved");
+      await expectExit(await approve(site, await repository.start(second)), 0, "1.0 → 1.1");
+      const rejected = await repository.start(third);
+      await site.review("cy", await requestOf(rejected), "reject");
+      await expectExit(rejected, 1, "rejected");
+      await expectExit(await repository.start(third), 1, "A re-run ends the same way");
+      await expectExit(await approve(site, await repository.start(first)), 0, "1.1 → 1.0");
+      expect(repository.deployed()).toEqual(["1.0", "1.1", "1.0"]);
+      expect((await site.rest.get("/requests")).items[0]).toMatchObject({ reason: "Release 1.0", artifact: first.commit, requester: { name: "ana" } });
+    });
+
+    test("a re-run continues a waiting or approved request, and asks again after a failure", async ({ site }) => {
+      const repository = new Repository(site, host, await site.recipe(host));
+      const run = repository.push("1.0");
+      const id = await loseRunner(await repository.start(run));
+      expect(await loseRunner(await repository.start(run))).toBe(id);
+      await site.review("cy", id);
+      repository.setDeployStatus(3);
+      await expectExit(await repository.start(run), 1, /cy approved[^]*ended with status 3/);
+      await expectExit(await approve(site, await repository.start(run)), 1, "ended with status 3");
+
+      repository.setDeployStatus(0);
+      const colleagues = await repository.start(run, "bo");
+      for (const person of ["ana", "bo"] as const) expect(await site.review(person, await requestOf(colleagues))).toBe(403);
+      expect(repository.deployed()).toHaveLength(2);
+      await expectExit(await approve(site, colleagues), 0, "succeeded");
+      expect(repository.deployed()).toHaveLength(3);
+    });
+
+    test("a freeze fails the job, and a re-run deploys afterwards", async ({ site }) => {
+      const repository = new Repository(site, host, await site.recipe(host));
+      const production = (await site.rest.get("/environments")).items.find(({ name }: { name: string }) => name === "production");
+      const [run, freeze] = [repository.push("1.0"), `/environments/${production.id}/freeze`];
+      await site.rest.post(freeze, { reason: "Incident" });
+      await expectExit(await repository.start(run), 1, "frozen");
+      await site.rest.remove(freeze);
+      const job = await repository.start(run);
+      await requestOf(job);
+      await site.rest.post(freeze, { reason: "Second incident" });
+      await approve(site, job);
+      await expect.poll(job.output).toContain("Second incident");
+      expect(repository.deployed()).toEqual([]);
+      await site.rest.remove(freeze);
+      await expectExit(job, 0, "succeeded");
+    });
+
+    test("a matrix deploys every region", async ({ site }) => {
+      const recipe = (await site.recipe(host))
+        .replace("    env:\n", () => `    strategy: { fail-fast: false, matrix: { region: [${REGIONS}] } }\n    env:\n      REGION: \${{ matrix.region }}\n`)
+        .replace("  stage: deploy\n", `  stage: deploy\n  parallel: { matrix: [{ REGION: [${REGIONS}] }] }\n`);
+      const repository = new Repository(site, host, recipe);
+      const run = repository.push("1.0");
+      const names = host === "github" ? ["deploy"] : REGIONS.map((region) => `deploy: [${region}]`);
+      const jobs = await Promise.all(names.map((name) => repository.start(run, "ana", name)));
+      for (const [index, id] of (await site.pending(3)).entries()) {
+        expect(await site.review("cy", id)).toBe(201);
+        await expect.poll(() => repository.deployed()).toHaveLength(index + 1);
+      }
+      for (const job of jobs) await expectExit(job, 0, "succeeded");
+      expect(repository.deployed().sort()).toEqual(REGIONS.map((region) => `1.0 ${region}`));
+    });
+
+    test("a failing later step fails the job", async ({ site }) => {
+      const step = host === "github" ? "      - run: exit 1\n" : "    - exit 1\n";
+      const repository = new Repository(site, host, (await site.recipe(host)) + step);
+      await expectExit(await approve(site, await repository.start(repository.push("1.0"))), 1, "succeeded");
+      expect(repository.deployed()).toEqual(["1.0"]);
+    });
+  });
+}
+
+test("actionlint and zizmor accept GitHub's recipe", async ({ site }) => {
+  const { folder } = new Repository(site, "github", await site.recipe("github")).push("1.0");
+  const lint = (program: string, ...args: string[]) => execFileSync(program, args, { cwd: folder, env: { PATH, HOME: folder }, stdio: "inherit" });
+  expect(() => lint("actionlint")).not.toThrow();
+  expect(() => lint("zizmor", "--offline", "--min-severity", "medium", ".")).not.toThrow();
+});

@@ -1,0 +1,106 @@
+// A Git repository with a recipe, whose runs start on act or gitlab-ci-local.
+import { test } from "@playwright/test";
+import { execFileSync, spawn } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { dirname, join } from "node:path";
+import type { RunningScript, ScriptResult } from "../support/pipeline";
+import { listen } from "./issuer";
+import type { Host, Person, Site } from "./site";
+
+const ENGINES = process.env.ENGINES!;
+/** It has no `countersign`. */
+export const PATH = `${ENGINES}/bin:${ENGINES}/node_modules/.bin:/usr/bin:/bin`;
+const RECIPE_PATHS = { github: ".github/workflows/deploy.yml", gitlab: ".gitlab-ci.yml" };
+
+/** One commit, which Ana pushed. */
+export interface Run {
+  id: number;
+  commit: string;
+  folder: string;
+  attempts: number;
+}
+
+export class Repository {
+  private runs = 0;
+
+  constructor(
+    private readonly site: Site,
+    private readonly host: Host,
+    private readonly recipe: string,
+  ) {
+    writeFileSync(join(site.folder, "deployed"), "");
+    this.setDeployStatus(0);
+  }
+
+  setDeployStatus(status: number) {
+    writeFileSync(join(this.site.folder, "status"), String(status));
+  }
+
+  /** Returns a line for each time that deploy.sh ran. */
+  deployed(): string[] {
+    return readFileSync(join(this.site.folder, "deployed"), "utf8").split("\n").filter(Boolean);
+  }
+
+  push(version: string): Run {
+    const folder = mkdtempSync(join(this.site.folder, "run-"));
+    const files = {
+      [RECIPE_PATHS[this.host]]: this.recipe,
+      "render.sh": `#!/bin/sh\necho "image: api:${version}"\n`,
+      "deploy.sh": `#!/bin/sh\necho $(cut -d: -f3 "$1") $REGION >> ${this.site.folder}/deployed\nexit $(cat ${this.site.folder}/status)\n`,
+    };
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text, { mode: 0o755 });
+    }
+    const script = `git init -qb main && git remote add origin https://code.example/acme/api.git && git add . &&
+      git -c user.name=Ana -c user.email=ana@acme.example commit -qm "Release ${version}" && git rev-parse HEAD`;
+    return { id: ++this.runs, commit: execFileSync("sh", ["-c", script], { cwd: folder }).toString().trim(), folder, attempts: 0 };
+  }
+
+  /** Starts the run's next attempt. At GitLab, `job` chooses one of a matrix, because each needs its own ID token. */
+  async start(run: Run, person: Person = "ana", job = "deploy"): Promise<RunningScript> {
+    run.attempts += 1;
+    const home = mkdtempSync(join(this.site.folder, "attempt-"));
+    const cwd = join(home, "api");
+    cpSync(run.folder, cwd, { recursive: true });
+    const [program, ...args] = this.host === "github" ? await this.actCommand(run, person, home) : this.gitlabCommand(run, person, job);
+    const env = { PATH, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
+    // In a namespace of its own, the engine takes its jobs with it when it's killed, as a lost runner does.
+    const child = spawn("unshare", ["--pid", "--kill-child", program!, ...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
+    let output = "";
+    const log = test.info().outputPath(`run-${run.id}-attempt-${run.attempts}.log`);
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => writeFileSync(log, (output += text)));
+    const ended = new Promise<ScriptResult>((resolve) => child.once("close", (status) => resolve({ status, output })));
+    return { output: () => output, signal: (signal) => child.kill(signal), ended };
+  }
+
+  private async actCommand(run: Run, person: Person, home: string): Promise<string[]> {
+    const claims = { repository: "acme/api", ref: "refs/heads/main", sha: run.commit, actor: "ana", run_id: run.id, run_attempt: String(run.attempts) };
+    const variables = {
+      GITHUB_RUN_ID: run.id,
+      GITHUB_RUN_ATTEMPT: run.attempts,
+      GITHUB_TRIGGERING_ACTOR: person,
+      GITHUB_REPOSITORY: "acme/api",
+      ACTIONS_ID_TOKEN_REQUEST_URL: this.site.issuer.tokenUrl(claims),
+      ACTIONS_ID_TOKEN_REQUEST_TOKEN: "x",
+    };
+    const probe = createServer();
+    const port = await listen(probe);
+    probe.close();
+    const actions = this.recipe.match(/actions\/\w+-artifact@\w+/g) ?? [];
+    return [
+      ..."act push --actor ana -P ubuntu-latest=-self-hosted --no-cache-server --action-offline-mode --container-daemon-socket -".split(" "),
+      ...["--artifact-server-path", home, "--artifact-server-addr", "127.0.0.1", "--artifact-server-port", String(port)],
+      ...actions.flatMap((action) => ["--local-repository", `${action}=${process.env.ACTIONS}/${action}`]),
+      ...Object.entries(variables).flatMap(([name, value]) => ["--env", `${name}=${value}`]),
+    ];
+  }
+
+  private gitlabCommand(run: Run, person: Person, job: string): string[] {
+    const claims = { aud: this.site.url, project_path: "acme/api", ref: "main", sha: run.commit, pipeline_id: run.id, user_email: `${person}@acme.example` };
+    const variables = { GITLAB_CI: true, CI_PIPELINE_ID: run.id, COUNTERSIGN_ID_TOKEN: this.site.issuer.idToken(claims) };
+    const options = Object.entries(variables).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
+    return ["gitlab-ci-local", job, "--needs", "--shell-isolation", "--force-shell-executor", ...options];
+  }
+}

@@ -192,3 +192,14 @@ impl SummaryLine {
         }
     }
 }
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct ImageChange {
+    /// The old image, or only its tag if several different images change.
+    pub from: String,
+    pub to: String,
+    /// The number of places where the image changes.
+    pub count: usize,
+}

@@ -6,7 +6,7 @@ mod build;
 
 use crate::Timestamp;
 use crate::action::Action;
-use crate::change_summary::{ChangeSummary, SummaryLine};
+use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine};
 use crate::danger::{Assessment, Doubt};
 use crate::ids::{MemberId, RequestId};
 use crate::people::Roster;
@@ -47,17 +47,6 @@ pub struct Base {
     pub approved_by_others: bool,
     /// Whether its payload has values that its page hides.
     pub has_secrets: bool,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
-pub struct ImageChange {
-    /// The old image, or only its tag if several different images change.
-    pub from: String,
-    pub to: String,
-    /// The number of places where the image changes.
-    pub count: usize,
 }
 
 /// The reader of a comparison.

@@ -24,6 +24,7 @@ const WITHOUT_REQUESTS: &str = "/api/v1/executors/{id} /api/v1/executors/{id}/ex
     /api/v1/webhooks/{id}/deliveries /api/v1/webhook-deliveries/{id} /api/v1/org-roles/{id} /api/v1/policy-bindings/{id} \
     /api/v1/schedules/{id} /api/v1/schedules/{id}/versions /api/v1/service-accounts/{id} /api/v1/invitations/{secret}/acceptance \
     /settings/webhooks/{id} /settings/webhooks/{id}/deliveries/{delivery} /settings/org-roles/{id} /settings/service-accounts/{id} \
+    /settings/service-accounts/{id}/pipelines/{pipeline} \
     /schedules/{id} /schedules/{id}/edit /docs/{name} /invitations/{secret} /setup/{secret} /login/reset-password/{secret} \
     /login/link/{secret} /account/email/{secret} /account/slack/{secret}";
 
@@ -288,6 +289,14 @@ fn router_has_no_further_route_that_the_crawl_misses() {
     // The payload is crawled, and the service's tests cover live updates. The others show no request.
     assert_eq!(
         paths,
-        ["/live", "/login/with/{provider}", "/login/callback", "/approvals/{id}/payload", "/healthz", "/readyz"]
+        [
+            "/live",
+            "/login/with/{provider}",
+            "/login/callback",
+            "/approvals/{id}/payload",
+            "/download/{name}",
+            "/healthz",
+            "/readyz"
+        ]
     );
 }

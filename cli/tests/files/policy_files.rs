@@ -165,9 +165,9 @@ fn other_refusals_are_printed_with_their_violations() {
     let expected = "refused: policy violations\n  Gate: A reason is required. (reason-required)\n";
     assert_eq!((output.status.code(), stderr_text(&output).as_str()), (Some(13), expected));
     let problem = r#"{"title":"Policy violations",
-        "violations":[{"code":"unknown-trigger","message":"Gate needs a member","policy":"Gate"}]}"#;
+        "violations":[{"code":"unknown-trigger","message":"Gate needs triggeredBy","policy":"Gate"}]}"#;
     let (output, _) = run_against_stub("422 Unprocessable Content", problem, &["export"]);
-    let expected = "refused: Policy violations\n  Gate needs a member (unknown-trigger)\n  \
+    let expected = "refused: Policy violations\n  Gate needs triggeredBy (unknown-trigger)\n  \
                 to say who started the job, add --triggered-by EMAIL\n";
     assert_eq!(stderr_text(&output), expected);
     let (output, _) = run_against_stub("401 Unauthorized", r#"{"title":"Not authenticated"}"#, &["list"]);

@@ -1,5 +1,6 @@
 //! What an approver sees of the next release, and what the requester can do about it.
 
+use axum::http::Method;
 use serde_json::{Value, json};
 
 use super::acme::{Installation, OWNER_TOKEN, acme, deployment, merged, one_approval};
@@ -143,12 +144,9 @@ async fn page_rest_and_command_give_the_same_warning_and_comparison() {
     let base = deploy(&acme, &bo, "1.0").await;
     let request = open_request(&cy.rest(), release("1.1")).await;
     acme.create("/teams", json!({ "name": "Search", "members": ["bo@acme.example"] })).await;
-    acme.rest
-        .put(
-            "/projects/api/access",
-            json!({ "mode": "restricted", "grants": [{ "team": "Search", "level": "request" }] }),
-        )
-        .await;
+    let access = json!({ "mode": "restricted", "grants": [{ "team": "Search", "level": "request" }] });
+    let (_, impact) = acme.rest.call(Method::PUT, "/projects/api/access", Some(access.clone())).await;
+    acme.rest.put(&format!("/projects/api/access?confirm={}", impact["confirm"].as_str().unwrap()), access).await;
 
     let shown = acme.rest.get(&format!("/requests/{}", request.id)).await;
     let warning = shown["warnings"][0].as_str().unwrap();

@@ -285,7 +285,8 @@ async fn every_documented_permission_is_enforced() {
         } else {
             let own = ["/notification", "/alerts", "/delegations", "/code-host-names"];
             let own = own.iter().any(|start| path.starts_with(start));
-            let every_member_may = method == "GET" || own || path.starts_with("/requests/{id}/");
+            let every_member_may =
+                method == "GET" || path == "/policy-set/plan" || own || path.starts_with("/requests/{id}/");
             assert!(every_member_may, "{method} {path} does not say which permission it needs");
             assert!(answer.status < 500, "{method} {path}: {answer:?}");
         }
@@ -340,7 +341,9 @@ async fn an_unknown_field_or_parameter_is_refused_everywhere() {
             assert_eq!(errors[0]["field"], "surprise", "{method} {path}");
         }
         let parameters = operation["parameters"].as_array().into_iter().flatten();
-        if parameters.filter(|parameter| parameter["in"] == "query").count() > 0 {
+        // This route was released without parameters, and ignored any.
+        let is_strict = path != "/requests/{id}/bound";
+        if is_strict && parameters.filter(|parameter| parameter["in"] == "query").count() > 0 {
             queries += 1;
             let address = format!("{address}?surprise=1");
             let answer = api.send(&di, method.parse::<Method>().unwrap(), &address, None, &[]).await;

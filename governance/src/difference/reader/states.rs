@@ -6,8 +6,7 @@ use super::harmless::is_image_key;
 use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges};
 use super::summary::{Style, shorten_to_tags};
 use super::{Goal, read_text, with_texts};
-use crate::change_summary::{ChangeSummary, SummaryLine};
-use crate::comparison::ImageChange;
+use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine};
 use crate::danger::Dangers;
 use crate::payload::Payload;
 

@@ -1,7 +1,8 @@
 //! The summary of a release's changes since the last deployment: "Since #35, deployed yesterday: image 1.0 → 1.1."
 
 use governance::StateName;
-use governance::comparison::{Comparison, ImageChange};
+use governance::change_summary::ImageChange;
+use governance::comparison::Comparison;
 use governance::wire::requests::RunView;
 use leptos::prelude::*;
 use words::view;

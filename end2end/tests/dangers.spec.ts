@@ -85,7 +85,7 @@ test("warnings stand above the change, and one that arrives on an open page make
   await rejection.getByRole("button", { name: "Request changes" }).click();
   await expectNotice(ana, "You requested changes");
 
-  await expect(bo.locator("#approve")).toHaveAttribute("data-live", "1");
+  await expect(bo.locator("#approve")).toHaveAttribute("data-live", /^1 /);
   const dialog = await openDialog(bo, bo.getByRole("button", APPROVE), `Approve #${number}?`);
   await expect(dialog).toContainText("Ana requested changes.");
   await dialog.getByRole("button", { name: /^Yes, approve/ }).click();

@@ -1,6 +1,10 @@
 //! The summary of a payload that pages, emails, chat messages, the CLI and the API share. It leaves Countersign, so it
 //! holds only names and values that are known to be harmless. `difference::read_changes` builds it.
 
+pub(crate) mod advice;
+
+pub use advice::without_advice;
+
 use crate::danger::{Assessment, Danger, Dangers, Doubt};
 use serde::{Deserialize, Serialize};
 

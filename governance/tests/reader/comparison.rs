@@ -2,8 +2,8 @@
 
 use super::{DIFF, JSON, SQL, YAML, payload, summary};
 use governance::Request;
+use governance::change_summary::without_advice;
 use governance::comparison::{Base, Comparison};
-use governance::difference::without_advice;
 use governance::evidence::ApprovalBasis;
 use governance::samples::{facts, noon, request_input};
 

@@ -24,6 +24,8 @@ part_lint() {
 part_clippy() {
   check "clippy" cargo clippy "${WORKSPACE[@]}" --all-targets --quiet -- -D warnings
   check "Programs for earlier releases compile" cargo clippy "${WORKSPACE[@]}" --test released_api --quiet -- -D warnings
+  # In the workspace, the command gets the features that the server turns on.
+  check "The command compiles alone" cargo check --package cli --quiet
   check "clippy, browser side" cargo clippy -p frontend -p app --features app/islands --profile wasm-dev \
     --target wasm32-unknown-unknown --target-dir "$CARGO_TARGET_DIR/front" --quiet -- -D warnings
 }

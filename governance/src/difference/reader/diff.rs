@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use super::super::compare::{DiffLine, Row};
 use super::super::patch;
-use super::advice::with_advice;
 use super::dangers::ObjectKind;
 use super::documents::{compare_documents, is_test_hook, mark_secrets, note_certainty, object_name, parse_variables};
 use super::fields::{Certainty, Subject, compare_fields};
@@ -14,6 +13,7 @@ use super::tree::Value;
 use super::yaml::{self, Documents};
 use super::{secrets, sql};
 use crate::change_summary::PayloadFormat;
+use crate::change_summary::advice::with_advice;
 use crate::danger::{Danger, Dangers};
 
 /// Longer diffs aren't read, because each line takes about 200 bytes of memory.

@@ -11,7 +11,6 @@
 //! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
 //! note, and policies then assume every danger.
 
-mod advice;
 mod command;
 mod dangers;
 mod diff;
@@ -38,7 +37,7 @@ use super::pretty_json::{normalize_json_pair, pretty_print_json};
 use crate::change_summary::PayloadFormat;
 use crate::payload::Payload;
 use crate::terminal::{strip_colours, style_code_len};
-pub use advice::without_advice;
+
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use secrets::{SECRET_MASK, secrets_in_line};

@@ -1,9 +1,9 @@
 //! The summary of a payload's changes, with its dangers first.
 
-use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
+use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine, without_advice};
 use governance::comparison::Comparison;
 use governance::danger::{Danger, Doubt};
-use governance::difference::{LineKind, without_advice};
+use governance::difference::LineKind;
 use governance::ids::RequestId;
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;

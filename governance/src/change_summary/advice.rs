@@ -19,7 +19,8 @@ const ALL: &[&str] = &[
     t!(advice.plan),
 ];
 
-pub(super) fn with_advice(note: &str, advice: &'static str) -> String {
+#[cfg(feature = "difference")]
+pub(crate) fn with_advice(note: &str, advice: &'static str) -> String {
     debug_assert!(ALL.contains(&advice), "{advice}");
     format!("{note} {advice}")
 }

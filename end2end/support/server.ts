@@ -68,7 +68,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     const url = await new Promise<string>((resolve, reject) => {
       createInterface({ input: child.stdout }).on("line", (line) => {
         output += `${line}\n`;
-        const address = line.match(/is listening on (http:\S+)/)?.[1];
+        const address = line.match(/is listening on (https?:\S+)/)?.[1];
         if (address) resolve(address);
       });
       child.once("error", reject);

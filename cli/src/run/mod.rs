@@ -112,6 +112,8 @@ struct RunContext<'a> {
     progress: ProgressWriter<'a>,
     /// The latest known state of the request.
     request: Option<RequestWithContext>,
+    /// The printed failures, for the job's summary.
+    failure: Vec<u8>,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
@@ -135,7 +137,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         writeln!(streams.err, "{warning}")?;
     }
     let interrupts = Interrupts::listen()?;
-    let progress = ProgressWriter::new(&mut *streams.err, streams.is_terminal);
+    // Some runners give a job a terminal, but their log shows only whole lines.
+    let progress = ProgressWriter::new(&mut *streams.err, streams.is_terminal && args.ci.is_none());
     let mut run = RunContext {
         args,
         flags: &streams.flags,
@@ -145,12 +148,14 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         interrupts,
         progress,
         request: None,
+        failure: Vec::new(),
     };
     let status = run.run_steps().unwrap_or_else(|status| status);
     let request = run.request.take();
+    let failure = std::mem::take(&mut run.failure);
     drop(run);
     if args.ci.is_some() {
-        step_summary::append(request.as_deref(), status);
+        step_summary::append(request.as_deref(), status, &String::from_utf8_lossy(&failure));
     }
     if let (OutputFormat::Json, Some(request)) = (args.output, request) {
         // Keep COMMAND's exit status even if stdout was closed.
@@ -231,6 +236,7 @@ impl RunContext<'_> {
     /// Prints a failure and returns its exit status.
     fn print_failure(&mut self, failure: &CliFailure) -> u8 {
         // The exit status is the same even if printing fails.
+        let _ = failure.print(self.flags, &mut self.failure);
         failure.print(self.flags, self.progress.err()).unwrap_or_else(|_| failure.exit_status())
     }
 }

@@ -4,17 +4,23 @@ use crate::exit;
 use crate::output::sanitize;
 use crate::progress::describe_state;
 use governance::request::Verdict;
+use governance::terminal::strip_colours;
 use governance::wire::requests::{RequestView, ReviewView};
 use std::fs::OpenOptions;
 use std::io::Write;
 
 /// A summary only informs, so a failure to write it is ignored.
-pub(super) fn append(request: Option<&RequestView>, status: u8) {
+pub(super) fn append(request: Option<&RequestView>, status: u8, failure: &str) {
     let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") else { return };
-    let text = request.map_or_else(|| t!(run.summary_not_opened).to_owned(), |request| describe(request, status));
+    let text = request.map_or_else(|| describe_refusal(failure), |request| describe(request, status));
     if let Ok(mut file) = OpenOptions::new().append(true).create(true).open(path) {
         let _ = writeln!(file, "{text}");
     }
+}
+
+fn describe_refusal(failure: &str) -> String {
+    let lines = Vec::from_iter(strip_colours(failure).lines().map(|line| escape(line.trim())));
+    format!("{}\n\n{}", t!(run.summary_not_opened), lines.join("\n\n"))
 }
 
 fn describe(request: &RequestView, status: u8) -> String {

@@ -36,7 +36,14 @@ pub async fn load_steps(viewer: &Viewer) -> Result<Option<Vec<SetupStep>>, AppEr
         true => Vec::new(),
         false => open_invitations(viewer).await?.into_iter().map(|invitation| invitation.teams).collect(),
     };
-    Ok(Some(steps(&status, &invited, viewer.counts.pending > 0, |needed| viewer.can(needed))))
+    let mut steps = steps(&status, &invited, viewer.counts.pending > 0, |needed| viewer.can(needed));
+    // A project's form and the import can have created the account that a pipeline needs.
+    if !service::service_accounts::names(&system, &viewer.caller).await?.is_empty() {
+        for link in steps.iter_mut().flat_map(|step| &mut step.links).filter(|link| link.href == NEW_ACCOUNT_URL) {
+            link.href = "/settings/service-accounts".to_owned();
+        }
+    }
+    Ok(Some(steps))
 }
 
 /// Returns the invitations that can still be accepted, or none if the viewer can't see them.
@@ -56,6 +63,8 @@ pub fn next_step(steps: &[SetupStep]) -> Option<&SetupStep> {
 
 /// The invitation form, with the teams selected that the first policy lacks.
 pub(crate) const INVITE_APPROVER_URL: &str = "/settings/invitations?as=approver";
+
+const NEW_ACCOUNT_URL: &str = "/settings/service-accounts/new";
 
 /// The pages whose forms can finish a step.
 const SETUP_PAGES: [&str; 5] =
@@ -115,13 +124,16 @@ fn steps(
             SetupStep { is_waiting, ..step(false, &title, &description, &links) }
         }
     };
-    let pipeline = link("/settings/service-accounts/new", t!(home.pipeline_link), &[P::MembersManage, P::TokensManage]);
+    let pipeline = link(NEW_ACCOUNT_URL, t!(home.pipeline_link), &[P::MembersManage, P::TokensManage]);
     vec![
         step(
             progress.has_target,
             t!(home.project_title),
             t!(home.project_text),
-            &[link("/settings/projects/new", t!(home.project_link), &[P::ResourcesManage])],
+            &[
+                link("/settings/projects/new", t!(home.project_link), &[P::ResourcesManage]),
+                link("/settings/projects/import", t!(projects.import_link), &[P::ResourcesManage]),
+            ],
         ),
         step(
             progress.is_protected,

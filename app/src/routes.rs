@@ -27,10 +27,11 @@ use crate::pages::schedules::{
 use crate::pages::search::SearchPage;
 use crate::pages::settings::{
     ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, DeactivateMemberPage,
-    DeliveryPage, EmailPage, EnvironmentPage, InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage,
-    NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage,
-    OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, RecipePage, ServiceAccountPage, ServiceAccountsPage,
-    SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
+    DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, InvitationsPage, MemberPage, MembersPage,
+    NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage,
+    NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, RecipePage,
+    ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
+    TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -103,6 +104,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/single-sign-on") view=SingleSignOnPage/>
                 <Route path=path!("/settings/projects") view=ProjectsPage/>
                 <Route path=path!("/settings/projects/new") view=NewProjectPage/>
+                <Route path=path!("/settings/projects/import") view=ImportProjectsPage/>
                 <Route path=path!("/settings/projects/:id") view=ProjectPage/>
                 <Route path=path!("/settings/environments/:id") view=EnvironmentPage/>
                 <Route path=path!("/settings/clusters") view=ClustersPage/>

@@ -246,7 +246,7 @@ fn render_new_policy_editor(start: NewPolicyDefaults) -> String {
     let named = AppliesTo::Named(vec!["production".into()]).value();
     options.production = vec!["production".to_owned()];
     options.targets = vec![Choice::new(named, "all production environments, including new ones")];
-    let draft = draft(&start.apply_to(&stored).0);
+    let draft = draft(&start.apply_to(&stored).body);
     html(|| {
         view! { <PolicyEditor form stored draft options defaults=start action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     })
@@ -261,7 +261,10 @@ fn new_policy_shows_where_it_applies_and_offers_to_create_a_missing_team() {
     };
     let html = render_new_policy_editor(start.clone());
     assert!(html.contains(r#"<option value="named:production" selected>all production environments"#), "{html}");
-    assert!(html.contains("Covers every environment named production, in all projects."), "{html}");
+    assert!(
+        html.contains("Covers every environment that is named or counts as production, in all projects."),
+        "{html}"
+    );
     assert!(html.contains(r#"name="newTeams""#) && html.contains(r#"value="on-call""#), "{html}");
     let without = render_new_policy_editor(NewPolicyDefaults { can_create_teams: false, ..start });
     assert!(!without.contains(r#"name="newTeams""#), "{without}");

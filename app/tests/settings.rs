@@ -15,7 +15,7 @@ use governance::labels::Labels;
 use governance::resources::Freeze;
 use governance::samples::{ANA, BO, noon};
 use governance::wire::Ref;
-use governance::wire::directory::{EnvironmentView, ProjectView, TokenScope, TokenView};
+use governance::wire::directory::{EnvironmentView, TokenScope, TokenView};
 use leptos::prelude::*;
 use uuid::Uuid;
 
@@ -171,13 +171,7 @@ fn labels_are_shown_one_per_line_with_those_inherited_from_the_cluster() {
 
 #[test]
 fn new_environment_errors_link_to_its_own_fields_not_the_projects() {
-    let project = ProjectView {
-        id: Uuid::from_u128(1),
-        slug: "api".into(),
-        name: "API".into(),
-        environments: Vec::new(),
-        aliases: Vec::new(),
-    };
+    let project = governance::wire::environments::ProjectDetails::default();
     let refusal = RefusedForm {
         form: form::action::<CreateEnvironment>().to_owned(),
         values: Vec::new(),

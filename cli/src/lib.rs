@@ -26,6 +26,7 @@ mod output;
 mod period;
 mod policy;
 mod progress;
+mod project;
 mod request;
 mod request_args;
 mod review;
@@ -61,6 +62,8 @@ enum Command {
     BreakGlass(break_glass::Args),
     #[command(about = t!(help.policy_about))]
     Policy(policy::Args),
+    #[command(about = t!(help.project_about))]
+    Project(project::Args),
     #[command(about = t!(help.schedule_about))]
     Schedule(schedule::Args),
     #[command(about = t!(help.cluster_about))]
@@ -147,6 +150,7 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
         Command::Inbox(args) => inbox::run(&args, streams),
         Command::BreakGlass(args) => break_glass::run(&args, streams),
         Command::Policy(args) => policy::run(args, streams),
+        Command::Project(args) => project::run(&args, streams),
         Command::Schedule(args) => schedule::run(&args, streams),
         Command::Cluster(args) => cluster::run(&args, streams),
         Command::Audit(args) => audit::run(&args, streams),

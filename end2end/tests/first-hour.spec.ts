@@ -60,7 +60,7 @@ test.describe("an empty installation", () => {
     const invitations: string[] = [];
     for (const [name, next] of [["ana", "Next: Invite 2 more approvers"], ["bo", "Next: Invite 1 more approver"]] as const) {
       await link(page, next).click();
-      await field(page, "Email address").fill(`${name}@acme.example`);
+      await field(page, "Email addresses").fill(`${name}@acme.example`);
       await expect(page.getByRole("checkbox", { name: "SRE" })).toBeChecked({ checked: name === "ana" });
       await main(page).getByRole("button", { name: /^Invite|^Create invitation/ }).click();
       invitations.push(new URL(await page.locator(".secret").innerText()).pathname);
@@ -81,7 +81,7 @@ test.describe("an empty installation", () => {
     await expect(main(page)).toContainText("2 invitations aren't accepted yet. View invitations");
     await link(page, "Home").click();
     const steps = card(page, "Set up your first approval policy");
-    await expect(steps).toContainText("3 of 5 steps done");
+    await expect(steps).toContainText("3 of 8 steps done");
     await expect(steps).toContainText("Production needs 2 approvals, including SRE. You can't approve your own requests. 2 invitations aren't accepted yet.");
     await axe(page);
 

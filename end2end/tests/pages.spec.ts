@@ -120,7 +120,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/account",
       "/account/authenticator",
       "/settings",
-      ...["members", "invitations", "teams", "org-roles", "single-sign-on", "projects", "clusters", "actions"].map((list) => `/settings/${list}`),
+      ...["members", "invitations", "teams", "org-roles", "single-sign-on", "projects", "projects/import", "clusters", "actions"].map((list) => `/settings/${list}`),
       "/settings/actions/release.deploy",
       "/settings/new-action",
       ...["tokens", "service-accounts", "slack", "webhooks", "email", "organization"].map((list) => `/settings/${list}`),

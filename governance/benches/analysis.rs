@@ -5,6 +5,8 @@
 //! The hard policies require many teams and roles at once, so comparing them needs a search. The last benchmarks repeat
 //! the first ones with 200 custom actions, half of which each policy names.
 
+#![allow(clippy::disallowed_methods, reason = "calls the functions behind `ApproverPool`")]
+
 mod organization;
 
 use governance::action::{ActionBody, Actions};

@@ -5,6 +5,8 @@
 //! Ratios within one run are comparable across machines, but absolute times aren't. Each time is the fastest of several
 //! runs.
 
+#![allow(clippy::disallowed_methods, reason = "calls the functions behind `ApproverPool`")]
+
 mod organization;
 
 use governance::evaluation::{blocked_requesters, evaluate, feasibility, possible_contributors, suggest_approvers};

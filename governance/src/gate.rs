@@ -1,9 +1,11 @@
 //! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/rules.md, section 6).
 
 mod grants;
+mod pools;
 
-pub(crate) use grants::MissingGrant;
+pub(crate) use grants::{MissingGrant, Origin};
 pub use grants::{access_scope, current_access_scope};
+pub use pools::BindingPools;
 
 use crate::Timestamp;
 use crate::action::Action;
@@ -138,15 +140,15 @@ impl Proposed<'_> {
     ///
     /// A planned request must start in open time. Break-glass doesn't cover it, because it isn't an emergency.
     pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(true, facts, at)
+        self.decide_with(Origin::Caller, facts, at)
     }
 
     /// Like [`Self::decide`], for a change at a cluster's gate. That needs no grant, since Kubernetes has authorized it.
     pub fn decide_at_cluster(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(false, facts, at)
+        self.decide_with(Origin::ClusterGate, facts, at)
     }
 
-    pub(crate) fn decide_with(self, needs_grant: bool, facts: &Facts, at: Timestamp) -> GateDecision {
+    pub(crate) fn decide_with(self, origin: Origin, facts: &Facts, at: Timestamp) -> GateDecision {
         let Self { by, actions, targets, assessment, reason, options } = self;
         let (directory, zone, period) = (&facts.directory, facts.settings.timezone, options.start_period(at));
         let resolution =
@@ -158,8 +160,7 @@ impl Proposed<'_> {
         let gated = !enforced.is_empty();
         let covering = |action: &Action| facts.sessions.covering(by, *action, targets, directory, &facts.roster, at);
         let session = actions.iter().map(covering).reduce(Option::and).flatten();
-        let opener = by.member_id().filter(|_| needs_grant).zip(actions.first());
-        let missing_grant = opener.and_then(|(id, action)| MissingGrant::find(id, *action, targets, facts));
+        let missing_grant = actions.first().and_then(|action| MissingGrant::find(origin, by, *action, targets, facts));
         let skips_something = gated || !freezes.is_empty() || missing_grant.is_some();
         let bypass = match session.filter(|_| planned.is_none() && skips_something) {
             Some(session) => {

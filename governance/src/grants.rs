@@ -96,6 +96,31 @@ impl ResourceAccess {
         self.mode == AccessMode::Private
     }
 
+    /// Returns the access of a resource that is restricted to one team.
+    pub fn for_team(id: TeamId) -> Self {
+        let grant = ResourceGrant { to: Grantee::Team(id), level: GrantLevel::Request, environments: None };
+        Self { mode: AccessMode::Restricted, grants: [grant].into() }
+    }
+
+    /// Returns the teams that can request in some environment of a restricted resource. An open one has none.
+    pub fn own_teams(&self) -> BTreeSet<TeamId> {
+        if !self.is_restricted() {
+            return BTreeSet::new();
+        }
+        self.requesters_anywhere().filter_map(|to| if let Grantee::Team(id) = to { Some(id) } else { None }).collect()
+    }
+
+    /// Returns the service accounts that have a grant to request in some environment.
+    pub fn service_accounts(&self) -> BTreeSet<MemberId> {
+        self.requesters_anywhere()
+            .filter_map(|to| if let Grantee::ServiceAccount(id) = to { Some(id) } else { None })
+            .collect()
+    }
+
+    fn requesters_anywhere(&self) -> impl Iterator<Item = Grantee> {
+        self.grants.iter().filter(|grant| grant.level == GrantLevel::Request).map(|grant| grant.to)
+    }
+
     /// Adds a grant for a service account in all environments.
     #[must_use]
     pub fn with_service_account(mut self, id: MemberId) -> Self {

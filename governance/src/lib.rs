@@ -60,6 +60,7 @@ words::track!();
 
 pub mod action;
 mod actor;
+#[allow(clippy::disallowed_methods, reason = "compares policies for any requester and roster")]
 pub mod analysis;
 pub mod audience;
 pub mod audit;
@@ -71,10 +72,12 @@ pub mod changes;
 pub mod comparison;
 pub mod danger;
 #[rustfmt::skip]
+#[allow(clippy::disallowed_methods)]
 mod deprecated;
 #[cfg(feature = "difference")]
 pub mod difference;
 pub mod erasure;
+#[allow(clippy::disallowed_methods, reason = "implements `ApproverPool`")]
 pub mod evaluation;
 pub mod event;
 pub mod evidence;

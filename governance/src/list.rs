@@ -8,3 +8,13 @@ pub(crate) fn join_with_conjunction(items: &[String], conjunction: &str) -> Stri
         [init @ .., last] => format!("{} {conjunction} {last}", init.join(", ")),
     }
 }
+
+/// Longer lists end with their number.
+const MAX_NAMES: usize = 3;
+
+/// Joins the first few names: "api, billing and 5 more".
+pub(crate) fn abridge(names: impl ExactSizeIterator<Item = String>) -> String {
+    let shown = if names.len() > MAX_NAMES { MAX_NAMES - 1 } else { MAX_NAMES };
+    let more = names.len().checked_sub(shown).filter(|count| *count > 0).map(|count| t!(coverage.more, count));
+    join_with_conjunction(&Vec::from_iter(names.take(shown).chain(more)), t!(policy.and))
+}

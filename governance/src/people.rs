@@ -13,7 +13,7 @@ pub(crate) use accounts::starter_name;
 pub use accounts::{CodeHost, ServiceAccount, account_name};
 pub use delegation::Delegation;
 pub use duplicates::Identifiers;
-pub use list_parser::parse_people_list;
+pub use list_parser::{parse_addresses, parse_people_list};
 
 use crate::action::Action;
 use crate::grants::AccessByResource;

@@ -1,12 +1,14 @@
 //! Previews what an unsaved policy would do. The server and the browser compute the same result.
 
 use crate::action::Actions;
-use crate::evaluation::{FeasibilityOutlook, blocked_requesters, outlook, suggest_approvers};
+use crate::evaluation::{ApproverPool, FeasibilityOutlook, blocked_requesters, suggest_approvers};
 use crate::fields::FieldErrors;
+use crate::gate::BindingPools;
 use crate::ids::TemplateId;
+use crate::list::abridge;
 use crate::names::sort_key;
 use crate::people::{Permission, Roster};
-use crate::policy::approvers::{EligibilityReason, eligible};
+use crate::policy::approvers::EligibilityReason;
 use crate::policy::clocks::{Clocks, ZoneDatabase};
 use crate::policy::next_days::{LocalTime, clock_changes, next_days};
 use crate::policy::week::{Week, WeekLine};
@@ -14,7 +16,7 @@ use crate::policy::{Policy, PolicyBody, Template, TimeMatch};
 use crate::zone::Tz;
 use crate::{Scope, Timestamp};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 /// The number of days that the preview looks ahead.
@@ -44,10 +46,19 @@ impl DraftPreview {
         organization_zone: Tz,
         now: Timestamp,
     ) -> Self {
-        let build_preview =
-            |template: &Template| Some(Preview::new(template, roster, actions, organization_zone, clocks, now));
+        Self::build(body, roster, actions, |template| {
+            Preview::new(template, roster, actions, organization_zone, clocks, now)
+        })
+    }
+
+    pub(crate) fn build(
+        body: &PolicyBody,
+        roster: &Roster,
+        actions: &Actions,
+        preview: impl Fn(&Template) -> Preview,
+    ) -> Self {
         match body.check_for_save(roster, actions) {
-            Ok(template) => Self { preview: build_preview(&template), problems: FieldErrors::default() },
+            Ok(template) => Self { preview: Some(preview(&template)), problems: FieldErrors::default() },
             Err(problems) => {
                 // Drop invalid reminders, so that they don't prevent the preview.
                 let has_invalid_reminders = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
@@ -58,10 +69,7 @@ impl DraftPreview {
                     scope: Scope::Organization.word().to_owned(),
                     ..body.clone()
                 };
-                Self {
-                    preview: previewable.check_for_save(roster, actions).ok().as_ref().and_then(build_preview),
-                    problems,
-                }
+                Self { preview: previewable.check_for_save(roster, actions).ok().as_ref().map(preview), problems }
             }
         }
     }
@@ -116,7 +124,7 @@ pub struct ApproverGroup {
 }
 
 impl Preview {
-    /// Previews `template` at `now` with the current roster.
+    /// Previews `template` at `now` where no access is restricted.
     pub fn new(
         template: &Template,
         roster: &Roster,
@@ -125,21 +133,47 @@ impl Preview {
         clocks: &impl Clocks,
         now: Timestamp,
     ) -> Self {
+        Self::for_pools(
+            template,
+            &BindingPools::for_organization(roster),
+            roster,
+            actions,
+            organization_zone,
+            clocks,
+            now,
+        )
+    }
+
+    pub(crate) fn for_pools(
+        template: &Template,
+        pools: &BindingPools,
+        roster: &Roster,
+        actions: &Actions,
+        organization_zone: Tz,
+        clocks: &impl Clocks,
+        now: Timestamp,
+    ) -> Self {
         // An unsaved policy has no id, and the preview doesn't depend on one.
         let policy = Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() };
-        let FeasibilityOutlook { infeasible, in_vain } = outlook(&policy, roster);
+        let FeasibilityOutlook { infeasible, in_vain } = pools.outlook(&policy);
         let count_requesters =
             || roster.members().filter(|member| roster.has_permission(member.id, Permission::RequestsOpen)).count();
         let in_vain_for_all = !in_vain.is_empty() && blocked_requesters(&policy, roster).len() == count_requesters();
-        let smallest = suggest_approvers(&[&policy], &BTreeSet::new(), None, roster).map(|finish| finish.describe());
+        let suggestion =
+            pools.only().and_then(|pool| suggest_approvers(&[&policy], &BTreeSet::new(), None, pool.roster()));
+        let smallest = suggestion.map(|finish| finish.describe());
+        let (approvers, supply) = match pools.only() {
+            Some(pool) => (group_approvers(&policy, pool), describe_supply(&policy, pool)),
+            None => (group_approvers_by_place(&policy, pools), describe_smallest_supply(&policy, pools)),
+        };
         Self {
-            sentence: template.sentence(roster, actions, organization_zone),
+            sentence: template.sentence_with_teams(pools.describe_teams(template), roster, actions, organization_zone),
             when: SchedulePreview::new(template, organization_zone, clocks, now),
-            approvers: group_approvers(&policy, roster),
+            approvers,
             infeasible,
             in_vain,
             in_vain_for_all,
-            supply: describe_supply(&policy, roster),
+            supply,
             smallest: smallest.filter(|description| !description.is_empty()),
         }
     }
@@ -178,23 +212,25 @@ impl SchedulePreview {
     }
 }
 
-fn describe_supply(policy: &Policy, roster: &Roster) -> String {
-    let approvers: Vec<_> = eligible(policy, None, roster).map(|(member, _)| member).collect();
+fn describe_supply(policy: &Policy, pool: &ApproverPool) -> String {
+    let approvers: Vec<_> = pool.eligible(policy).map(|(member, _)| member).collect();
     let teams = policy.template.quorum.required_team_ids.iter().map(|team| {
         let count = approvers.iter().filter(|member| member.teams.contains(team)).count();
-        t!(policy.supply_in_team, count, team = roster.team_name(*team))
+        t!(policy.supply_in_team, count, team = pool.roster().team_name(*team))
     });
     t!(policy.supply, count = approvers.len(), teams = teams.collect::<String>())
 }
 
 /// Groups all eligible approvers by the reason they're eligible, smallest group first.
-fn group_approvers(policy: &Policy, roster: &Roster) -> Vec<ApproverGroup> {
+fn group_approvers(policy: &Policy, pool: &ApproverPool) -> Vec<ApproverGroup> {
     let mut groups: Vec<(EligibilityReason, ApproverGroup)> = Vec::new();
-    for (member, ground) in eligible(policy, None, roster) {
+    for (member, ground) in pool.eligible(policy) {
         match groups.iter_mut().find(|(known, _)| *known == ground) {
             Some((_, group)) => group.names.push(member.name.clone()),
-            None => groups
-                .push((ground, ApproverGroup { ground: ground.describe(roster), names: vec![member.name.clone()] })),
+            None => groups.push((
+                ground,
+                ApproverGroup { ground: ground.describe(pool.roster()), names: vec![member.name.clone()] },
+            )),
         }
     }
     let mut groups: Vec<ApproverGroup> = groups.into_iter().map(|(_, group)| group).collect();
@@ -203,6 +239,34 @@ fn group_approvers(policy: &Policy, roster: &Roster) -> Vec<ApproverGroup> {
     }
     groups.sort_by_key(|group| group.names.len());
     groups
+}
+
+fn describe_smallest_supply(policy: &Policy, pools: &BindingPools) -> String {
+    let mut places_by_count = BTreeMap::<usize, BTreeSet<&String>>::new();
+    for group in &pools.groups {
+        places_by_count.entry(group.pool.eligible(policy).count()).or_default().extend(&group.places);
+    }
+    let (count, places) = places_by_count.pop_first().unwrap_or_default();
+    t!(grants.supply, count, places = abridge(places.into_iter().cloned()))
+}
+
+/// Groups the people who approve in the same places, so that each is listed once.
+fn group_approvers_by_place(policy: &Policy, pools: &BindingPools) -> Vec<ApproverGroup> {
+    let mut pools_by_member = BTreeMap::<_, Vec<usize>>::new();
+    for (index, pool) in pools.pools().enumerate() {
+        for (member, _) in pool.eligible(policy) {
+            pools_by_member.entry((sort_key(&member.name), member.id, &member.name)).or_default().push(index);
+        }
+    }
+    let mut names_by_pools = BTreeMap::<Vec<usize>, Vec<String>>::new();
+    for ((.., name), indexes) in pools_by_member {
+        names_by_pools.entry(indexes).or_default().push(name.clone());
+    }
+    let group = |(indexes, names): (Vec<usize>, _)| {
+        let places = BTreeSet::from_iter(indexes.iter().flat_map(|index| &pools.groups[*index].places));
+        ApproverGroup { ground: t!(grants.approves_in, places = abridge(places.into_iter().cloned())), names }
+    };
+    names_by_pools.into_iter().map(group).collect()
 }
 
 pub use crate::deprecated::preview::*;

@@ -1,6 +1,7 @@
 //! Projects, environments and clusters, and the targets that refer to them.
 
 mod cluster_gate;
+mod environment_names;
 mod labels;
 mod lookup;
 mod place;
@@ -8,6 +9,7 @@ mod schedules;
 
 pub use crate::scope::Scope;
 pub use cluster_gate::{GATE_TOLERANCES, GateMode, GateSettings};
+pub(crate) use environment_names::EnvironmentNames;
 pub(crate) use lookup::MAX_SUGGESTED_BYTES;
 pub use place::Place;
 pub use schedules::{BoundSchedule, ScheduleBinding};
@@ -15,7 +17,7 @@ pub use schedules::{BoundSchedule, ScheduleBinding};
 use crate::Timestamp;
 use crate::action::{Action, Actions, Definition};
 use crate::fields::FieldErrors;
-use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, RequestId};
+use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, RequestId, ScheduleId};
 use crate::labels::Labels;
 use crate::queue::QueuePosition;
 use crate::restore::Restore;
@@ -100,7 +102,10 @@ struct Resources {
     /// The labels of environments and clusters. Resources without labels have no entry.
     labels: BTreeMap<Place, Labels>,
     gates: BTreeMap<ClusterId, GateSettings>,
+    counts_as: BTreeMap<EnvironmentId, String>,
     schedules: Shared<Vec<BoundSchedule>>,
+    /// The environment names that each schedule is limited to, from a version on.
+    schedule_limits: BTreeMap<(ScheduleId, u32), Vec<String>>,
     restore: Option<Restore>,
     /// Only for the request that is being decided on.
     queued: Option<(RequestId, QueuePosition)>,
@@ -120,7 +125,9 @@ impl Directory {
             actions: Actions::default(),
             labels: BTreeMap::new(),
             gates: BTreeMap::new(),
+            counts_as: BTreeMap::new(),
             schedules: Shared::default(),
+            schedule_limits: BTreeMap::new(),
             restore: None,
             queued: None,
         }))
@@ -233,8 +240,8 @@ impl Directory {
         Target { cluster: self.cluster_of(&target), ..target }
     }
 
-    /// Returns the environment name that conditions compare: the environment's own, or the cluster's environment name
-    /// if the target has no environment (docs/rules.md, section 4).
+    /// Returns the environment's own name, or the cluster's environment name if the target has no environment. To compare
+    /// a name, use [`Self::has_environment_name`].
     pub fn environment_name(&self, target: &Target) -> Option<&str> {
         match target.environment {
             Some(id) => self.environment(id).map(|environment| environment.name.as_str()),

@@ -3,14 +3,14 @@
 
 use crate::Timestamp;
 use crate::danger::Assessment;
-use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict, evaluate, feasibility};
+use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict};
 use crate::facts::Facts;
 use crate::gate::{Gate, GateDecision, Proposed};
 use crate::ids::{MemberId, OrgRoleId};
 use crate::options::RequestOptions;
 use crate::people::{OrgRole, Permission, Roster};
 use crate::policy::Approval;
-use crate::policy::approvers::{EligibilityReason, eligible};
+use crate::policy::approvers::EligibilityReason;
 use crate::policy::{Binding, Mode, Policy};
 use crate::refusal::Refusal;
 use crate::request::{Request, RequestInput, StateName, Verdict};
@@ -143,8 +143,8 @@ pub fn simulate_assessed(
 
 /// Explains the result of a dry run for each policy.
 pub(crate) fn explain(played: DryRun, input: &RequestInput, facts: &Facts) -> Simulation {
-    let requester = Some(input.requester);
-    let roster = &input.narrow(facts);
+    let pool = input.approver_pool(facts);
+    let roster = pool.roster();
     let approved: BTreeSet<Approval> = played.opened.iter().flat_map(Request::approvals).collect();
     // The decision has one finding per policy, in the order of the policy names.
     let findings = facts.policies.by_name().into_iter().zip(&played.decision.findings);
@@ -153,11 +153,11 @@ pub(crate) fn explain(played: DryRun, input: &RequestInput, facts: &Facts) -> Si
         let standing = matched.map(|matched| SimulatedPolicyStatus {
             mode: matched.mode,
             bindings: matched.bindings.clone(),
-            eligible: (eligible(policy, requester, roster).take_while(|_| !policy.template.quorum.asks_for_nothing()))
+            eligible: (pool.eligible(policy).take_while(|_| !policy.template.quorum.asks_for_nothing()))
                 .map(|(member, ground)| (member.id, ground))
                 .collect(),
-            verdict: evaluate(policy, approved.iter().copied(), requester, roster),
-            infeasible: feasibility(policy, requester, roster).reasons,
+            verdict: pool.evaluate(policy, approved.iter().copied()),
+            infeasible: pool.feasibility(policy).reasons,
         });
         PolicySimulation { policy: policy.clone(), why: why.clone(), standing }
     });

@@ -78,6 +78,7 @@ mod m0059_access;
 mod m0060_webhook_targets;
 mod m0061_releases;
 mod m0062_job_starters;
+mod m0063_environment_names;
 mod postgres_options;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
@@ -151,6 +152,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0060_webhook_targets::Migration),
             Box::new(m0061_releases::Migration),
             Box::new(m0062_job_starters::Migration),
+            Box::new(m0063_environment_names::Migration),
         ]
     }
 }

@@ -65,7 +65,7 @@ async fn create_duplicate_environments(world: &World, cast: &SampleOrganization)
     let id = EnvironmentId(Uuid::from_u128(7));
     let other = Environment { id, project: cast.api, name: DECOMPOSED_NAME.into(), cluster: None, freeze: None };
     let tx = world.system.store.write().await.unwrap();
-    resources::insert_environment(&tx, cast.organization, &other).await.unwrap();
+    resources::insert_environments(&tx, cast.organization, &[&other], &governance::Directory::default()).await.unwrap();
     tx.commit().await.unwrap();
     (one, id)
 }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 /// An entry of a [`datalist`].
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Suggestion<'a> {
+pub(crate) struct Suggestion<'a> {
     /// The text that choosing the entry enters.
     pub text: &'a str,
     pub label: &'a str,
@@ -13,7 +13,7 @@ pub(super) struct Suggestion<'a> {
 }
 
 /// Writes the options as one string, because a view for each of thousands takes longer than the rest of the page.
-pub(super) fn datalist<'a>(id: &'static str, suggestions: impl Iterator<Item = Suggestion<'a>>) -> AnyView {
+pub(crate) fn datalist<'a>(id: &'static str, suggestions: impl Iterator<Item = Suggestion<'a>>) -> AnyView {
     let mut html = String::new();
     for Suggestion { text, label, value } in suggestions {
         push(&mut html, "<option value=\"", text);

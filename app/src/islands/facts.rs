@@ -2,10 +2,9 @@
 
 use std::sync::Arc;
 
-use governance::action::Actions;
+use governance::Timestamp;
 use governance::preview::DraftPreview;
-use governance::wire::studio::StudioFacts;
-use governance::{Roster, Timestamp};
+use governance::wire::studio::{EditorData, StudioFacts};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos::web_sys::RequestInit;
@@ -41,8 +40,7 @@ async fn load() -> Option<StudioFacts> {
 
 /// The organization's facts, converted to the types that policy evaluation uses.
 pub(super) struct PreviewContext {
-    roster: Roster,
-    actions: Actions,
+    data: EditorData,
     facts: StudioFacts,
     /// The browser's clock when the facts arrived, in milliseconds. Only elapsed time is used, because the clock can be
     /// wrong.
@@ -51,21 +49,12 @@ pub(super) struct PreviewContext {
 
 impl PreviewContext {
     fn new(facts: StudioFacts) -> Self {
-        Self { roster: facts.roster(), actions: facts.actions(), facts, fetched_at_ms: Date::now() }
+        Self { data: facts.to_editor_data(), facts, fetched_at_ms: Date::now() }
     }
 
     /// Validates and previews the form's values, using the server's time.
     pub(super) fn draft(&self, form: PolicyForm) -> DraftPreview {
-        let new_teams = form.new_team_names();
-        let roster = if new_teams.is_empty() { self.roster.clone() } else { self.facts.roster_with(&new_teams) };
-        DraftPreview::with_clocks(
-            &self.facts.clocks,
-            &form.into_body(),
-            &roster,
-            &self.actions,
-            self.facts.zone,
-            self.now(),
-        )
+        self.data.preview_with_clocks(&form.into_draft(), &self.facts.clocks, self.now())
     }
 
     fn now(&self) -> Timestamp {

@@ -2,14 +2,21 @@
 
 use governance::ids::EnvironmentId;
 use governance::labels::parse_labels;
+use governance::policy::production::preset_counts_as;
+use governance::wire::Ref;
 use governance::wire::directory::EnvironmentBody;
+use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
+use governance::{Action, Place};
 use leptos::prelude::*;
 use service::Idempotency;
-use service::directory::environments;
+use service::directory::{Consent, environments, production};
 use service::requests::gated;
 
 use crate::session::{caller, system};
 use crate::{AppError, form};
+
+/// The choice for `countsAs` that follows the name. No name has a slash.
+pub const FROM_NAME: &str = "/name";
 
 /// Creates an environment. `labels` and `aliases` have one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "environments/create")]
@@ -19,13 +26,17 @@ pub async fn create_environment(
     #[server(default)] cluster: String,
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
+    #[server(default)]
+    #[server(rename = "countsAs")]
+    counts_as: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let body = environment_body(project, name, cluster, &labels, &aliases);
+    let counts_as = if counts_as == FROM_NAME { preset_counts_as(&name).unwrap_or_default() } else { counts_as };
+    let body = environment_body(project, name, cluster, &labels, &aliases).counting_as(counts_as);
     let key = Idempotency::for_form(&once, "environments", &body)?;
-    let created = environments::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = t!(environments.created, name = created.name, warnings = coverage_warnings(&created.name).await?);
-    form::redirect_with_notice(&format!("/settings/projects/{}", created.project.id), &notice);
+    let created = environments::create_input(&system()?, &caller().await?, body, key.as_ref()).await?;
+    let notice = t!(environments.created, name = created.view.name, warnings = coverage_notes(&created).await?);
+    form::redirect_with_notice(&format!("/settings/projects/{}", created.view.project.id), &notice);
     Ok(())
 }
 
@@ -42,23 +53,57 @@ pub async fn update_environment(
     #[server(default)] cluster: String,
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
+    #[server(default)]
+    #[server(rename = "countsAs")]
+    counts_as: String,
     #[server(default)] confirmed: String,
 ) -> Result<(), AppError> {
     // An environment can't move to another project, so the project stays empty.
-    let body = environment_body(String::new(), name, cluster, &labels, &aliases);
-    let saved = environments::update_confirmed(&system()?, &caller().await?, id, body, confirmed.parse().ok()).await?;
+    let body = environment_body(String::new(), name, cluster, &labels, &aliases).counting_as(counts_as);
+    let before = schedules_at(id).await?;
+    let saved =
+        environments::update_input(&system()?, &caller().await?, id, body, Consent::required(confirmed.parse().ok()))
+            .await?;
+    let after = schedules_at(id).await?;
+    let left = before.iter().filter(|schedule| !after.contains(schedule));
+    let left = String::from_iter(left.map(|schedule| t!(environments.left_schedule, schedule = schedule.name)));
     form::redirect_with_notice(
         &format!("/settings/environments/{id}"),
-        &t!(environments.saved, name = saved.name, warnings = coverage_warnings(&saved.name).await?),
+        &t!(environments.saved, name = saved.view.name, warnings = coverage_notes(&saved).await? + &left),
     );
     Ok(())
 }
 
-/// Returns a warning for each policy that is meant for production but doesn't cover an environment with this name.
-async fn coverage_warnings(name: &str) -> Result<String, AppError> {
-    let policies = service::policies::production_policies_not_covering(&system()?, &caller().await?, name).await?;
-    let warning = |policy: String| t!(environments.not_covered, policy, name);
-    Ok(policies.into_iter().map(warning).collect())
+/// Says what the environment counts as, and warns of each policy that is meant for production but doesn't cover it.
+async fn coverage_notes(environment: &EnvironmentDetails) -> Result<String, AppError> {
+    let note = environment.counts_as.as_ref().map(|counts_as| t!(environments.counts_as_note, counts_as));
+    Ok(note.unwrap_or_default() + &coverage_warnings(environment).await?)
+}
+
+pub(super) async fn coverage_warnings(environment: &EnvironmentDetails) -> Result<String, AppError> {
+    let policies = production::policies_missing(&system()?, &caller().await?, environment).await?;
+    let name = environment.counts_as.as_ref().unwrap_or(&environment.view.name);
+    Ok(policies.into_iter().map(|policy| t!(environments.not_covered, policy, name)).collect())
+}
+
+async fn schedules_at(id: EnvironmentId) -> Result<Vec<Ref>, AppError> {
+    let coverage = service::coverage::show(&system()?, &caller().await?, Place::Environment(id)).await?;
+    Ok(coverage.schedules.into_iter().map(|(schedule, _)| schedule).collect())
+}
+
+/// Lets environments count as production. `protected` is the action that the table of environments shows.
+#[server(endpoint = "environments/count-as-production")]
+pub async fn count_as_production(
+    #[server(default)] environments: Vec<EnvironmentId>,
+    protected: Action,
+) -> Result<(), AppError> {
+    if environments.is_empty() {
+        return Err(AppError::invalid().field("environments", t!(coverage.nothing_selected)));
+    }
+    let notice = t!(coverage.counted, count = environments.len());
+    production::include(&system()?, &caller().await?, &environments.into_iter().collect()).await?;
+    form::redirect_with_notice(&format!("/environments?action={protected}"), &notice);
+    Ok(())
 }
 
 /// Freezes an environment immediately, or after approval if a policy requires it.
@@ -88,7 +133,7 @@ pub async fn delete_environment(id: EnvironmentId) -> Result<(), AppError> {
     Ok(())
 }
 
-fn environment_body(project: String, name: String, cluster: String, labels: &str, aliases: &str) -> EnvironmentBody {
+fn environment_body(project: String, name: String, cluster: String, labels: &str, aliases: &str) -> EnvironmentInput {
     let aliases = Some(aliases.lines().map(str::to_owned).collect());
-    EnvironmentBody { project, name, cluster: Some(cluster), aliases, labels: Some(parse_labels(labels)) }
+    EnvironmentBody { project, name, cluster: Some(cluster), aliases, labels: Some(parse_labels(labels)) }.into()
 }

@@ -3,14 +3,14 @@
 use governance::ids::InvitationId;
 use governance::wire::directory::{AcceptBody, InvitationBody};
 use leptos::prelude::*;
-use service::accounts::invitations;
+use service::accounts::{invitation_lists, invitations};
 use service::{Error, Idempotency};
 
 use crate::session::{caller, sign_in, system};
 use crate::{AppError, form};
 
-/// Creates an invitation, whose link appears only on the next page. The viewer must have every permission that the org
-/// roles would grant. `once` is the form's idempotency key.
+/// Invites each address in `email`. The links appear only on the next page. The viewer must have every permission that
+/// the org roles would grant. `once` is the form's idempotency key.
 #[server(endpoint = "invitations/create")]
 pub async fn invite_member(
     #[server(default)] email: String,
@@ -22,9 +22,15 @@ pub async fn invite_member(
 ) -> Result<(), AppError> {
     let body = InvitationBody { email, org_roles, teams };
     let key = Idempotency::for_form(&once, "invitations", &body)?;
-    let invited = invitations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = t!(invitations.invited, email = invited.invitation.email);
-    form::redirect_with_secret("/settings/invitations", &notice, invited.url);
+    let invited = invitation_lists::create(&system()?, &caller().await?, &body, key.as_ref()).await?;
+    let (notice, links) = match invited.as_slice() {
+        [only] => (t!(invitations.invited, email = only.invitation.email), only.url.clone()),
+        all => {
+            let lines = Vec::from_iter(all.iter().map(|one| format!("{} {}", one.invitation.email, one.url)));
+            (t!(invitations.invited_many, people = all.len()), lines.join("\n"))
+        }
+    };
+    form::redirect_with_secret("/settings/invitations", &notice, links);
     Ok(())
 }
 

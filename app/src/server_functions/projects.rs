@@ -3,10 +3,15 @@
 use governance::ids::ProjectId;
 use governance::wire::directory::ProjectBody;
 use governance::wire::policies::Gated;
+use governance::wire::project_lists::ProjectListBody;
 use leptos::prelude::*;
 use service::Idempotency;
+use service::directory::import::import;
 use service::directory::projects;
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
+use crate::server_functions::policies::preview::PREVIEW_STATUS;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
@@ -18,17 +23,56 @@ pub async fn create_project(
     #[server(default)] slug: String,
     #[server(default)] aliases: String,
     #[server(default)] environments: String,
+    #[server(default)] team: String,
+    #[server(default)]
+    #[server(rename = "serviceAccount")]
+    service_account: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let body = project_body(name, slug, &aliases);
     let names: Vec<String> =
         environments.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect();
-    let key = Idempotency::for_form(&once, "projects", &(&body, &names))?;
-    let project = projects::create_with_environments(&system()?, &caller().await?, body, &names, key.as_ref()).await?;
+    let mut new = projects::NewProject::new(body, names);
+    new.team = team;
+    new.service_account = service_account;
+    let key = Idempotency::for_form(&once, "projects", &new)?;
+    let project = projects::create_with_team(&system()?, &caller().await?, &new, key.as_ref()).await?;
     let name = &project.name;
-    let notice = if names.is_empty() { t!(projects.created_empty, name) } else { t!(projects.created, name) };
+    let mut notice =
+        if new.environments.is_empty() { t!(projects.created_empty, name) } else { t!(projects.created, name) };
+    let mut warnings = BTreeSet::new();
+    for environment in &project.environments {
+        warnings.insert(super::environments::coverage_warnings(environment).await?);
+    }
+    notice.extend(warnings);
     form::redirect_with_notice(&format!("/settings/projects/{}", project.id), &notice);
     Ok(())
+}
+
+/// Creates what is missing of a list, if it's the one whose preview the user saw. `previewed` is that list's
+/// [`fingerprint`]. Otherwise it returns an empty error, so that the page refills the form and shows the preview.
+#[server(endpoint = "projects/import")]
+pub async fn import_projects(
+    #[server(default)] list: String,
+    #[server(default)] previewed: String,
+) -> Result<(), AppError> {
+    let (system, caller) = (system()?, caller().await?);
+    if previewed != fingerprint(&list) {
+        return Err(AppError::new(PREVIEW_STATUS, ""));
+    }
+    let notice = match import(&system, &caller, ProjectListBody::new(list, false)).await?.describe_additions() {
+        Some(additions) => t!(projects.imported, additions),
+        None => t!(projects.nothing_missing).to_owned(),
+    };
+    form::redirect_with_notice("/settings/projects", &notice);
+    Ok(())
+}
+
+/// Ignores line endings and a first empty line, which a text area doesn't keep.
+pub fn fingerprint(list: &str) -> String {
+    let mut hasher = DefaultHasher::new();
+    list.trim().lines().for_each(|line| line.hash(&mut hasher));
+    hasher.finish().to_string()
 }
 
 /// Updates a project. `aliases` has one entry per line.

@@ -53,12 +53,17 @@ pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
 
 /// Reads a text file, or stdin for `-`.
 pub(crate) fn read_text(file: &str) -> io::Result<String> {
+    decode_text(&read_bytes(file)?)
+}
+
+/// Reads a file, or standard input for `-`.
+pub(crate) fn read_bytes(file: &str) -> io::Result<Vec<u8>> {
     if file != "-" {
-        return decode_text(&std::fs::read(file)?);
+        return std::fs::read(file);
     }
     let mut bytes = Vec::new();
     io::stdin().lock().read_to_end(&mut bytes)?;
-    decode_text(&bytes)
+    Ok(bytes)
 }
 
 fn decode_text(bytes: &[u8]) -> io::Result<String> {

@@ -11,7 +11,7 @@ use super::space::{ActionGroup, Cell, Space};
 use crate::names::key;
 use crate::people::Permission;
 use crate::policy::{Place, Template};
-use crate::resources::Target;
+use crate::resources::{EnvironmentNames, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The requests that a policy matches, given the resources that it's bound to.
@@ -41,11 +41,11 @@ impl Space<'_> {
         let in_places = places.into_iter().filter_map(|place| self.targets_by_place.get(place));
         let in_places = in_places.fold(empty, |all, place| all.union(place));
         // Test each distinct environment name only once, because many targets share one.
-        let names = self.targets.iter().map(|target| self.directory.environment_name(target)).collect::<Vec<_>>();
-        let distinct: BTreeSet<Option<&str>> = names.iter().copied().collect();
+        let names = self.targets.iter().map(|target| self.directory.environment_names(target)).collect::<Vec<_>>();
+        let distinct: BTreeSet<_> = names.iter().copied().collect();
         let required_names = conditions.environment_keys();
-        let name_matches = |name: Option<&str>| {
-            required_names.is_empty() || name.is_some_and(|name| required_names.contains(&key(name)))
+        let name_matches = |names: EnvironmentNames<'_>| {
+            required_names.is_empty() || names.all().any(|name| required_names.contains(&key(name)))
         };
         let matches_by_name: BTreeMap<_, _> = distinct.into_iter().map(|name| (name, name_matches(name))).collect();
         let required = &conditions.labels;

@@ -177,11 +177,9 @@ fn check_unknown_labels(policy: &Policy, known: &BTreeMap<(String, String), Stri
     policy.template.conditions.labels.iter().filter_map(finding).collect()
 }
 
-/// Maps each normalized environment name to its original spelling. Includes the `environment` field of clusters.
+/// Maps each normalized environment name to its original spelling. Includes the names that resources count as.
 fn environment_names(directory: &Directory) -> BTreeMap<String, &str> {
-    let labels = directory.clusters().filter_map(|cluster| cluster.environment.as_deref());
-    let names = directory.environments().map(|environment| environment.name.as_str()).chain(labels);
-    names.map(|name| (key(name), name)).collect()
+    directory.all_environment_names().map(|name| (key(name), name)).collect()
 }
 
 fn check_unknown_environments(
@@ -193,14 +191,14 @@ fn check_unknown_environments(
     let upstream = upstream
         .filter(|name| !directory.environments().any(|found| directory.is_named(Place::Environment(found.id), name)));
     let names =
-        policy.template.conditions.environments.iter().chain(upstream).filter(|name| !known.contains_key(&key(name)));
+        policy.template.conditions.environments.iter().filter(|name| !known.contains_key(&key(name))).chain(upstream);
     // An organization-wide policy can name production before any production environment exists.
     let is_future_production = |name: &&String| policy.template.scope == Scope::Organization && same(name, PRODUCTION);
     let finding = |name: &String| {
         // Pipelines can use an environment's aliases, but conditions can't.
         let is_named = |found: &&Environment| directory.is_named(Place::Environment(found.id), name);
         let aliased = directory.environments().find(is_named).map(|found| found.name.as_str());
-        let suggestion = aliased.or_else(|| nearest(name, known.values().copied()));
+        let suggestion = aliased.or_else(|| nearest(name, known.values().copied().filter(|other| !same(other, name))));
         let suggestion = suggestion.map(|suggestion| t!(analysis.did_you_mean, name = suggestion));
         let (says, advice) = if policy.template.conditions.environments.contains(name) {
             (t!(analysis.unknown_environment, name), t!(analysis.unknown_environment_advice))

@@ -34,6 +34,7 @@ pub(super) fn distinct_targets(
             bound_places,
             hosted,
             mentioned.mentioned_name(Some(&environment.name)),
+            mentioned.mentioned_name(directory.counts_as(environment.id)),
             labels(&Target::for_environment(environment)),
         )
     });

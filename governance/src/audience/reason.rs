@@ -59,7 +59,8 @@ pub fn why_notified(
 /// Describes an unmet requirement that this approval would help meet, with the policy's name. Prefers a required
 /// member, team or role over a count.
 fn describe_unmet_requirement(request: &Request, approval: Approval, roster: &Roster) -> Option<String> {
-    let roster = &request.narrow(roster);
+    let pool = request.approver_pool(roster);
+    let roster = pool.roster();
     let person = roster.active(approval.of)?;
     let approval_text = if approval.is_delegated() {
         t!(notifications.missing_approval_of, name = person.name)
@@ -67,8 +68,7 @@ fn describe_unmet_requirement(request: &Request, approval: Approval, roster: &Ro
         t!(notifications.missing_your_approval).to_owned()
     };
     let verdicts = request.verdicts(roster);
-    let counts =
-        |policy: &Policy| approval.eligibility(policy, request.barred_requesters(roster), roster).is_eligible();
+    let counts = |policy: &Policy| pool.eligibility(policy, approval).is_eligible();
     let open = request.enforced().map(|matched| &matched.policy).zip(&verdicts).filter(|(policy, _)| counts(policy));
     let needs = open.flat_map(|(policy, verdict)| verdict.missing.iter().map(move |missing| (policy, *missing)));
     let candidates = needs.filter_map(|(policy, missing)| Some((requirement_rank(missing, person)?, policy, missing)));

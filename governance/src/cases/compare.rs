@@ -5,10 +5,9 @@ use super::explain::CaseExplainer;
 use super::file::{CaseExpectations, ExpectedReviewResult, ExpectedState};
 use super::report::{Difference, ReportValue};
 use crate::Timestamp;
-use crate::evaluation::{PolicyVerdict, evaluate};
+use crate::evaluation::PolicyVerdict;
 use crate::facts::Facts;
-use crate::policy::approvers::eligible;
-use crate::policy::{Approval, PolicyMatch};
+use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 use crate::simulation::DryRun;
 use std::collections::BTreeSet;
@@ -40,11 +39,9 @@ pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -
         })
     });
     let eligible = expect.eligible.as_ref().and_then(|expected| {
-        let eligible_names = enforced_policies(actual).flat_map(|matched| {
-            let roster = &case.input.narrow(facts);
-            let members = eligible(&matched.policy, Some(case.input.requester), roster);
-            members.map(|(member, _)| member.name.clone()).collect::<Vec<_>>()
-        });
+        let pool = case.input.approver_pool(facts);
+        let members = enforced_policies(actual).flat_map(|matched| pool.eligible(&matched.policy));
+        let eligible_names = members.map(|(member, _)| member.name.clone());
         compare_sets("eligible", expected, eligible_names.collect(), |name| explainer.explain_eligibility(name))
     });
     let start = actual.opened.as_ref().ok().map(|request| request.earliest_start(facts, case.at));
@@ -84,7 +81,7 @@ fn named_verdicts(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -> Vec<(S
     let verdicts = match &actual.opened {
         Ok(request) => request.verdicts(&facts.roster),
         Err(_) => enforced_policies(actual)
-            .map(|matched| evaluate(&matched.policy, [] as [Approval; 0], Some(case.input.requester), &facts.roster))
+            .map(|matched| case.input.approver_pool(facts).evaluate(&matched.policy, []))
             .collect(),
     };
     let named = |verdict: PolicyVerdict| {

@@ -4,7 +4,7 @@ use super::case::ResolvedCase;
 use super::compare::enforced_policies;
 use crate::evaluation::{Finding, PolicyVerdict};
 use crate::facts::Facts;
-use crate::policy::approvers::{Eligibility, IneligibilityReason, eligibility};
+use crate::policy::approvers::{Eligibility, IneligibilityReason};
 use crate::request::State;
 use crate::simulation::DryRun;
 
@@ -60,12 +60,13 @@ impl CaseExplainer<'_> {
 
     /// Explains for each enforced policy why the named member can or can't approve.
     pub(super) fn explain_eligibility(&self, name: &str) -> Vec<String> {
-        let roster = &self.case.input.narrow(self.facts);
+        let pool = self.case.input.approver_pool(self.facts);
+        let roster = pool.roster();
         let Some(member) = roster.find_member(name) else { return Vec::new() };
         enforced_policies(self.actual)
             .map(|matched| {
                 let policy = &matched.policy.template.name;
-                match eligibility(&matched.policy, member.id, Some(self.case.input.requester), roster) {
+                match pool.eligibility(&matched.policy, member.id) {
                     Eligibility::Eligible(ground) => {
                         t!(policy_tests.can_approve, name, policy, reason = ground.describe(roster))
                     }
@@ -82,7 +83,9 @@ impl CaseExplainer<'_> {
 
     fn describe_verdict(&self, name: &str, verdict: &PolicyVerdict) -> String {
         let policy = self.facts.policies.policy(verdict.policy);
-        match policy.and_then(|policy| verdict.describe_missing(policy, &self.case.input.narrow(self.facts))) {
+        match policy
+            .and_then(|policy| verdict.describe_missing(policy, self.case.input.approver_pool(self.facts).roster()))
+        {
             Some(needs) => t!(policy_tests.policy_needs, policy = name, missing = needs),
             None => t!(policy_tests.policy_satisfied, policy = name),
         }

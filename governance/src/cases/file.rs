@@ -7,9 +7,8 @@ use crate::gate::Gate;
 use crate::labels::Labels;
 use crate::people::Permission;
 use crate::policy::PolicyBody;
-use crate::policy_file::BindingEntry;
+use crate::policy_file::{BindingEntry, ScheduleEntry};
 use crate::request::{StateName, Verdict};
-use crate::schedule::ScheduleBody;
 use crate::wire::break_glass::ScopeBody;
 use crate::wire::grants::AccessBody;
 use crate::zone::Tz;
@@ -33,7 +32,7 @@ pub(super) struct TestDocument {
     #[serde(default)]
     pub actions: Vec<ActionBody>,
     #[serde(default)]
-    pub schedules: Vec<ScheduleBody>,
+    pub schedules: Vec<ScheduleEntry>,
     #[serde(default)]
     pub policies: Vec<PolicyBody>,
     #[serde(default)]
@@ -76,6 +75,8 @@ pub(super) struct ProjectEntry {
 #[serde(deny_unknown_fields, default)]
 pub(super) struct EnvironmentEntry {
     pub cluster: Option<String>,
+    #[serde(rename = "countsAs")]
+    pub counts_as: Option<String>,
     pub frozen: FreezeEntry,
     pub labels: Labels,
 }

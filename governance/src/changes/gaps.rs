@@ -5,18 +5,16 @@ use crate::Timestamp;
 use crate::action::Action;
 use crate::analysis::{ApprovalNeed, ProtectionAnalysis, targets_of, why_unsatisfiable};
 use crate::facts::Facts;
-use crate::ids::{BindingId, TemplateId};
-use crate::list::join_with_conjunction;
+use crate::gate::BindingPools;
+use crate::ids::{BindingId, EnvironmentId, TemplateId};
+use crate::list::abridge;
 use crate::names::sort_key;
-use crate::policy::production::is_production;
+use crate::policy::production::{PRODUCTION, is_production};
 use crate::policy::{Change, ChangeSet, Mode, Place, Policy, Scope};
 use crate::resources::Target;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
-
-/// Longer lists of actions and targets end with their number.
-const MAX_NAMES: usize = 3;
 
 /// A policy that could be bound to some targets, and the result for one action.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -98,8 +96,8 @@ impl ChangeSet {
         let warning = |((targets, policy), actions): ((BTreeSet<(bool, Target)>, _), Vec<_>)| {
             let says = t!(
                 coverage.opens_gap,
-                actions = list(actions.iter().map(|action| directory.actions().short_name(*action).into_owned())),
-                targets = list(targets.iter().map(|(_, target)| directory.name(target)))
+                actions = abridge(actions.iter().map(|action| directory.actions().short_name(*action).into_owned())),
+                targets = abridge(targets.iter().map(|(_, target)| directory.name(target)))
             );
             PolicyWarning { code: "opens-gap".to_owned(), policy, says }
         };
@@ -107,31 +105,35 @@ impl ChangeSet {
     }
 }
 
-/// Returns the policies that could newly be enforced for an action on any of the targets, the most useful first.
+/// Returns the policies that could newly be enforced for an action on any of the targets, the most useful first. A target that is
+/// repeated with several actions counts as protected if all of them are.
 pub fn binding_options(facts: &Facts, wanted: &[(Action, Target)], now: Timestamp) -> Vec<BindingOption> {
     let (mut analysis, directory) = (ProtectionAnalysis::new(facts, now), &facts.directory);
-    let targets: Vec<Target> = wanted.iter().map(|(_, target)| *target).collect();
+    let mut targets: Vec<Target> = wanted.iter().map(|(_, target)| *target).collect();
+    targets.dedup();
     let option = |(index, policy): (usize, &Policy)| {
         let template = &policy.template;
         wanted.iter().find(|(action, _)| template.protects(*action))?;
         // Nothing is stored, so the IDs needn't differ.
         let set = ChangeSet::for_targets(policy, &targets, Mode::Enforce, facts, || BindingId(Uuid::nil()));
         set.changes.first()?;
-        let is_protected = |(action, target): &&(Action, Target)| {
+        let mut is_protected = |(action, target): &(Action, Target)| {
             let has_level = Place::for_target(target, directory).any(|place| place.scope() == template.scope);
             match has_level && template.conditions.matches_target(target, directory) {
                 true => analysis.is_always_with(*action, *target, index),
                 false => analysis.need(*action, *target) == ApprovalNeed::Always,
             }
         };
+        let pools = BindingPools::at_targets(template, targets.iter().copied(), &facts.roster, directory);
+        let by_target = wanted.chunk_by(|(_, one), (_, next)| one == next);
         Some(BindingOption {
             id: policy.id,
             name: template.name.clone(),
             scope: template.scope,
             says: template.sentence(&facts.roster, directory.actions(), facts.settings.timezone),
             bindings: set.changes.len(),
-            protected: wanted.iter().filter(is_protected).count(),
-            is_unsatisfiable: why_unsatisfiable(policy, &facts.roster).is_some(),
+            protected: by_target.filter(|actions| actions.iter().all(&mut is_protected)).count(),
+            is_unsatisfiable: pools.pools().any(|pool| why_unsatisfiable(policy, pool.roster()).is_some()),
         })
     };
     let mut options: Vec<BindingOption> = facts.policies.policies.iter().enumerate().filter_map(option).collect();
@@ -139,6 +141,31 @@ pub fn binding_options(facts: &Facts, wanted: &[(Action, Target)], now: Timestam
         (Reverse(one.protected), one.is_unsatisfiable, Reverse(one.scope), sort_key(&one.name))
     });
     options
+}
+
+/// Returns those environments of the targets on which the actions would always need approval, if they counted as
+/// production. Leaves out those that count as something already.
+pub fn protected_as_production(
+    facts: &Facts,
+    actions: &[Action],
+    targets: &[Target],
+    now: Timestamp,
+) -> BTreeSet<EnvironmentId> {
+    let environments = targets.iter().filter_map(|target| target.environment);
+    let mut found = BTreeSet::from_iter(environments.filter(|id| facts.directory.counts_as(*id).is_none()));
+    let mut changed = facts.clone();
+    for id in &found {
+        changed.directory = changed.directory.with_counts_as(*id, Some(PRODUCTION.to_owned()));
+    }
+    let mut analysis = ProtectionAnalysis::new(&changed, now);
+    for target in targets {
+        if let Some(id) = target.environment
+            && actions.iter().any(|action| analysis.need(*action, *target) != ApprovalNeed::Always)
+        {
+            found.remove(&id);
+        }
+    }
+    found
 }
 
 impl AppliedChanges {
@@ -158,10 +185,4 @@ impl AppliedChanges {
         let directory = before.directory.clone().with_actions(self.actions).with_schedules(schedules);
         Facts { policies: self.policies.into(), directory, ..before.clone() }
     }
-}
-
-fn list(names: impl ExactSizeIterator<Item = String>) -> String {
-    let shown = if names.len() > MAX_NAMES { MAX_NAMES - 1 } else { MAX_NAMES };
-    let more = names.len().checked_sub(shown).filter(|count| *count > 0).map(|count| t!(coverage.more, count));
-    join_with_conjunction(&Vec::from_iter(names.take(shown).chain(more)), t!(policy.and))
 }

@@ -5,12 +5,13 @@ mod affected_targets;
 mod apply;
 pub(crate) mod cluster_gate;
 mod gaps;
+mod payload;
 pub(crate) mod safeguards;
 pub(crate) mod schedules;
 mod warnings;
 
 pub use apply::{AppliedChanges, ChangeError, ChangeStep};
-pub use gaps::{BindingOption, binding_options};
+pub use gaps::{BindingOption, binding_options, protected_as_production};
 pub use warnings::PolicyWarning;
 
 use crate::action::{Actions, CustomAction};

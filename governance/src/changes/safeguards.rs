@@ -28,6 +28,8 @@ pub(crate) struct ProtectedTarget {
     pub target: Target,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub environment_name: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub counts_as: Option<String>,
     /// The environment's own labels.
     pub labels: Labels,
     #[serde(default)]
@@ -59,6 +61,7 @@ impl ProtectedTarget {
         Self {
             target,
             environment_name: directory.environment_name(&target).map(str::to_owned),
+            counts_as: directory.environment_names(&target).counts_as.map(str::to_owned),
             labels: target.environment.map(Place::Environment).map(labels).unwrap_or_default(),
             cluster_labels: labels(Place::Cluster(cluster)),
             safeguards: safeguards.collect(),

@@ -106,18 +106,38 @@ fn event(name: &str, happening: Happening) -> ChangeEvent {
 }
 
 pub(crate) fn is_same(current: &BoundSchedule, next: &BoundSchedule, directory: &Directory) -> bool {
-    current.schedule == next.schedule && current.live_bindings(directory) == next.bindings
+    current.schedule == next.schedule
+        && current.environments(directory) == next.environments(directory)
+        && current.live_bindings(directory) == next.bindings
 }
 
 /// Returns the places whose rules change: where bindings differ, and for new content wherever the schedule has an
 /// effect, also through `during`. `next` is `None` if the schedule is archived.
 pub(super) fn affected_places(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Vec<Place> {
+    let directory = &facts.directory;
+    let mut places = bound_places_that_change(id, next, facts);
+    // The organization stands for its environments, but a limit also names clusters, which can have their own policies.
+    if places.contains(&Place::Organization) {
+        let limits = Vec::from_iter(
+            directory.schedule(id).into_iter().chain(next).flat_map(|bound| bound.environments(directory)),
+        );
+        let clusters = directory.clusters().map(|cluster| Place::Cluster(cluster.id));
+        places.extend(
+            clusters.filter(|place| directory.environment_names(&place.target(directory)).find_in(&limits).is_some()),
+        );
+    }
+    places
+}
+
+fn bound_places_that_change(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Vec<Place> {
     let current = facts.directory.schedule(id);
     let bindings = |bound: Option<&BoundSchedule>| -> BTreeSet<ScheduleBinding> {
         bound.into_iter().flat_map(|bound| bound.live_bindings(&facts.directory)).collect()
     };
     let (before, after) = (bindings(current), bindings(next));
-    if current.map(|bound| &bound.schedule) == next.map(|bound| &bound.schedule) {
+    let [old, new] =
+        [current, next].map(|bound| bound.map(|bound| (&bound.schedule, bound.environments(&facts.directory))));
+    if old == new {
         return before.symmetric_difference(&after).map(|binding| binding.place).collect();
     }
     let policies = current.into_iter().flat_map(|bound| facts.policies.applying_during(&bound.schedule.name));
@@ -165,6 +185,8 @@ pub(crate) fn differences(
         };
         add(&t!(schedules.field_binding, place = place.describe(directory)), mode(&old_bindings), mode(&new_bindings));
     }
+    let limit = |bound: &BoundSchedule| bound.environments(directory).join(", ");
+    add(t!(schedules.field_limit), before.map(limit), Some(limit(after)));
     changes
 }
 
@@ -196,9 +218,13 @@ pub(crate) fn effect(
     let blocks_more = |one: Option<&BoundSchedule>, other: Option<&BoundSchedule>| {
         let Some(one) = one.filter(|bound| bound.schedule.can_block(now)) else { return false };
         let (places, other_places) = (enforced(Some(one)), enforced(other));
-        let is_covered =
-            |place: &Place| other_places.iter().any(|other| other.contains_target(&place.target(directory), directory));
         let Some(other) = other else { return !places.is_empty() };
+        let is_covered = |place: &Place| {
+            other_places.iter().any(|wider| match wider {
+                Place::Organization => is_within_limit(*place, one, other.environments(directory), directory),
+                _ => wider.contains_target(&place.target(directory), directory),
+            })
+        };
         let covers =
             |bound: &BoundSchedule, action: &Definition| bound.schedule.covers(action.action, action.blocked_by_freeze);
         let has_more_actions = || directory.actions().all().any(|action| covers(one, action) && !covers(other, action));
@@ -215,5 +241,21 @@ pub(crate) fn effect(
         (false, true) => Some(Effect::Stronger),
         // Other windows can still differ beyond the horizon.
         (false, false) => (has_effect && timing(before) == timing(after)).then_some(Effect::Same),
+    }
+}
+
+/// Whether everything that `bound` covers through its binding to `place` has one of the names in `limit`.
+fn is_within_limit(place: Place, bound: &BoundSchedule, limit: &[String], directory: &Directory) -> bool {
+    if limit.is_empty() {
+        return true;
+    }
+    match place {
+        Place::Organization => {
+            let own = bound.environments(directory);
+            !own.is_empty() && own.iter().all(|name| limit.iter().any(|other| names::same(name, other)))
+        }
+        Place::Environment(_) => directory.environment_names(&place.target(directory)).find_in(limit).is_some(),
+        // They can get environments of any name.
+        Place::Project(_) | Place::Cluster(_) => false,
     }
 }

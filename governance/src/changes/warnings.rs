@@ -1,13 +1,14 @@
 //! Warnings to show before a change set is applied, from analyzing the affected policies and actions.
 
-use crate::Timestamp;
 use crate::action::{Definition, Risk, ready_made, schema};
 use crate::analysis::{PolicyFinding, findings};
-use crate::evaluation::{FeasibilityOutlook, outlook};
+use crate::evaluation::FeasibilityOutlook;
 use crate::facts::Facts;
+use crate::gate::BindingPools;
 use crate::ids::TemplateId;
-use crate::people::Roster;
+use crate::policy::production::PRODUCTION;
 use crate::policy::{Change, ChangeSet, Policy, PolicySet};
+use crate::{Timestamp, names};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -16,8 +17,8 @@ use std::collections::BTreeSet;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PolicyWarning {
     /// A machine-readable code. For a policy, a code from `GET /approval-policies/analysis`, `cannot-be-satisfied`,
-    /// `not-for-everyone` or `opens-gap`. For an action, `ignored-in-schema` or `lower-risk`. For a schedule, `never-opens` or
-    /// `never-closes`.
+    /// `not-for-everyone` or `opens-gap`. For an action, `ignored-in-schema` or `lower-risk`. For a schedule, `never-opens`,
+    /// `never-closes`, `unknown-environment` or `keeps-limit`.
     pub code: String,
     /// The name of the policy, action or schedule.
     pub policy: String,
@@ -29,6 +30,7 @@ impl ChangeSet {
     /// Returns warnings about the actions and policies that the changes create, save, bind or unbind.
     pub fn warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let schedules = self.changes.iter().filter_map(|change| schedule_warning(change, now));
+        let schedules = schedules.chain(self.changes.iter().flat_map(|change| limit_warnings(change, facts)));
         let others = self.changes.iter().flat_map(action_warnings).chain(schedules);
         others.chain(self.policy_warnings(facts, now)).chain(self.opened_gaps(facts, now)).collect()
     }
@@ -42,7 +44,7 @@ impl ChangeSet {
         let found = findings(&after, now);
         let mut warnings = Vec::new();
         for policy in after.policies.by_name().into_iter().filter(|policy| touched.contains(&policy.id)) {
-            warnings.extend(feasibility_warnings(policy, &after.roster));
+            warnings.extend(feasibility_warnings(policy, &after));
             let about = found.iter().filter(|finding| finding.policy.id == policy.id.0);
             warnings.extend(about.map(PolicyWarning::from));
         }
@@ -54,6 +56,19 @@ fn schedule_warning(change: &Change, now: Timestamp) -> Option<PolicyWarning> {
     let Change::SaveSchedule { next } = change else { return None };
     let (code, says) = next.schedule.finding(now)?;
     Some(PolicyWarning { code: code.to_owned(), policy: next.schedule.name.clone(), says: says.to_owned() })
+}
+
+/// A mistyped name would freeze nothing. Production can be named before it exists.
+fn limit_warnings(change: &Change, Facts { directory, .. }: &Facts) -> Vec<PolicyWarning> {
+    let Change::SaveSchedule { next } = change else { return Vec::new() };
+    let is_known =
+        |name: &str| directory.all_environment_names().chain([PRODUCTION]).any(|known| names::same(known, name));
+    let warning = |name: &String| PolicyWarning {
+        code: "unknown-environment".to_owned(),
+        policy: next.schedule.name.clone(),
+        says: t!(schedules.limit_unknown, name),
+    };
+    next.environments(directory).iter().filter(|name| !is_known(name)).map(warning).collect()
 }
 
 fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
@@ -93,13 +108,13 @@ fn affected_policy(change: &Change, policies: &PolicySet) -> Option<TemplateId> 
 }
 
 /// Warns if the current members can't satisfy a policy, either at all or for some requesters.
-fn feasibility_warnings(policy: &Policy, roster: &Roster) -> Vec<PolicyWarning> {
+fn feasibility_warnings(policy: &Policy, facts: &Facts) -> Vec<PolicyWarning> {
     let warning = |code: &str, message| PolicyWarning {
         code: code.to_owned(),
         policy: policy.template.name.clone(),
         says: message,
     };
-    let FeasibilityOutlook { infeasible, in_vain } = outlook(policy, roster);
+    let FeasibilityOutlook { infeasible, in_vain } = BindingPools::new(policy, facts).outlook(policy);
     let never = (!infeasible.is_empty()).then(|| {
         warning("cannot-be-satisfied", t!(policy_changes.cannot_be_satisfied, reasons = infeasible.join("; ")))
     });

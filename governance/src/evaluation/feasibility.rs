@@ -4,7 +4,7 @@
 //! eligible member approves, and see what's still missing. For the same reason, several policies can be satisfied
 //! together if and only if each one can be.
 
-use super::supply::ApproverPool;
+use super::supply::ApproverSupply;
 use crate::ids::MemberId;
 use crate::memo::OutlookQuery;
 use crate::names::sort_key;
@@ -27,7 +27,7 @@ pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &R
     // The requester only affects the result if they're an eligible approver.
     let requester =
         roster.counted_requesters(requester).filter(|id| eligibility(policy, id, None, roster).is_eligible());
-    let compute = || ApproverPool::new(policy, roster).reasons(requester);
+    let compute = || ApproverSupply::new(policy, roster).reasons(requester);
     let cache_key = (policy.id, policy.version, OutlookQuery::Reasons(requester));
     let reasons = roster.caches().outlooks.get_or_compute(cache_key, policy, compute).to_vec();
     Feasibility { feasible: reasons.is_empty(), reasons }
@@ -39,12 +39,12 @@ pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &R
 /// they represent a team in a maximum matching, which has at most one member per team. Takes at most teams × members ×
 /// memberships steps.
 pub fn blocked_requesters(policy: &Policy, roster: &Roster) -> Vec<(MemberId, Vec<String>)> {
-    blocked_requesters_among(&ApproverPool::new(policy, roster), roster, |_| true)
+    blocked_requesters_among(&ApproverSupply::new(policy, roster), roster, |_| true)
 }
 
 /// Like [`blocked_requesters`], but only checks the requesters for whom `include` returns true.
 pub(crate) fn blocked_requesters_among(
-    supply: &ApproverPool<'_>,
+    supply: &ApproverSupply<'_>,
     roster: &Roster,
     include: impl Fn(MemberId) -> bool,
 ) -> Vec<(MemberId, Vec<String>)> {

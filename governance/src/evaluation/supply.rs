@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 /// The eligible approvers of a policy. They're counted once, so it's cheap to exclude a requester and the owner of
 /// their API token.
-pub(crate) struct ApproverPool<'a> {
+pub(crate) struct ApproverSupply<'a> {
     policy: &'a Policy,
     roster: &'a Roster,
     eligible: BTreeMap<MemberId, &'a Member>,
@@ -24,7 +24,7 @@ pub(crate) struct ApproverPool<'a> {
     representatives: Vec<MemberId>,
 }
 
-impl<'a> ApproverPool<'a> {
+impl<'a> ApproverSupply<'a> {
     pub fn new(policy: &'a Policy, roster: &'a Roster) -> Self {
         let eligible: BTreeMap<MemberId, &Member> =
             eligible(policy, None, roster).map(|(member, _)| (member.id, member)).collect();

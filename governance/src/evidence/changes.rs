@@ -82,6 +82,8 @@ pub(crate) enum StateChange {
         place: Place,
         #[serde(skip_serializing_if = "Option::is_none")]
         environment_name: Option<String>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        counts_as: Option<String>,
         labels: Labels,
     },
     Binding(Binding),
@@ -188,8 +190,13 @@ impl Evidence {
 
     /// Records the environment name and the labels of an environment or a cluster.
     pub fn set_attributes(&mut self, place: Place, directory: &Directory) {
-        let environment_name = directory.environment_name(&place.target(directory)).map(str::to_owned);
-        self.changes.push(StateChange::Attributes { place, environment_name, labels: directory.labels(place).clone() });
+        let names = directory.environment_names(&place.target(directory));
+        self.changes.push(StateChange::Attributes {
+            place,
+            environment_name: names.own.map(str::to_owned),
+            counts_as: names.counts_as.map(str::to_owned),
+            labels: directory.labels(place).clone(),
+        });
     }
 
     pub fn save_team(&mut self, id: TeamId, name: &str) {

@@ -115,7 +115,7 @@ impl RecordedQuorum {
 /// Returns the names that a policy's `environments` condition compares for this request.
 pub fn environment_names(request: &Request, directory: &Directory) -> BTreeSet<String> {
     let all = targets(request.target, &request.touches);
-    all.iter().filter_map(|target| directory.environment_name(target)).map(str::to_owned).collect()
+    all.iter().flat_map(|target| directory.environment_names(target).all()).map(str::to_owned).collect()
 }
 
 /// Returns the ID under which requests for an environment name are indexed, like those for a resource. Databases hold

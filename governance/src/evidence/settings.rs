@@ -7,7 +7,7 @@ use crate::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::facts::Facts;
 use crate::ids::{ClusterId, ScheduleId};
 use crate::policy::Mode;
-use crate::resources::{BoundSchedule, Directory, GateSettings, Target};
+use crate::resources::{BoundSchedule, Directory, GateSettings, Place, Scope, Target};
 use crate::schedule::Window;
 use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
@@ -92,7 +92,18 @@ impl ScheduleRules {
             timezone: schedule.timezone,
             windows: schedule.windows.iter().map(Window::without_name).collect(),
             actions: covered.map(|one| one.action).collect(),
-            targets: enforced.map(|binding| binding.place.target(directory)).collect(),
+            targets: enforced.flat_map(|binding| bound_targets(binding.place, bound, directory)).collect(),
         }
     }
+}
+
+/// A limited binding stands for the environments and clusters that it covers now.
+fn bound_targets(place: Place, bound: &BoundSchedule, directory: &Directory) -> Vec<Target> {
+    let limit = bound.environments(directory);
+    if place != Place::Organization || limit.is_empty() {
+        return vec![place.target(directory)];
+    }
+    let places = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, directory));
+    let targets = places.map(|place| place.target(directory));
+    targets.filter(|target| directory.environment_names(target).find_in(limit).is_some()).collect()
 }

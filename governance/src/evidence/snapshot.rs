@@ -101,7 +101,8 @@ impl QuorumSnapshot {
 }
 
 pub(crate) fn counted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Approval> {
-    eligible_approvals(policy, request.approvals(), request.barred_requesters(roster), &request.narrow(roster))
+    let pool = request.approver_pool(roster);
+    eligible_approvals(policy, request.approvals(), pool.requesters(), pool.roster())
 }
 
 /// An approval, with the names of the teams and roles by which it counted.

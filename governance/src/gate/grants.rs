@@ -1,9 +1,10 @@
 //! Finds the resources whose access a request must pass, and words the refusal (docs/rules.md, section 20).
 
 use crate::action::{Action, Definition, Executor};
+use crate::actor::Actor;
 use crate::facts::Facts;
 use crate::grants::{AccessScope, Resource};
-use crate::ids::{ClusterId, MemberId};
+use crate::ids::ClusterId;
 use crate::list::join_with_conjunction;
 use crate::names::sort_key;
 use crate::refusal::Violation;
@@ -38,37 +39,63 @@ impl From<Resource> for Place {
     }
 }
 
-/// A resource in which someone can't request.
+/// The way in which a request arrives.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Origin {
+    Caller,
+    /// A change on a cluster, for which its gate opens the request.
+    ClusterGate,
+}
+
+impl Origin {
+    /// Kubernetes has authorized what reaches a gate, and the actions that Countersign runs have their own permissions.
+    pub fn needs_grant(self, action: Action) -> bool {
+        self == Self::Caller && action.executor() != Executor::Countersign
+    }
+}
+
+/// A restricted resource that a request has no right to reach.
 pub(crate) struct MissingGrant {
-    name: String,
     resource: String,
-    /// The teams that can, sorted.
-    teams: Vec<String>,
+    cause: Cause,
+}
+
+enum Cause {
+    /// The opener can't request there. The `teams` can, and are sorted.
+    Opener { name: String, teams: Vec<String> },
+    /// The resource wasn't part of the request at its opening.
+    AddedLater,
 }
 
 impl MissingGrant {
-    /// The actions that Countersign runs need their own permissions instead of a grant.
-    pub fn find(member: MemberId, action: Action, targets: &[Target], facts: &Facts) -> Option<Self> {
+    pub fn find(origin: Origin, opener: &Actor, action: Action, targets: &[Target], facts: &Facts) -> Option<Self> {
         let Facts { roster, directory, .. } = facts;
-        if !roster.has_restrictions() || action.executor() == Executor::Countersign {
+        if !roster.has_restrictions() || !origin.needs_grant(action) {
             return None;
         }
+        let member = opener.member_id()?;
         let (resource, environment, teams) =
             roster.missing_grant(member, &current_access_scope(action, targets, directory))?;
         let mut teams: Vec<String> = teams.into_iter().filter_map(|id| Some(roster.team(id)?.name.clone())).collect();
         teams.sort_by_cached_key(|name| sort_key(name));
         Some(Self {
-            name: roster.member_name(member).to_owned(),
             resource: environment.map_or(resource.into(), Place::Environment).describe(directory),
-            teams,
+            cause: Cause::Opener { name: roster.member_name(member).to_owned(), teams },
         })
     }
 
+    pub fn added_later(resource: Resource, directory: &Directory) -> Self {
+        Self { resource: Place::from(resource).describe(directory), cause: Cause::AddedLater }
+    }
+
     pub fn refusal(self) -> Violation {
-        let Self { name, resource, teams } = self;
-        Violation::no_access(match teams.is_empty() {
-            true => t!(grants.ask_admin, name, resource),
-            false => t!(grants.ask_teams, name, resource, teams = join_with_conjunction(&teams, t!(grants.or))),
+        let resource = self.resource;
+        Violation::no_access(match self.cause {
+            Cause::Opener { name, teams } if teams.is_empty() => t!(grants.ask_admin, name, resource),
+            Cause::Opener { name, teams } => {
+                t!(grants.ask_teams, name, resource, teams = join_with_conjunction(&teams, t!(grants.or)))
+            }
+            Cause::AddedLater => t!(grants.added, resource),
         })
     }
 
@@ -79,10 +106,16 @@ impl MissingGrant {
 
     /// Returns the warning for the approvers of a pending request.
     pub fn warning(self) -> String {
-        t!(grants.lost_warning, name = self.name, resource = self.resource)
+        match self.cause {
+            Cause::Opener { name, .. } => t!(grants.lost_warning, name, resource = self.resource),
+            Cause::AddedLater => t!(grants.added_warning, resource = self.resource),
+        }
     }
 
     pub fn lost(self) -> Violation {
-        Violation::access_lost(t!(grants.lost, name = self.name, resource = self.resource))
+        Violation::access_lost(match self.cause {
+            Cause::Opener { name, .. } => t!(grants.lost, name, resource = self.resource),
+            Cause::AddedLater => t!(grants.added, resource = self.resource),
+        })
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Impact, PolicyImpact, VersionAnalysis, newly_blocked_reasons};
 use crate::facts::Facts;
-use crate::gate::access_scope;
+use crate::gate::{BindingPools, access_scope};
 use crate::people::Roster;
 use crate::policy::Policy;
 use crate::resources::{Place, Scope, Target};
@@ -60,16 +60,6 @@ pub fn add_restricted_policies(impact: &mut Impact, before: &Facts, after: &Rost
 
 /// Returns the rosters that judge a policy's requests at these targets: one for each group of people who could approve.
 pub fn rosters_at(policy: &Policy, targets: impl IntoIterator<Item = Target>, facts: &Facts) -> Vec<Roster> {
-    let Facts { roster, directory, .. } = facts;
-    let mut groups = BTreeSet::new();
-    for target in targets {
-        if !roster.has_restrictions() || policy.template.approvers.is_some() {
-            return vec![roster.clone()];
-        }
-        let protected = directory.actions().all().filter(|one| policy.template.protects(one.action));
-        for definition in protected.filter(|one| directory.check(one.action, &target).is_ok()) {
-            groups.insert(roster.insiders_of(&access_scope(definition, &[target], directory.cluster_of(&target))));
-        }
-    }
-    groups.into_iter().map(|insiders| roster.narrowed_to(insiders)).collect()
+    let pools = BindingPools::at_targets(&policy.template, targets, &facts.roster, &facts.directory);
+    pools.pools().map(|pool| pool.roster().clone()).collect()
 }

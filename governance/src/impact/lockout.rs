@@ -7,7 +7,7 @@
 use super::{Impact, PolicyImpact};
 use crate::Timestamp;
 use crate::action::Action;
-use crate::evaluation::ApproverPool;
+use crate::evaluation::ApproverSupply;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::people::Roster;
@@ -77,7 +77,7 @@ impl<'a> LockingPolicy<'a> {
         if !changes && !break_glass {
             return None;
         }
-        let pool = ApproverPool::new(policy, &facts.roster);
+        let pool = ApproverSupply::new(policy, &facts.roster);
         let missing =
             |action, gated: bool| if gated { unapprovable_reasons(&pool, action, &facts.roster) } else { None };
         let (change, start) =
@@ -147,7 +147,7 @@ fn has_total_lockout(facts: &Facts, now: Timestamp) -> bool {
 
 /// Explains why no one's request for the action could be approved. Returns `None` if someone's could, or if no one can
 /// request the action.
-fn unapprovable_reasons(pool: &ApproverPool<'_>, action: Action, roster: &Roster) -> Option<Vec<String>> {
+fn unapprovable_reasons(pool: &ApproverSupply<'_>, action: Action, roster: &Roster) -> Option<Vec<String>> {
     let requesters = roster.members().map(|member| member.id).filter(|id| roster.can_request(*id, action));
     let mut first = None;
     for requester in requesters {

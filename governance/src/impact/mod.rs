@@ -7,8 +7,8 @@ pub use grants::{add_restricted_policies, rosters_at};
 pub use lockout::{LockoutAudience, lockout};
 
 use crate::Timestamp;
-use crate::evaluation::ApproverPool;
-use crate::evaluation::feasibility::{blocked_requesters_among, describe_blocked_requesters, feasibility};
+use crate::evaluation::feasibility::{blocked_requesters_among, describe_blocked_requesters};
+use crate::evaluation::{ApproverPool, ApproverSupply};
 use crate::grants::AccessScope;
 use crate::ids::{MemberId, RequestId, TemplateId};
 use crate::payload::Digest;
@@ -207,7 +207,9 @@ pub fn reopened_requests(before: &Roster, after: &Roster, requests: &[Request]) 
         }
         let mut needs = Vec::new();
         for (matched, verdict) in request.enforced().zip(request.verdicts(after)) {
-            let Some(missing) = verdict.describe_missing(&matched.policy, &request.narrow(after)) else { continue };
+            let Some(missing) = verdict.describe_missing(&matched.policy, request.approver_pool(after).roster()) else {
+                continue;
+            };
             let policy = &matched.policy.template.name;
             let reasons =
                 blocked.reasons_within(&request.access_scope(), &matched.policy, request.barred_requesters(after));
@@ -249,7 +251,7 @@ impl<'a> BlockedPolicies<'a> {
     /// Explains why no one could satisfy the policy for such a request in `scope`. Empty if someone could.
     pub fn reasons_within(&mut self, scope: &AccessScope, policy: &'a Policy, requesters: Requesters) -> Vec<String> {
         match self.roster.is_restricted(scope) {
-            true => feasibility(policy, requesters, &self.roster.within(scope)).reasons,
+            true => ApproverPool::for_scope(scope, self.roster).requested_by(requesters).feasibility(policy).reasons,
             false => self.analysis(policy).reasons(requesters).to_vec(),
         }
     }
@@ -263,13 +265,13 @@ impl<'a> BlockedPolicies<'a> {
 
 /// The approver pool of one policy version, with cached results for each set of requesters.
 struct VersionAnalysis<'a> {
-    pool: ApproverPool<'a>,
+    pool: ApproverSupply<'a>,
     cached_reasons: BTreeMap<Requesters, Vec<String>>,
 }
 
 impl<'a> VersionAnalysis<'a> {
     fn new(policy: &'a Policy, roster: &'a Roster) -> Self {
-        Self { pool: ApproverPool::new(policy, roster), cached_reasons: BTreeMap::new() }
+        Self { pool: ApproverSupply::new(policy, roster), cached_reasons: BTreeMap::new() }
     }
 
     /// Explains why no one could approve a request by these requesters. Requesters who don't shrink the pool share one

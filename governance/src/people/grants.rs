@@ -1,6 +1,6 @@
 //! Applies [`crate::grants`] to people. The roster holds the grants, because they decide who approves, as teams do.
 
-use super::{Member, Roster};
+use super::{Member, Permission, Roster};
 use crate::grants::{AccessByResource, AccessScope, Grantee, Insiders, Resource, ResourceAccess};
 use crate::ids::{EnvironmentId, MemberId, TeamId};
 use std::collections::BTreeSet;
@@ -67,6 +67,14 @@ impl Roster {
         let (resource, environment, access) =
             restricted.find(|(_, environment, access)| !access.requesters(*environment).any(includes))?;
         Some((resource, environment, access.teams(environment)))
+    }
+
+    /// Counts the people who approve in a project that is restricted to these teams, if its policies name no one.
+    pub fn count_approvers_in(&self, teams: impl IntoIterator<Item = TeamId>) -> usize {
+        let members = BTreeSet::from_iter(teams.into_iter().flat_map(|team| self.all_in_team(team)).copied());
+        let can_approve =
+            |id: &MemberId| self.has_permission(*id, Permission::RequestsReview) && self.duplicate_of(*id).is_none();
+        members.into_iter().filter(can_approve).count()
     }
 
     pub fn has_grant(&self, id: MemberId, scope: &AccessScope) -> bool {

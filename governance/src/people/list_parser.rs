@@ -17,6 +17,24 @@ pub fn parse_people_list(text: &str) -> Vec<String> {
     people
 }
 
+/// Like [`parse_people_list`], for a list of addresses. Returns each once, in lowercase. An entry that is no address stays,
+/// so that validation can name it.
+pub fn parse_addresses(text: &str) -> Vec<String> {
+    let mut found = Vec::new();
+    for line in text.lines() {
+        let entries = parse_people_list(line);
+        let has_names = line.contains('<');
+        // In `Okafor, Ana <ana@example.com>`, the text before the comma is part of the name.
+        let is_surname =
+            |index: usize, entry: &str| !entry.contains(['@', '.']) && has_names && index + 1 < entries.len();
+        let kept = entries.iter().enumerate().filter(|(index, entry)| !is_surname(*index, entry));
+        found.extend(kept.map(|(_, entry)| entry.trim_start_matches("mailto:").to_lowercase()));
+    }
+    let mut seen = std::collections::BTreeSet::new();
+    found.retain(|address| seen.insert(address.clone()));
+    found
+}
+
 /// Extracts the address from `Name <a@example.com>`.
 pub(super) fn extract_email(text: &str) -> Option<&str> {
     let (_, address) = text.trim().strip_suffix('>')?.rsplit_once('<')?;
@@ -53,6 +71,12 @@ fn split_addresses(text: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn addresses_lose_their_names_and_repeats_but_typos_stay() {
+        let list = "Okafor, Ana <Ana@example.com>\n\"Bo, B\" <bo@example.com>; ana@example.com\ncy.example.com, Di <di@example.com>";
+        assert_eq!(parse_addresses(list), ["ana@example.com", "bo@example.com", "cy.example.com", "di@example.com"]);
+    }
 
     #[test]
     fn typed_and_pasted_list_formats_are_parsed() {

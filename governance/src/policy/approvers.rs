@@ -170,6 +170,7 @@ pub fn eligible<'a>(
 }
 
 /// Counts the members that [`eligible`] returns if there's no requester. Cached per roster.
+#[expect(clippy::disallowed_methods, reason = "the caller passes a pool's roster")]
 pub(crate) fn count_eligible(policy: &Policy, roster: &Roster) -> usize {
     let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
     roster.caches().recent.get_or_compute(question, |_| eligible(policy, None, roster).count())

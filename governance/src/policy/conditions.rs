@@ -9,7 +9,7 @@ use crate::danger::Dangers;
 use crate::finding::{Finding, Rule};
 use crate::labels::EffectiveLabels;
 use crate::letters::lower;
-use crate::resources::{Directory, Target};
+use crate::resources::{Directory, EnvironmentNames, Target};
 use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::borrow::Borrow;
@@ -306,13 +306,13 @@ impl Conditions {
 
     /// Whether the environment and label conditions match a target. Ignores time.
     pub fn matches_target(&self, target: &Target, directory: &Directory) -> bool {
-        self.matches_attributes(directory.environment_name(target), || directory.labels_at(target))
+        self.matches_attributes(directory.environment_names(target), || directory.labels_at(target))
     }
 
     /// Like [`Self::matches_target`], given the target's attributes. Calls `target_labels` only for a label condition.
     pub(crate) fn matches_attributes<'d, L: Borrow<EffectiveLabels<'d>>>(
         &self,
-        environment: Option<&str>,
+        environment: EnvironmentNames<'_>,
         target_labels: impl FnOnce() -> L,
     ) -> bool {
         // No `..`, so that a new condition doesn't compile until it's evaluated.
@@ -329,7 +329,7 @@ impl Conditions {
             during: _,
             require_ticket: _,
         } = self;
-        self.matches_environment(environment) && (labels.is_empty() || labels.matches(target_labels().borrow()))
+        self.matches_names(environment) && (labels.is_empty() || labels.matches(target_labels().borrow()))
     }
 
     /// Whether there's an environment or label condition.
@@ -353,11 +353,11 @@ impl Conditions {
     /// Whether the environment condition matches this environment name. Pass `None` for a target without an
     /// environment.
     pub fn matches_environment(&self, environment: Option<&str>) -> bool {
-        self.environments.is_empty()
-            || environment.is_some_and(|name| {
-                let key = crate::names::key(name);
-                self.environments.iter().any(|listed| crate::names::has_key(listed, &key))
-            })
+        self.matches_names(EnvironmentNames { own: environment, counts_as: None })
+    }
+
+    pub(crate) fn matches_names(&self, names: EnvironmentNames<'_>) -> bool {
+        self.environments.is_empty() || names.find_in(&self.environments).is_some()
     }
 
     /// Returns the environments' [`crate::names::key`]s, for checking many names without [`Self::matches_environment`].
@@ -368,6 +368,15 @@ impl Conditions {
     /// Returns findings that explain the results of [`Self::matches_environment`] and [`Self::matches_time`]. Labels
     /// and changes have their own checks: [`RequiredLabels::check`], [`crate::danger::Assessment::check`].
     pub fn check(&self, at: Timestamp, environment: Option<&str>, organization_zone: Tz) -> Vec<Finding> {
+        self.check_with_names(at, EnvironmentNames { own: environment, counts_as: None }, organization_zone)
+    }
+
+    pub(crate) fn check_with_names(
+        &self,
+        at: Timestamp,
+        environment: EnvironmentNames<'_>,
+        organization_zone: Tz,
+    ) -> Vec<Finding> {
         let Self {
             environments,
             labels: _,
@@ -389,15 +398,16 @@ impl Conditions {
         findings
     }
 
-    fn check_environment(&self, environment: Option<&str>) -> Finding {
+    fn check_environment(&self, environment: EnvironmentNames<'_>) -> Finding {
         let names = self.environments.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
-        let holds = self.matches_environment(environment);
-        let message = match environment {
-            None => t!(evaluation.environment_missing, names),
-            Some(name) if holds => t!(evaluation.environment_matches, name, names),
-            Some(name) => t!(evaluation.environment_differs, name, names),
+        let listed = environment.find_in(&self.environments);
+        let message = match (environment.own, listed) {
+            (None, _) => t!(evaluation.environment_missing, names),
+            (Some(name), Some(listed)) if name == listed => t!(evaluation.environment_matches, name, names),
+            (Some(name), Some(listed)) => t!(evaluation.environment_counts_as, name, listed),
+            (Some(name), None) => t!(evaluation.environment_differs, name, names),
         };
-        Finding::new(Rule::Environments, holds, message)
+        Finding::new(Rule::Environments, listed.is_some(), message)
     }
 
     fn check_time(&self, at: Timestamp, organization_zone: Tz) -> Option<Finding> {

@@ -9,7 +9,7 @@ use super::{Binding, Mode, Policy, PolicySet};
 use crate::action::{Action, Definition};
 use crate::ids::{ProjectId, TemplateId};
 use crate::labels::EffectiveLabels;
-use crate::resources::{Directory, Environment, Place, Scope, Target};
+use crate::resources::{Directory, Environment, EnvironmentNames, Place, Scope, Target};
 use std::collections::BTreeSet;
 
 /// A target, and a policy that would no longer apply to it.
@@ -237,7 +237,7 @@ fn related_targets(target: &Target, kind: Scope, directory: &Directory) -> Vec<T
 #[derive(PartialEq, Eq)]
 struct TargetAttributes<'a> {
     places: Vec<Place>,
-    environment: Option<&'a str>,
+    environment: EnvironmentNames<'a>,
     labels: EffectiveLabels<'a>,
 }
 
@@ -245,7 +245,7 @@ impl<'a> TargetAttributes<'a> {
     fn new(target: &Target, directory: &'a Directory) -> Self {
         Self {
             places: Place::for_target(target, directory).collect(),
-            environment: directory.environment_name(target),
+            environment: directory.environment_names(target),
             labels: directory.labels_at(target),
         }
     }

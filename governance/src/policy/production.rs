@@ -2,7 +2,7 @@
 
 use super::{Mode, Place, PolicySet};
 use crate::names;
-use crate::resources::{Directory, Target};
+use crate::resources::{Directory, Scope, Target};
 
 /// The default name if no production environment exists yet.
 pub const PRODUCTION: &str = "production";
@@ -18,20 +18,41 @@ pub fn production_names<'a>(known: impl IntoIterator<Item = &'a str>) -> Vec<Str
 /// Returns the names of the organization-wide production policies that don't cover `environment`, although its name
 /// means production.
 pub fn not_covering<'a>(set: &'a PolicySet, environment: &str) -> Vec<&'a str> {
+    not_covering_any(set, &[environment])
+}
+
+/// Like [`not_covering`], given an environment's name and the one that it counts as.
+pub fn not_covering_any<'a>(set: &'a PolicySet, own_names: &[&str]) -> Vec<&'a str> {
     let everywhere =
         set.bindings.iter().filter(|binding| binding.place == Place::Organization && binding.mode == Mode::Enforce);
     let templates = everywhere.filter_map(|binding| set.policy(binding.policy)).map(|policy| &policy.template);
-    let is_another = |name: &String| means_production(name) && !names::same(name, environment);
+    let is_another = |name: &String| means_production(name) && !own_names.iter().any(|own| names::same(name, own));
     let missing = templates.filter(|template| {
         let covered = &template.conditions.environments;
-        means_production(environment) && !covered.is_empty() && covered.iter().all(is_another)
+        own_names.iter().any(|own| means_production(own)) && !covered.is_empty() && covered.iter().all(is_another)
     });
     missing.map(|template| template.name.as_str()).collect()
 }
 
-/// Whether the target's environment, or the one that its cluster counts as, has a name that means production.
+/// Whether the target has or counts as a name that means production.
 pub(crate) fn is_production(target: &Target, directory: &Directory) -> bool {
-    directory.environment_name(target).is_some_and(means_production)
+    directory.environment_names(target).all().any(means_production)
+}
+
+/// Returns what forms and the import let a new environment count as: `production` for `prod-eu` and `prod2`.
+pub fn preset_counts_as(name: &str) -> Option<String> {
+    let words = name.replace(|letter: char| letter.is_ascii_digit(), "-");
+    (means_production(&words) && !names::same(name, PRODUCTION)).then(|| PRODUCTION.to_owned())
+}
+
+impl Directory {
+    /// Returns the names that cover all production: [`PRODUCTION`], and those of similar targets that don't count as it.
+    pub fn production_names(&self) -> Vec<String> {
+        let places = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, self));
+        let others =
+            places.map(|place| place.target(self)).filter(|target| !self.has_environment_name(target, PRODUCTION));
+        production_names(others.flat_map(|target| self.environment_names(&target).all()).chain([PRODUCTION]))
+    }
 }
 
 /// Whether a name contains a word for production, and no word that negates it, as in "pre-prod".
@@ -45,6 +66,12 @@ pub fn means_production(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_other_names_for_production_are_preset() {
+        let names = ["prod-eu", "prod2", "live", "Production", "pre-prod1", "products"];
+        assert_eq!(names.map(|name| preset_counts_as(name).is_some()), [true, true, true, false, false, false]);
+    }
 
     #[test]
     fn production_is_recognized_by_words_in_the_name() {

@@ -12,7 +12,7 @@ use crate::finding::{Finding, Rule};
 use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
 use crate::names;
-use crate::resources::{Directory, Target};
+use crate::resources::{Directory, EnvironmentNames, Target};
 use crate::schedule::{Period, next_opening};
 use crate::zone::Tz;
 use chrono::{DurationRound, TimeDelta};
@@ -92,7 +92,7 @@ pub fn resolve_assessed(
     let bound = BindingIndex::new(set);
     let contexts = targets.iter().map(|target| TargetContext {
         noun: target_noun(target),
-        environment: directory.environment_name(target),
+        environment: directory.environment_names(target),
         labels: directory.labels_at(target),
         places: Place::for_target(target, directory).collect(),
     });
@@ -117,7 +117,7 @@ pub fn resolve_assessed(
             action_finding(policy, action, directory),
         ];
         why.extend(template.conditions.labels.check(&context.labels, context.noun));
-        why.extend(template.conditions.check(at, context.environment, zone));
+        why.extend(template.conditions.check_with_names(at, context.environment, zone));
         why.extend(template.conditions.check_schedule(in_schedule));
         why.extend(assessment.check(template.conditions.changes));
         let message = if first_match.is_some() {
@@ -138,7 +138,7 @@ pub fn resolve_assessed(
 /// Whether an enforced policy applies to one of the actions on the target, at some time or for some change.
 pub(crate) fn can_ever_apply(set: &PolicySet, actions: &[Action], target: &Target, directory: &Directory) -> bool {
     let places: Vec<Place> = Place::for_target(target, directory).collect();
-    let (environment, labels) = (directory.environment_name(target), directory.labels_at(target));
+    let (environment, labels) = (directory.environment_names(target), directory.labels_at(target));
     let bound = set.bindings.iter().filter(|binding| binding.mode == Mode::Enforce && places.contains(&binding.place));
     bound.filter_map(|binding| set.policy(binding.policy)).any(|Policy { template, .. }| {
         actions.iter().any(|action| template.protects(*action))
@@ -231,7 +231,7 @@ fn quarter_hours(period: Period) -> impl Iterator<Item = Timestamp> {
 struct TargetContext<'d> {
     /// The phrase for the target in findings, such as "this environment".
     noun: &'static str,
-    environment: Option<&'d str>,
+    environment: EnvironmentNames<'d>,
     labels: EffectiveLabels<'d>,
     places: Vec<Place>,
 }

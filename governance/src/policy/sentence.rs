@@ -17,6 +17,17 @@ impl Template {
     ///
     /// The scope is omitted, because it limits where the policy can be bound and not what it requires.
     pub fn sentence(&self, roster: &Roster, known_actions: &Actions, organization_zone: Tz) -> String {
+        self.sentence_with_teams(None, roster, known_actions, organization_zone)
+    }
+
+    /// Like [`Self::sentence`]. `teams` names the approvers of a policy that names none itself.
+    pub(crate) fn sentence_with_teams(
+        &self,
+        teams: Option<String>,
+        roster: &Roster,
+        known_actions: &Actions,
+        organization_zone: Tz,
+    ) -> String {
         let needs = if self.actions.is_empty() { t!(policy.needs_singular) } else { t!(policy.needs_plural) };
         let what = describe_subject(self, known_actions);
         if self.can_never_apply(known_actions)
@@ -24,7 +35,7 @@ impl Template {
         {
             return t!(policy.never_applies, what);
         }
-        let approvals = self.describe_approvals(roster);
+        let approvals = self.describe_approvals(teams, roster);
         let others = [self.conditions.describe_schedule(), self.conditions.describe_changes()];
         let names_hours = self.conditions.limits_time() || others.iter().all(Option::is_none);
         let hours = names_hours.then(|| describe_hours(&self.conditions, organization_zone));
@@ -62,9 +73,9 @@ impl Template {
         )
     }
 
-    fn describe_approvals(&self, roster: &Roster) -> String {
+    fn describe_approvals(&self, teams: Option<String>, roster: &Roster) -> String {
         let names = self.approver_names(roster);
-        let approvers = (!names.is_empty()).then(|| join_with_conjunction(&names, t!(policy.or)));
+        let approvers = (!names.is_empty()).then(|| join_with_conjunction(&names, t!(policy.or))).or(teams);
         let needed = NeededApprovals { approvers, ..self.quorum.needed(roster) };
         match needed.phrase() {
             None => t!(policy.no_approval).to_owned(),

@@ -12,7 +12,7 @@
 //! | key | holds |
 //! |---|---|
 //! | `actions` | optional: custom actions with the fields of [`ActionBody`], matched by key |
-//! | `schedules` | optional: schedules with the fields of [`ScheduleBody`], matched by name |
+//! | `schedules` | optional: schedules with the fields of [`ScheduleEntry`], matched by name |
 //! | `policies` | policies with the fields of [`PolicyBody`]: members by email address, teams and org roles by name |
 //! | `bindings` | `policy` or `schedule` by name, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
 //!
@@ -22,6 +22,7 @@
 mod binding;
 mod changes;
 mod compact;
+mod document;
 mod export;
 mod plan;
 mod schedules;
@@ -30,6 +31,7 @@ mod yaml;
 
 pub use binding::BindingEntry;
 pub(crate) use binding::{MAX_LISTED_NAMES, lookup_error};
+pub use document::{PolicyDocument, ScheduleEntry};
 pub use plan::{CurrentVersion, Plan, Planned, Verb};
 pub(crate) use schedules::DeclaredSchedules;
 #[cfg(feature = "cases")]

@@ -1,6 +1,6 @@
 //! Plans, which describe what applying a policy file would change, and whether protection gets weaker or stronger.
 
-use super::PolicyFile;
+use super::{PolicyDocument, PolicyFile, ScheduleEntry};
 use crate::Timestamp;
 use crate::action::{Action, CustomAction};
 use crate::analysis::{self, compare_within};
@@ -109,14 +109,24 @@ impl PolicyFile {
     /// Returns the plan for applying the file at `now`. Errors are reported with paths such as
     /// `policies[2].quorum.requiredTeamIds`.
     pub fn plan(&self, facts: &Facts, now: Timestamp) -> Result<Plan, FieldErrors> {
+        PolicyDocument::from(self.clone()).plan(facts, now)
+    }
+}
+
+impl PolicyDocument {
+    /// Like [`PolicyFile::plan`].
+    pub fn plan(&self, facts: &Facts, now: Timestamp) -> Result<Plan, FieldErrors> {
+        let facts = &mut facts.clone();
         // Nothing is stored, so the IDs only have to be unique within the plan.
         let mut last_id = 0;
         let set = self.changes(facts, || {
             last_id += 1;
             Uuid::from_u128(last_id)
         })?;
-        let base = Self::from_facts(facts).digest();
-        Ok(Plan { base, changes: set.planned(facts, now), warnings: set.warnings(facts, now) })
+        let base = PolicyFile::from_facts(facts).digest();
+        let mut warnings = set.warnings(facts, now);
+        warnings.extend(self.schedules.iter().flatten().filter_map(|entry| unstated_limit(entry, facts)));
+        Ok(Plan { base, changes: set.planned(facts, now), warnings })
     }
 }
 
@@ -378,4 +388,14 @@ fn new_entry(change: Verb, name: &str, level: Scope) -> Planned {
         effect: None,
         examples: Vec::new(),
     }
+}
+
+/// Warns of a schedule that covers less than its file seems to say.
+fn unstated_limit(entry: &ScheduleEntry, facts: &Facts) -> Option<PolicyWarning> {
+    let limit = facts.directory.schedule_named(&entry.name)?.environments(&facts.directory);
+    (entry.environments.is_none() && !limit.is_empty()).then(|| PolicyWarning {
+        code: "keeps-limit".to_owned(),
+        policy: entry.name.clone(),
+        says: t!(schedules.keeps_limit, names = limit.join(", ")),
+    })
 }

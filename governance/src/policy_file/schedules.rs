@@ -1,20 +1,19 @@
 //! The schedules of a policy file or a policy test, with their bindings.
 
-use super::{BindingEntry, lookup_error};
+use super::{BindingEntry, ScheduleEntry, lookup_error};
 use crate::action::Actions;
 use crate::fields::FieldErrors;
 use crate::ids::ScheduleId;
 use crate::names;
 use crate::policy::PolicyBody;
 use crate::resources::{BoundSchedule, Directory, ScheduleBinding};
-use crate::schedule::ScheduleBody;
 use crate::zone::Tz;
 use uuid::Uuid;
 
 /// The parts of a file that define schedules or refer to them.
 pub(crate) struct DeclaredSchedules<'a> {
     /// `None` if the file leaves the organization's schedules alone.
-    pub schedules: Option<&'a [ScheduleBody]>,
+    pub schedules: Option<&'a [ScheduleEntry]>,
     pub bindings: &'a [BindingEntry],
     pub policies: &'a [PolicyBody],
     /// The phrase for the holder of the resources in lookup errors, such as "this organization".
@@ -22,10 +21,10 @@ pub(crate) struct DeclaredSchedules<'a> {
 }
 
 impl DeclaredSchedules<'_> {
-    /// Returns the valid schedules, each as the version that follows the one in `directory`.
+    /// Returns the valid schedules, each as the version that follows the one in `directory`. Adds their limits to it.
     pub fn check(
         &self,
-        directory: &Directory,
+        directory: &mut Directory,
         known_actions: &Actions,
         zone: Tz,
         new_id: &mut impl FnMut() -> Uuid,
@@ -39,7 +38,7 @@ impl DeclaredSchedules<'_> {
                 errors.add(format!("schedules[{number}].name"), t!(schedules.name_taken));
                 continue;
             }
-            match body.check(known_actions, zone) {
+            match body.body().check(known_actions, zone) {
                 Err(found) => errors.add_under(&format!("schedules[{number}]"), found),
                 Ok(schedule) => {
                     let current = directory.schedule_named(&schedule.name);
@@ -62,6 +61,14 @@ impl DeclaredSchedules<'_> {
                 errors.add(format!("{path}.schedule"), message);
             } else if let Some(bound) = all.iter_mut().find(|bound| names::same(&bound.schedule.name, name)) {
                 entry.add_to(&mut bound.bindings, &path, directory, self.holder, errors);
+            }
+        }
+        for (number, body) in bodies.iter().enumerate() {
+            let bound = all.iter().find(|bound| names::same(&bound.schedule.name, &body.name));
+            let Some((bound, texts)) = bound.zip(body.environments.as_ref()) else { continue };
+            match bound.check_limit(texts) {
+                Ok(limit) => *directory = directory.clone().with_schedule_limit(bound, limit),
+                Err(found) => errors.add_under(&format!("schedules[{number}]"), found),
             }
         }
         for (number, policy) in self.policies.iter().enumerate() {

@@ -1,9 +1,10 @@
 //! Compares the approvers of two policy versions for the same requester.
 
 use super::AffectedRequest;
+use crate::evaluation::ApproverPool;
 use crate::ids::{MemberId, RequestId};
 use crate::people::Roster;
-use crate::policy::approvers::{eligibility, eligible};
+use crate::policy::approvers::eligibility;
 use crate::policy::{Policy, Quorum};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -93,5 +94,5 @@ impl<'a> ApproverComparison<'a> {
 }
 
 fn eligible_members(policy: &Policy, roster: &Roster) -> BTreeSet<MemberId> {
-    eligible(policy, None, roster).map(|(member, _)| member.id).collect()
+    ApproverPool::for_organization(roster).eligible(policy).map(|(member, _)| member.id).collect()
 }

@@ -15,7 +15,7 @@ use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::labels::EffectiveLabels;
 use crate::policy::Template;
 use crate::policy::labels::accepts;
-use crate::resources::{GateSettings, Place, Target};
+use crate::resources::{EnvironmentNames, GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
@@ -69,12 +69,13 @@ impl NamespaceTargets {
                         one.safeguards.extend(Safeguard::for_access(access, &one.target));
                     }
                 }
-                StateChange::Attributes { place, environment_name, labels } => {
+                StateChange::Attributes { place, environment_name, counts_as, labels } => {
                     for one in self.targets.values_mut().filter(|one| one.target.is_within(*place)) {
                         let is_cluster = matches!(place, Place::Cluster(_));
                         labels.clone_into(if is_cluster { &mut one.cluster_labels } else { &mut one.labels });
                         if one.target.narrowest_place() == *place {
                             one.environment_name.clone_from(environment_name);
+                            one.counts_as.clone_from(counts_as);
                         }
                         self.has_new_attributes = true;
                     }
@@ -241,14 +242,15 @@ fn include(safeguards: &mut BTreeSet<Safeguard>, one: &Safeguard, is_included: b
 
 /// Returns `None` if the result depends on a label in which an erasure has replaced a name.
 pub(super) fn matches_conditions(target: &ProtectedTarget, template: &Template) -> Option<bool> {
-    let (conditions, name) = (&template.conditions, target.environment_name.as_deref());
+    let conditions = &template.conditions;
+    let names = EnvironmentNames { own: target.environment_name.as_deref(), counts_as: target.counts_as.as_deref() };
     let labels = EffectiveLabels::merged([&target.cluster_labels, &target.labels]);
-    if conditions.matches_attributes(name, || &labels) {
+    if conditions.matches_attributes(names, || &labels) {
         return Some(true);
     }
     let has_erased_key = target.labels.keys().chain(target.cluster_labels.keys()).any(|key| key.contains(ALIAS_PREFIX));
     let can_match = |(key, accepted): (&str, &BTreeSet<String>)| {
         labels.value(key).map_or(has_erased_key, |value| value.contains(ALIAS_PREFIX) || accepts(accepted, value))
     };
-    (!conditions.matches_environment(name) || !conditions.labels.iter().all(can_match)).then_some(false)
+    (!conditions.matches_names(names) || !conditions.labels.iter().all(can_match)).then_some(false)
 }

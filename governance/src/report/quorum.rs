@@ -3,7 +3,7 @@
 use super::history::{History, PolicyVersion};
 use crate::action::Action;
 use crate::audit::SealedEntry;
-use crate::evaluation::evaluate;
+use crate::evaluation::ApproverPool;
 use crate::event::PolicyRef;
 use crate::evidence::{ApprovalBasis, Approver, Evidence, RecordedQuorum};
 use crate::ids::MemberId;
@@ -70,13 +70,16 @@ impl OpenRequest {
         let people = self.approvals.iter().flat_map(|given| [given.approval.by, given.approval.of]);
         let mut roster = history.roster(people.chain(self.requesters.iter()), &policies);
         if let Some(scope) = &evidence.scope {
-            roster = history.with_access(roster, scope).within(scope);
+            roster = history.with_access(roster, scope);
         }
+        let scope = evidence.scope.clone().unwrap_or_default();
+        let pool = ApproverPool::for_scope(&scope, &roster).requested_by(self.requesters);
+        let roster = pool.roster().clone();
         let mut counted = Vec::new();
         for policy in &policies {
             let recorded = quorums.iter().find(|quorum| quorum.policy == policy.id);
             let valid = self.valid_approvals(policy, recorded, &roster, history, &mut problems);
-            let verdict = evaluate(policy, valid.iter().copied(), self.requesters, &roster);
+            let verdict = pool.evaluate(policy, valid.iter().copied());
             if !verdict.satisfied {
                 let missing: Vec<String> = verdict.missing.iter().map(|missing| missing.describe(&roster)).collect();
                 problems.push(t!(report.quorum_short, policy = policy.template.name, missing = missing.join(", ")));

@@ -9,13 +9,12 @@ use crate::danger::{Dangers, Doubt};
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
-use crate::gate::CLUSTER_ACTIONS;
+use crate::gate::{CLUSTER_ACTIONS, Origin};
 use crate::ids::{ClusterId, MemberId};
 use crate::list::join_with_conjunction;
 use crate::options::RequestOptions;
 use crate::payload::Payload;
 use crate::people::Permission;
-use crate::policy::approvers::eligible;
 use crate::refusal::Refusal;
 use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
 use crate::visible::one_line;
@@ -129,7 +128,7 @@ impl Access {
         let others = self.actions.iter().copied().chain([Action::TokenIssue]).filter(|other| *other != input.action);
         let admission = Admission { other_actions: BTreeSet::from_iter(others).into_iter().collect() };
         let assessment = self.summary(&facts.directory).assessment();
-        let outcome = Request::open_with(input, options, Some(admission), assessment, true, facts, now)?;
+        let outcome = Request::open_with(input, options, Some(admission), assessment, Origin::Caller, facts, now)?;
         // Every list and message takes a request's headline from its definition.
         let mut definition = Definition::clone(&outcome.request.definition);
         (definition.name, definition.verb) = (t!(access.name).into(), t!(access.verb, count = self.minutes).into());
@@ -156,8 +155,8 @@ impl Request {
 
     /// Whether this access is running, and the member can end it: its requester, an approver or a manager.
     pub fn can_end_access(&self, member: MemberId, facts: &Facts) -> bool {
-        let roster = &self.narrow(&facts.roster);
-        let names = |policy| eligible(policy, self.barred_requesters(roster), roster).any(|(one, _)| one.id == member);
+        let pool = self.approver_pool(&facts.roster);
+        let names = |policy| pool.eligible(policy).any(|(one, _)| one.id == member);
         let has_approved = || self.reviews.iter().any(|review| review.by == member);
         self.is_access()
             && matches!(self.state, State::Executing { .. })

@@ -2,10 +2,10 @@
 
 use super::{Request, Review, Verdict};
 use crate::Timestamp;
-use crate::evaluation::{ApprovalNeedCheck, can_contribute, evaluate, feasibility, open_stage, possible_contributors};
+use crate::evaluation::{ApprovalNeedCheck, can_contribute, open_stage, possible_contributors};
 use crate::ids::MemberId;
 use crate::people::{Requesters, Roster};
-use crate::policy::approvers::{Eligibility, IneligibilityReason, eligible};
+use crate::policy::approvers::{Eligibility, IneligibilityReason};
 use crate::policy::{Approval, Policy};
 use crate::refusal::Refusal;
 use std::collections::BTreeSet;
@@ -18,14 +18,9 @@ impl Request {
 
     /// Like [`Self::open_stage`], after only the first `count` reviews.
     fn open_stage_after(&self, count: usize, roster: &Roster) -> Option<u32> {
-        let roster = &self.narrow(roster);
+        let pool = self.approver_pool(roster);
         let approvals = self.reviews[..count].iter().filter(|review| review.verdict == Verdict::Approve);
-        open_stage(
-            &self.enforced_policies(),
-            approvals.map(Review::attribution),
-            self.barred_requesters(roster),
-            roster,
-        )
+        open_stage(&self.enforced_policies(), approvals.map(Review::attribution), pool.requesters(), pool.roster())
     }
 
     /// Returns the enforced policies whose stage is open.
@@ -45,12 +40,12 @@ impl Request {
 
     /// Refuses an approval that counts only for stages that aren't open yet.
     pub fn check_turn(&self, approval: Approval, roster: &Roster) -> Result<(), Refusal> {
-        let roster = &self.narrow(roster);
-        let Some(stage) = self.open_stage(roster) else { return Ok(()) };
+        let pool = self.approver_pool(roster);
+        let Some(stage) = self.open_stage(pool.roster()) else { return Ok(()) };
         let counts = |policy: &&Policy| {
             !policy.template.quorum.asks_for_nothing()
                 && policy.is_asked_in(Some(stage))
-                && approval.eligibility(policy, self.barred_requesters(roster), roster).is_eligible()
+                && pool.eligibility(policy, approval).is_eligible()
         };
         if self.enforced_policies().iter().any(counts) { Ok(()) } else { Err(Refusal::NotYourTurn(stage)) }
     }
@@ -58,8 +53,9 @@ impl Request {
     /// Returns the members whose approval can still help to satisfy the policies of open stages, and their delegates.
     /// Costs one call of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
     pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
-        let roster = &self.narrow(roster);
-        let (policies, requester) = (self.asked_policies(roster), self.barred_requesters(roster));
+        let pool = self.approver_pool(roster);
+        let roster = pool.roster();
+        let (policies, requester) = (self.asked_policies(roster), pool.requesters());
         let approved: BTreeSet<Approval> = self.approvals().collect();
         let mut all = self.compute_cached(&policies, roster, possible_contributors);
         let delegated =
@@ -81,12 +77,9 @@ impl Request {
         roster: &Roster,
         work: fn(&[&Policy], &BTreeSet<Approval>, Requesters, &Roster) -> A,
     ) -> A {
-        let roster = &self.narrow(roster);
-        let key = (
-            self.barred_requesters(roster),
-            self.approvals().collect(),
-            Vec::from_iter(policies.iter().copied().cloned()),
-        );
+        let pool = self.approver_pool(roster);
+        let roster = pool.roster();
+        let key = (pool.requesters(), self.approvals().collect(), Vec::from_iter(policies.iter().copied().cloned()));
         roster
             .caches()
             .recent
@@ -106,22 +99,22 @@ impl Request {
     }
 
     fn needs_approval(&self, approval: Approval, roster: &Roster) -> bool {
-        let roster = &self.narrow(roster);
-        ApprovalNeedCheck::new(approval, roster).is_needed_by(
+        let pool = self.approver_pool(roster);
+        ApprovalNeedCheck::new(approval, pool.roster()).is_needed_by(
             &self.enforced_policies(),
             &self.approvals().collect(),
-            self.barred_requesters(roster),
+            pool.requesters(),
         )
     }
 
     /// Checks whether a member is eligible to review, for themselves or as a delegate. Being eligible for one policy
     /// that requires approvals is enough, because an approval counts for every policy that it's eligible for.
     pub fn eligibility(&self, reviewer: impl Into<Approval>, roster: &Roster) -> Result<(), IneligibilityReason> {
-        let roster = &self.narrow(roster);
+        let pool = self.approver_pool(roster);
         let reviewer: Approval = reviewer.into();
         let mut bar = IneligibilityReason::NotNamed;
         for policy in self.reviewing_policies() {
-            match reviewer.eligibility(policy, self.barred_requesters(roster), roster) {
+            match pool.eligibility(policy, reviewer) {
                 Eligibility::Eligible(_) => return Ok(()),
                 // "Is the requester" and "is inactive" are more informative reasons than "isn't named".
                 Eligibility::NotEligible(next) if bar == IneligibilityReason::NotNamed => bar = next,
@@ -146,8 +139,9 @@ impl Request {
 
     /// Returns the reasons why too few members can approve for a policy. Empty if enough can.
     pub(crate) fn obstacles_to(&self, policy: &Policy, roster: &Roster) -> Vec<String> {
-        let roster = &self.narrow(roster);
-        let reasons = feasibility(policy, self.barred_requesters(roster), roster).reasons;
+        let pool = self.approver_pool(roster);
+        let roster = pool.roster();
+        let reasons = pool.feasibility(policy).reasons;
         let spent = self.spent_delegates(policy, &self.approvals().collect::<Vec<_>>(), roster);
         let describe = |Approval { of, by }| {
             t!(timing.stuck_by_delegate, delegate = roster.member_name(by), delegator = roster.member_name(of))
@@ -177,22 +171,18 @@ impl Request {
     /// Returns the approvals for others that were given by the policy's own approvers, if it can't be satisfied without
     /// them. Everyone reviews once.
     fn spent_delegates(&self, policy: &Policy, approvals: &[Approval], roster: &Roster) -> Vec<Approval> {
-        let roster = &self.narrow(roster);
-        let is_approver = |given: &Approval| {
-            Approval::from(given.by).eligibility(policy, self.barred_requesters(roster), roster).is_eligible()
-        };
+        let pool = self.approver_pool(roster);
+        let is_approver = |given: &Approval| pool.eligibility(policy, Approval::from(given.by)).is_eligible();
         let spent: Vec<Approval> =
             approvals.iter().copied().filter(|given| given.is_delegated() && is_approver(given)).collect();
         if spent.is_empty() {
             return spent;
         }
-        let own = eligible(policy, self.barred_requesters(roster), roster).map(|(member, _)| Approval::from(member.id));
+        let own = pool.eligible(policy).map(|(member, _)| Approval::from(member.id));
         let delegated =
-            roster.delegations().iter().map(|delegation| Approval { of: delegation.from, by: delegation.to });
+            pool.roster().delegations().iter().map(|delegation| Approval { of: delegation.from, by: delegation.to });
         let possible = own.chain(delegated).filter(|next| approvals.iter().all(|given| given.by != next.by));
-        let can_be_satisfied =
-            evaluate(policy, possible.chain(approvals.iter().copied()), self.barred_requesters(roster), roster)
-                .satisfied;
+        let can_be_satisfied = pool.evaluate(policy, possible.chain(approvals.iter().copied())).satisfied;
         if can_be_satisfied { Vec::new() } else { spent }
     }
 

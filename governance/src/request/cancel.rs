@@ -6,7 +6,6 @@ use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::people::Roster;
-use crate::policy::approvers::eligible;
 use crate::policy::{Approval, Policy};
 use crate::refusal::Refusal;
 use std::collections::BTreeSet;
@@ -42,10 +41,10 @@ impl Request {
         let has_a_say = |policy: &&Policy| {
             !policy.template.quorum.asks_for_nothing() || (is_cooling && policy.template.cool_off().is_some())
         };
-        let roster = &self.narrow(&facts.roster);
+        let pool = self.approver_pool(&facts.roster);
         let names = |policy: &Policy| {
-            let mut options = Approval::available_to(member, roster);
-            options.any(|option| option.eligibility(policy, self.barred_requesters(roster), roster).is_eligible())
+            let mut options = Approval::available_to(member, pool.roster());
+            options.any(|option| pool.eligibility(policy, option).is_eligible())
         };
         // Lists load no history, so there the recorded wait says whether staging comes first.
         let waits = || match self.history.is_none() && self.promotion_rules().next().is_some() {
@@ -57,13 +56,10 @@ impl Request {
 
     /// Returns the members who can stop a cool-off that is running, although its policy asked them for no approval.
     pub(crate) fn cool_off_watchers(&self, roster: &Roster, now: Timestamp) -> BTreeSet<MemberId> {
-        let roster = &self.narrow(roster);
+        let pool = self.approver_pool(roster);
         let is_silent =
             |policy: &&Policy| policy.template.quorum.asks_for_nothing() && policy.template.cool_off().is_some();
         let policies = self.enforced_policies().into_iter().filter(is_silent).filter(|_| self.cool_off(now).is_some());
-        policies
-            .flat_map(|policy| eligible(policy, self.barred_requesters(roster), roster))
-            .map(|(member, _)| member.id)
-            .collect()
+        policies.flat_map(|policy| pool.eligible(policy)).map(|(member, _)| member.id).collect()
     }
 }

@@ -203,7 +203,8 @@ impl Request {
     }
 
     fn lost_quorums(&self, facts: &Facts) -> Vec<Violation> {
-        let roster = &self.narrow(&facts.roster);
+        let pool = self.approver_pool(&facts.roster);
+        let roster = pool.roster();
         let verdicts = self.verdicts(roster);
         let lost = self.enforced().zip(&verdicts).filter_map(|(matched, verdict)| {
             let needs = verdict.describe_missing(&matched.policy, roster)?;

@@ -1,42 +1,49 @@
 //! Checks an open request against the access of its projects and clusters (docs/rules.md, section 20).
 
 use super::Request;
-use crate::action::Executor;
-use crate::evaluation::evaluate;
+use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
-use crate::gate::{MissingGrant, access_scope};
+use crate::gate::{MissingGrant, Origin, access_scope};
 use crate::grants::AccessScope;
 use crate::ids::{MemberId, TemplateId};
 use crate::people::{Permission, Roster};
 use crate::policy::{Approval, PolicyMatch};
 use crate::refusal::Violation;
-use crate::resources::Place;
 
 impl Request {
     pub fn access_scope(&self) -> AccessScope {
         access_scope(&self.definition, &self.targets(), self.cluster)
     }
 
-    /// Returns the roster with which this request's policies must be evaluated ([`Roster::within`]). The request's own
-    /// methods call it themselves.
+    /// Returns the people who can approve this request.
+    pub fn approver_pool(&self, roster: &Roster) -> ApproverPool {
+        let scope = if roster.has_restrictions() { self.access_scope() } else { AccessScope::default() };
+        ApproverPool::for_scope(&scope, roster).requested_by(self.barred_requesters(roster))
+    }
+
+    /// Returns the roster of [`Self::approver_pool`].
     pub fn narrow(&self, roster: &Roster) -> Roster {
-        if roster.has_restrictions() { roster.within(&self.access_scope()) } else { roster.clone() }
+        self.approver_pool(roster).roster().clone()
     }
 
-    /// Whether the opener needs a grant. What a cluster's gate opened or Countersign runs needs none.
+    /// Whether the opener needs a grant in a restricted target.
     pub fn needs_grant(&self) -> bool {
-        (self.admission.is_none() || self.is_access()) && self.action.executor() != Executor::Countersign
+        self.origin().needs_grant(self.action)
     }
 
-    /// Returns where the opener can't request now.
-    fn missing_grant(&self, facts: &Facts) -> Option<MissingGrant> {
-        let opener = self.opener().member_id().filter(|_| self.needs_grant())?;
-        MissingGrant::find(opener, self.action, &self.targets(), facts)
+    fn origin(&self) -> Origin {
+        if self.admission.is_none() || self.is_access() { Origin::Caller } else { Origin::ClusterGate }
+    }
+
+    /// Returns the restricted resources that the request has no right to reach now.
+    fn missing_grants(&self, facts: &Facts) -> impl DoubleEndedIterator<Item = MissingGrant> {
+        let of_opener = MissingGrant::find(self.origin(), &self.opener(), self.action, &self.targets(), facts);
+        self.added_restriction(facts).into_iter().chain(of_opener)
     }
 
     /// Names a restricted resource that the request reaches now, but didn't at its opening, as when its environment has
     /// moved to another cluster. Its approvers and readers were chosen without that resource's grants.
-    fn added_restriction(&self, Facts { roster, directory, .. }: &Facts) -> Option<String> {
+    fn added_restriction(&self, Facts { roster, directory, .. }: &Facts) -> Option<MissingGrant> {
         if !roster.has_restrictions() {
             return None;
         }
@@ -45,26 +52,23 @@ impl Request {
             (self.access_scope(), access_scope(&definition, &self.targets(), directory.cluster_of(&self.target)));
         let (added, ..) =
             now.restricted(roster.all_access()).find(|(one, ..)| then.resources().all(|had| had != *one))?;
-        Some(Place::from(added).describe(directory))
+        Some(MissingGrant::added_later(added, directory))
     }
 
     pub(super) fn access_violation(&self, facts: &Facts) -> Option<Violation> {
-        let added = self.added_restriction(facts).map(|resource| Violation::access_lost(t!(grants.added, resource)));
-        added.or_else(|| self.missing_grant(facts).map(MissingGrant::lost))
+        self.missing_grants(facts).next().map(MissingGrant::lost)
     }
 
     /// Returns the restrictions that a break-glass session records as skipped.
     pub(super) fn skipped_access(&self, facts: &Facts) -> Vec<Violation> {
-        let added = self.added_restriction(facts).map(|resource| Violation::no_access(t!(grants.skipped, resource)));
-        let mut all = Vec::from_iter(self.missing_grant(facts).map(MissingGrant::skipped).into_iter().chain(added));
+        let mut all = Vec::from_iter(self.missing_grants(facts).rev().map(MissingGrant::skipped));
         all.dedup();
         all
     }
 
     /// Warns that a claim would be refused for lack of access, even after the approval.
     pub fn lost_access_warning(&self, facts: &Facts) -> Option<String> {
-        let added = self.added_restriction(facts).map(|resource| t!(grants.added_warning, resource));
-        added.or_else(|| self.missing_grant(facts).map(MissingGrant::warning))
+        self.missing_grants(facts).next().map(MissingGrant::warning)
     }
 
     /// Whether the request was approved under a policy in a way that also counts in `scope`. A policy that names no
@@ -73,19 +77,19 @@ impl Request {
         let Some(PolicyMatch { policy, .. }) = self.enforced().find(|had| had.policy.id == policy) else {
             return false;
         };
+        let pool = || ApproverPool::for_scope(scope, roster).requested_by(self.barred_requesters(roster));
         self.session.is_some()
             || policy.template.approvers.is_some()
             || roster.insiders_of(scope).0.is_subset(&roster.insiders_of(&self.access_scope()).0)
-            || evaluate(policy, self.approvals(), self.barred_requesters(roster), &roster.within(scope)).satisfied
+            || pool().evaluate(policy, self.approvals()).satisfied
     }
 
     /// Whether a member or service account can see the payload's secrets.
     pub fn can_reveal_secrets(&self, member: MemberId, roster: &Roster) -> bool {
         let is_approver = |matched: &PolicyMatch| {
-            let roster = &self.narrow(roster);
-            Approval::available_to(member, roster).any(|approval| {
-                approval.eligibility(&matched.policy, self.barred_requesters(roster), roster).is_eligible()
-            })
+            let pool = self.approver_pool(roster);
+            Approval::available_to(member, pool.roster())
+                .any(|approval| pool.eligibility(&matched.policy, approval).is_eligible())
         };
         !roster.is_restricted(&self.access_scope())
             || self.is_requested_by(member)

@@ -59,7 +59,7 @@ use crate::Timestamp;
 use crate::action::{Action, Definition};
 use crate::actor::Actor;
 use crate::danger::Assessment;
-use crate::evaluation::{ApproverSuggestion, PolicyVerdict, evaluate, suggest_approvers};
+use crate::evaluation::{ApproverSuggestion, PolicyVerdict, suggest_approvers};
 use crate::factor::Factor;
 use crate::facts::Facts;
 use crate::gate::Gate;
@@ -231,7 +231,7 @@ impl Request {
         self.requesters().with_co_requester(roster.co_requester(self.id))
     }
 
-    /// Returns the requester and the API token's owner. Evaluate policies with [`Self::barred_requesters`].
+    /// Returns the requester and the API token's owner. Evaluate policies with [`Self::approver_pool`].
     pub fn requesters(&self) -> Requesters {
         Requesters::from(self.requester).and(self.opened_by)
     }
@@ -299,10 +299,8 @@ impl Request {
 
     /// Evaluates every enforced policy against the current roster.
     pub fn verdicts(&self, roster: &Roster) -> Vec<PolicyVerdict> {
-        let roster = &self.narrow(roster);
-        self.enforced()
-            .map(|matched| evaluate(&matched.policy, self.approvals(), self.barred_requesters(roster), roster))
-            .collect()
+        let pool = self.approver_pool(roster);
+        self.enforced().map(|matched| pool.evaluate(&matched.policy, self.approvals())).collect()
     }
 
     /// Returns whether every enforced policy is satisfied.

@@ -2,7 +2,6 @@
 
 use super::{Outcome, Request, STALE_AFTER, StateName};
 use crate::Timestamp;
-use crate::evaluation::feasibility;
 use crate::event::{Actor, Happening, MemberRef};
 use crate::facts::Facts;
 use crate::ids::MemberId;
@@ -25,7 +24,8 @@ impl Request {
         if let Some((_, newer)) = self.overtaken_by() {
             return Err(Refusal::NobodyToNudge(t!(refusals.overtaken, newer)));
         }
-        let roster = &self.narrow(roster);
+        let pool = self.approver_pool(roster);
+        let roster = pool.roster();
         let mut recipients: Vec<MemberId> = self.remaining_approvers(roster).into_iter().collect();
         if recipients == [by] {
             return Err(Refusal::NobodyToNudge(t!(refusals.only_you_can_approve).to_owned()));
@@ -33,7 +33,7 @@ impl Request {
         recipients.retain(|id| *id != by);
         if recipients.is_empty() {
             let reasons = self.enforced().flat_map(|matched| {
-                feasibility(&matched.policy, self.barred_requesters(roster), roster).reasons.into_iter().map(|reason| {
+                pool.feasibility(&matched.policy).reasons.into_iter().map(|reason| {
                     let name = &matched.policy.template.name;
                     format!("{name} {reason}")
                 })

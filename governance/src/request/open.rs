@@ -4,13 +4,14 @@ use super::{Admission, Basis, BypassRecord, Outcome, Request, State, all_actions
 use crate::Timestamp;
 use crate::action::Action;
 use crate::danger::Assessment;
+use crate::evaluation::ApproverPool;
 use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
 use crate::facts::Facts;
-use crate::gate::{self, Gate, GateDecision, JobStarter, Proposed};
+use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
 use crate::ids::{MemberId, RequestId, TokenId};
 use crate::options::RequestOptions;
 use crate::payload::{self, Digest};
-use crate::people::{Permission, Roster};
+use crate::people::Permission;
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,10 +44,9 @@ impl RequestInput {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
     }
 
-    /// Returns the roster with which the request's policies would be evaluated.
-    pub(crate) fn narrow(&self, facts: &Facts) -> Roster {
-        let targets = targets(self.target, &self.touches);
-        facts.roster.within(&gate::current_access_scope(self.action, &targets, &facts.directory))
+    /// Returns the people who could approve the request.
+    pub(crate) fn approver_pool(&self, facts: &Facts) -> ApproverPool {
+        ApproverPool::for_targets(self.action, &targets(self.target, &self.touches), facts).requested_by(self.requester)
     }
 
     /// Returns the assessment of a request whose payload, if it has one, isn't read.
@@ -88,8 +88,8 @@ impl Request {
         facts: &Facts,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
-        let needs_grant = admission.is_none();
-        Self::open_with(input, options, admission, assessment, needs_grant, facts, now)
+        let origin = if admission.is_some() { Origin::ClusterGate } else { Origin::Caller };
+        Self::open_with(input, options, admission, assessment, origin, facts, now)
     }
 
     pub(super) fn open_with(
@@ -97,7 +97,7 @@ impl Request {
         mut options: RequestOptions,
         admission: Option<Admission>,
         assessment: Assessment,
-        needs_grant: bool,
+        origin: Origin,
         facts: &Facts,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
@@ -117,7 +117,7 @@ impl Request {
             reason: Some(&input.reason),
             options: &options,
         }
-        .decide_with(needs_grant, facts, now);
+        .decide_with(origin, facts, now);
         let unknown = match admission {
             _ if decision.violations.iter().any(Violation::is_no_access) => Vec::new(),
             Some(_) if input.token.is_none() => decision.unattended_violations(input.requester, facts),

@@ -6,7 +6,6 @@
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
-use crate::evaluation::evaluate;
 use crate::event::{Actor, Happening, PolicyRef, TeamRef};
 use crate::ids::{MemberId, TeamId, TemplateId};
 use crate::people::Roster;
@@ -75,8 +74,8 @@ impl Request {
     }
 
     fn is_policy_satisfied(&self, matched: &PolicyMatch, roster: &Roster) -> bool {
-        let roster = &self.narrow(roster);
-        evaluate(&matched.policy, self.approvals(), self.barred_requesters(roster), roster).satisfied
+        let pool = self.approver_pool(roster);
+        pool.evaluate(&matched.policy, self.approvals()).satisfied
     }
 
     /// Returns the earliest time at which [`Request::due_reminders`] can return something, or `None` if no stage is

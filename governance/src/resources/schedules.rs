@@ -2,6 +2,7 @@
 
 use super::{Directory, Place, Target};
 use crate::action::Action;
+use crate::fields::{FieldErrors, required_line};
 use crate::ids::ScheduleId;
 use crate::mode::Mode;
 use crate::names;
@@ -34,9 +35,52 @@ impl BoundSchedule {
 
     /// Returns the strictest mode in which the schedule is bound at one of the targets.
     pub fn mode_at(&self, targets: &[Target], directory: &Directory) -> Option<Mode> {
-        let covers =
-            |binding: &&ScheduleBinding| targets.iter().any(|one| binding.place.contains_target(one, directory));
+        let reaches = |place: Place, target: &Target| match place {
+            Place::Organization => {
+                let limit = self.environments(directory);
+                limit.is_empty() || directory.environment_names(target).find_in(limit).is_some()
+            }
+            _ => place.contains_target(target, directory),
+        };
+        let covers = |binding: &&ScheduleBinding| targets.iter().any(|target| reaches(binding.place, target));
         self.bindings.iter().filter(covers).map(|binding| binding.mode).max()
+    }
+
+    /// Returns the environment names that the binding to the organization is limited to. Empty if it has no limit.
+    ///
+    /// A version keeps the limit of the one before it, unless [`Directory::with_schedule_limit`] sets its own.
+    pub fn environments<'a>(&self, directory: &'a Directory) -> &'a [String] {
+        let mut limits = directory.0.schedule_limits.range((self.id, 0)..=(self.id, self.version));
+        match limits.next_back() {
+            Some((_, names)) if self.is_bound_to_organization() => names,
+            _ => &[],
+        }
+    }
+
+    /// Validates a limit for this version, and returns its names sorted, and without duplicates.
+    pub(crate) fn check_limit(&self, texts: &[String]) -> Result<Vec<String>, FieldErrors> {
+        const MAX_NAMES: usize = 100;
+        const MAX_NAME_LENGTH: usize = 63;
+        const FIELD: &str = "environments";
+        if texts.len() > MAX_NAMES {
+            return Err(FieldErrors::one(FIELD, t!(schedules.limit_too_long, most = MAX_NAMES)));
+        }
+        if !texts.is_empty() && !self.is_bound_to_organization() {
+            return Err(FieldErrors::one(FIELD, t!(schedules.limit_needs_organization)));
+        }
+        if texts.iter().any(|text| text.contains('/')) {
+            return Err(FieldErrors::one(FIELD, t!(schedules.limit_has_path)));
+        }
+        let mut errors = FieldErrors::default();
+        let mut limit =
+            Vec::from_iter(texts.iter().map(|text| required_line(&mut errors, FIELD, text, MAX_NAME_LENGTH)));
+        limit.sort_by_cached_key(|name| names::key(name));
+        limit.dedup_by(|one, other| names::same(one, other));
+        errors.or(limit)
+    }
+
+    fn is_bound_to_organization(&self) -> bool {
+        self.bindings.iter().any(|binding| binding.place == Place::Organization)
     }
 
     /// Returns the bindings whose places still exist. A deleted project takes its bindings with it.
@@ -51,6 +95,13 @@ impl Directory {
     pub fn with_schedules(mut self, mut schedules: Vec<BoundSchedule>) -> Self {
         schedules.sort_by_cached_key(|bound| (names::sort_key(&bound.schedule.name), bound.id));
         self.0.schedules = schedules.into();
+        self
+    }
+
+    /// Sets the [`BoundSchedule::environments`] of a stored or proposed version.
+    #[must_use]
+    pub fn with_schedule_limit(mut self, version: &BoundSchedule, environments: Vec<String>) -> Self {
+        self.0.schedule_limits.insert((version.id, version.version), environments);
         self
     }
 

@@ -27,7 +27,7 @@ pub struct CoverageView {
 #[non_exhaustive]
 pub struct CoverageItem {
     pub target: TargetView,
-    /// Whether the environment's name means production. A cluster has the name that it counts as.
+    /// Whether the target has or counts as a name that means production.
     pub production: bool,
     #[serde(flatten)]
     pub protection: Protection,
@@ -36,6 +36,9 @@ pub struct CoverageItem {
     /// Present for a cluster. Unless it's `enforce`, changes that are made on the cluster without a request pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gate: Option<GateMode>,
+    /// If the item stands for several actions, the one that is less protected than the first.
+    #[serde(skip)]
+    pub weaker_action: Option<Action>,
 }
 
 /// The deployment, promotion or rollback that last succeeded in an environment.
@@ -60,15 +63,32 @@ impl CoverageView {
 impl CoverageItem {
     /// Returns each target of an action with its item, in the order of [`CoverageView::items`], and without deployments.
     pub fn all(action: Action, directory: &Directory, analysis: &mut ProtectionAnalysis<'_>) -> Vec<(Target, Self)> {
-        let item = |target: Target| Self {
-            target: TargetView::from_target(&target, directory),
-            production: is_production(&target, directory),
-            protection: analysis.protection(action, target),
-            last_deployed: None,
-            gate: (target.cluster.filter(|_| target.project.is_none()))
-                .map(|cluster| directory.gate(cluster).map_or(GateMode::Off, |gate| gate.mode)),
+        Self::all_weakest(&[action], directory, analysis)
+    }
+
+    /// Like [`Self::all`] for the first action, but each item has the protection of its least protected action.
+    pub fn all_weakest(
+        actions: &[Action],
+        directory: &Directory,
+        analysis: &mut ProtectionAnalysis<'_>,
+    ) -> Vec<(Target, Self)> {
+        let Some(first) = actions.first().copied() else { return Vec::new() };
+        let item = |target: Target| {
+            let valid = actions.iter().copied().filter(|action| directory.check(*action, &target).is_ok());
+            let protections = valid.map(|action| (action, analysis.protection(action, target)));
+            let found = protections.min_by_key(|(_, one)| (one.needs_approval, one.approvals));
+            let (weakest, protection) = found.unwrap_or_else(|| (first, analysis.protection(first, target)));
+            Self {
+                target: TargetView::from_target(&target, directory),
+                production: is_production(&target, directory),
+                protection,
+                last_deployed: None,
+                gate: (target.cluster.filter(|_| target.project.is_none()))
+                    .map(|cluster| directory.gate(cluster).map_or(GateMode::Off, |gate| gate.mode)),
+                weaker_action: (weakest != first).then_some(weakest),
+            }
         };
-        let targets = targets_of(action, directory);
+        let targets = targets_of(first, directory);
         let mut all: Vec<(Target, Self)> = targets.iter().copied().zip(targets.iter().copied().map(item)).collect();
         let row = |target: &Target| (target.project, target.cluster.filter(|_| target.project.is_none()));
         let mut weakest = BTreeMap::new();

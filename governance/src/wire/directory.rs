@@ -178,7 +178,7 @@ pub struct EnvironmentView {
 }
 
 /// Deserializes `null` as an empty name, to distinguish it from an absent field.
-fn null_as_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+pub(super) fn null_as_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     Option::deserialize(deserializer).map(|name| Some(name.unwrap_or_default()))
 }
 

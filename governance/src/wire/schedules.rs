@@ -6,11 +6,12 @@ use crate::changes::schedules::differences;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::ids::{RequestId, ScheduleId};
+use crate::list::join_with_conjunction;
 use crate::policy::describe::FieldChange;
 use crate::policy::{Mode, Scope};
 use crate::policy_file::BindingEntry;
 use crate::request::{Request, StateName};
-use crate::resources::{BoundSchedule, Directory, Environment, Target};
+use crate::resources::{BoundSchedule, Directory, Environment, Place, Target};
 use crate::schedule::{HORIZON, Period, Schedule, ScheduleBody, Window, WindowBody};
 use crate::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
@@ -124,7 +125,12 @@ impl ScheduleView {
         let (schedule, directory) = (&bound.schedule, &facts.directory);
         let places = bound.live_bindings(directory).into_iter().map(|binding| SchedulePlace {
             level: binding.place.scope(),
-            name: binding.place.name(directory),
+            name: match (binding.place, bound.environments(directory)) {
+                (Place::Organization, names @ [_, ..]) => {
+                    t!(schedules.all_named, names = join_with_conjunction(names, t!(policy.and)))
+                }
+                (place, _) => place.name(directory),
+            },
             mode: binding.mode,
         });
         let policies = facts.policies.applying_during(&schedule.name);

@@ -329,7 +329,7 @@ impl SimulationView {
     pub fn from_dry_run(played: DryRun, scenario: &Scenario, facts: &Facts) -> Self {
         let Scenario { input, reviews, at } = scenario;
         let simulation = explain(played, input, facts);
-        let facts = &Facts { roster: input.narrow(facts), ..facts.clone() };
+        let facts = &Facts { roster: input.approver_pool(facts).roster().clone(), ..facts.clone() };
         let roster = &facts.roster;
         let mut policies: Vec<_> =
             simulation.policies.iter().map(|simulated| SimulatedPolicy::new(simulated, facts)).collect();

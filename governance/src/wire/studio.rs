@@ -3,15 +3,20 @@
 //! The preview runs the real decision code in the browser, so it needs the roster and the time zone. Two thousand
 //! members take about 200 kB before compression.
 
+mod restrictions;
+
 use crate::action::{Actions, CustomAction, Definition};
-use crate::ids::{MemberId, OrgRoleId, TeamId};
+use crate::gate::BindingPools;
+use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::labels;
 use crate::people::{Member, OrgRole, Permission, Roster, Team};
-use crate::policy::PolicyBody;
-use crate::policy::clocks::ZoneTable;
-use crate::preview::DraftPreview;
+use crate::policy::clocks::{Clocks, ZoneDatabase, ZoneTable};
+use crate::policy::{Binding, PolicyBody};
+use crate::preview::{DraftPreview, Preview};
+use crate::resources::Directory;
 use crate::zone::Tz;
 use crate::{Facts, Place, Timestamp};
+use restrictions::Restrictions;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -44,6 +49,8 @@ pub struct StudioFacts {
     /// The member who edits the policy, and becomes the first member of new teams.
     #[serde(default)]
     reader: Option<MemberId>,
+    #[serde(default)]
+    restrictions: Restrictions,
 }
 
 /// A member, with teams and roles as indexes into the lists of [`StudioFacts`].
@@ -85,6 +92,7 @@ impl StudioFacts {
             clocks: ZoneTable::new(now, ZONE_TABLE_WEEKS * 7),
             now,
             reader: None,
+            restrictions: Restrictions::new(facts),
             teams,
             roles,
         }
@@ -128,6 +136,22 @@ impl StudioFacts {
             self.roles.iter().map(role),
         )
         .with_duplicates(self.members.iter().filter_map(|member| Some((member.id, member.duplicate_of?))))
+        .with_access(self.restrictions.access.iter().cloned())
+    }
+
+    /// Unpacks the data for previews.
+    pub fn to_editor_data(&self) -> EditorData {
+        EditorData {
+            roster: self.roster(),
+            actions: self.actions(),
+            environments: self.environments.clone(),
+            labels: self.labels.clone(),
+            zone: self.zone,
+            directory: self.restrictions.directory().with_actions(self.actions()),
+            bindings: self.restrictions.bindings.clone(),
+            editor: self.reader,
+            now: self.now,
+        }
     }
 }
 
@@ -140,8 +164,29 @@ pub struct EditorData {
     pub environments: BTreeSet<String>,
     pub labels: BTreeSet<String>,
     pub zone: Tz,
-    editor: MemberId,
+    directory: Directory,
+    bindings: Vec<Binding>,
+    editor: Option<MemberId>,
     now: Timestamp,
+}
+
+/// The content of the policy editor's form.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Draft {
+    pub body: PolicyBody,
+    /// The teams to create with the policy.
+    pub new_teams: Vec<String>,
+    /// The edited policy, whose bindings the draft keeps.
+    pub policy: Option<TemplateId>,
+    /// A place that the draft is also bound to.
+    pub place: Option<Place>,
+}
+
+impl Draft {
+    pub const fn new(body: PolicyBody, new_teams: Vec<String>) -> Self {
+        Self { body, new_teams, policy: None, place: None }
+    }
 }
 
 impl EditorData {
@@ -153,15 +198,37 @@ impl EditorData {
             environments: environment_names(facts),
             labels: label_texts(facts),
             zone: facts.settings.timezone,
-            editor,
+            directory: facts.directory.clone(),
+            bindings: facts.policies.bindings.clone(),
+            editor: Some(editor),
             now,
         }
     }
 
-    /// Copies the members only if one of `new_teams` doesn't exist yet.
+    /// Previews a policy that isn't bound.
     pub fn preview(&self, body: &PolicyBody, new_teams: &[String]) -> DraftPreview {
-        let roster = with_teams(self.roster.clone(), new_teams, Some(self.editor));
-        DraftPreview::new(body, &roster, &self.actions, self.zone, self.now)
+        self.preview_draft(&Draft::new(body.clone(), new_teams.to_vec()))
+    }
+
+    /// Copies the members only if one of the new teams doesn't exist yet.
+    pub fn preview_draft(&self, draft: &Draft) -> DraftPreview {
+        self.preview_with_clocks(draft, &ZoneDatabase, self.now)
+    }
+
+    /// Like [`Self::preview_draft`], for a browser, which has no time zone database.
+    pub fn preview_with_clocks(&self, draft: &Draft, clocks: &impl Clocks, now: Timestamp) -> DraftPreview {
+        let roster = with_teams(self.roster.clone(), &draft.new_teams, self.editor);
+        let kept = self.bindings.iter().filter(|binding| Some(binding.policy) == draft.policy);
+        let places = kept.map(|binding| binding.place).chain(draft.place).collect();
+        DraftPreview::build(&draft.body, &roster, &self.actions, |template| {
+            let pools = BindingPools::at_places(template, &places, &roster, &self.directory);
+            Preview::for_pools(template, &pools, &roster, &self.actions, self.zone, clocks, now)
+        })
+    }
+
+    /// Returns the names that a policy for all production lists.
+    pub fn production_names(&self) -> Vec<String> {
+        self.directory.production_names()
     }
 }
 
@@ -171,8 +238,7 @@ pub fn draft(facts: &Facts, editor: MemberId, body: &PolicyBody, new_teams: &[St
 }
 
 fn environment_names(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
-    let of_clusters = directory.clusters().filter_map(|cluster| cluster.environment.clone());
-    directory.environments().map(|environment| environment.name.clone()).chain(of_clusters).collect()
+    directory.all_environment_names().map(str::to_owned).collect()
 }
 
 fn label_texts(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
@@ -218,4 +284,5 @@ fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberI
         roster.roles().cloned(),
     )
     .with_duplicates(roster.duplicates())
+    .with_access(roster.all_access().clone())
 }

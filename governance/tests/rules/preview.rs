@@ -1,12 +1,14 @@
 //! Tests of the preview that the policy editor shows before saving.
 
+use governance::Place;
 use governance::action::Actions;
+use governance::grants::ResourceAccess;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::reminders::RemindersBody;
 use governance::preview::{DraftPreview, Preview};
-use governance::samples::{ANA, facts, noon, production_gate_body, roster};
-use governance::wire::studio::StudioFacts;
+use governance::samples::{ANA, API, SECURITY, STAGING, facts, noon, production_gate_body, roster};
+use governance::wire::studio::{Draft, EditorData, StudioFacts};
 use governance::zone::Tz;
 
 fn draft(body: &PolicyBody) -> DraftPreview {
@@ -128,4 +130,24 @@ fn a_team_that_is_created_with_the_policy_has_its_creator_as_first_member() {
     assert_eq!(roster.teams().count(), facts.roster().teams().count() + 1, "SRE is there already");
     let team = roster.find_team("on-call").unwrap().id;
     assert_eq!(roster.in_team(team), [ANA]);
+}
+
+#[test]
+fn browser_and_server_agree_on_the_approvers_of_a_restricted_project() {
+    let mut server = facts();
+    server.roster = server.roster.with_access([(API.into(), ResourceAccess::for_team(SECURITY))]);
+    server.directory = server.directory.with_counts_as(STAGING, Some("live".to_owned()));
+    let conditions = ConditionsBody { environments: vec!["live".to_owned()], ..ConditionsBody::default() };
+    let quorum = QuorumBody { min_approvals: 2, ..QuorumBody::default() };
+    let body = PolicyBody { actions: vec!["release.deploy".to_owned()], conditions, quorum, ..PolicyBody::default() };
+    let mut draft = Draft::new(body, Vec::new());
+    draft.place = Some(Place::Organization);
+
+    let sent = serde_json::to_string(&StudioFacts::from_facts(&server, noon())).unwrap();
+    let browser: StudioFacts = serde_json::from_str(&sent).unwrap();
+    let shown = browser.to_editor_data().preview_with_clocks(&draft, &browser.clocks, browser.now);
+    assert_eq!(shown, EditorData::new(&server, ANA, noon()).preview_draft(&draft));
+    let preview = shown.preview.unwrap();
+    assert_eq!(preview.supply, "1 person can approve.");
+    assert!(preview.infeasible[0].ends_with(" in api"), "{preview:?}");
 }

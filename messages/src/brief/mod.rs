@@ -70,7 +70,8 @@ impl RequestBrief {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &request.narrow(&facts.roster);
+        let pool = request.approver_pool(&facts.roster);
+        let roster = pool.roster();
         let state = request.state_at(now);
         let reviews_with = |verdict: Verdict| request.reviews.iter().filter(move |review| review.verdict == verdict);
         let rejection = reviews_with(Verdict::Reject).next().map(|review| strip_markdown(&review.comment));

@@ -74,6 +74,7 @@ impl PayloadBrief {
             return Some(Self::Session(RequestedSession::from_payload(session)));
         }
         let set = request.requested_changes(payload, now)?;
+        let facts = &set.facts_for_payload(payload, facts);
         let lines: Vec<String> =
             set.planned_within(facts, now, SearchBudget::new(COMPARISON_BUDGET)).iter().map(Planned::line).collect();
         (!lines.is_empty()).then_some(Self::Changes(lines))

@@ -5,10 +5,11 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use governance::ids::EnvironmentId;
 use governance::wire::Page;
-use governance::wire::directory::{EnvironmentBody, EnvironmentView};
+use governance::wire::directory::EnvironmentView;
+use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
 use governance::wire::policies::Gated;
 use service::System;
-use service::directory::environments;
+use service::directory::{Consent, environments};
 use service::requests::gated;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -35,8 +36,8 @@ async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<EnvironmentView>>, Problem> {
-    paging.paginate(environments::list(&system, &caller).await?, |environment| environment.id)
+) -> Result<Json<Page<EnvironmentDetails>>, Problem> {
+    paging.paginate(environments::list_details(&system, &caller).await?, |environment| environment.view.id)
 }
 
 /// Create an environment
@@ -48,11 +49,11 @@ async fn create(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
-    Json(body): Json<EnvironmentBody>,
+    Json(body): Json<EnvironmentInput>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("environments", &body)?;
-    let environment = environments::create(&system, &caller, body, key.as_ref()).await?;
-    Ok(created(&format!("/environments/{}", environment.id), environment))
+    let environment = environments::create_input(&system, &caller, body, key.as_ref()).await?;
+    Ok(created(&format!("/environments/{}", environment.view.id), environment))
 }
 
 /// Show an environment
@@ -62,23 +63,23 @@ async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
-) -> Result<Json<EnvironmentView>, Problem> {
-    Ok(Json(environments::show(&system, &caller, id).await?))
+) -> Result<Json<EnvironmentDetails>, Problem> {
+    Ok(Json(environments::show_details(&system, &caller, id).await?))
 }
 
 /// Change an environment
 ///
-/// Needs `resources.manage`. If policies apply to the environment, changing its name, cluster or labels also needs
-/// `policies.manage`.
+/// Needs `resources.manage`. If policies apply to the environment, changing its name, cluster, labels or `countsAs`
+/// also needs `policies.manage`.
 #[utoipa::path(put, path = "/environments/{id}", tag = "Environments",
     responses((status = 200, description = "The changed environment", body = EnvironmentView)))]
 async fn update(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
-    Json(body): Json<EnvironmentBody>,
-) -> Result<Json<EnvironmentView>, Problem> {
-    Ok(Json(environments::update(&system, &caller, id, body).await?))
+    Json(body): Json<EnvironmentInput>,
+) -> Result<Json<EnvironmentDetails>, Problem> {
+    Ok(Json(environments::update_input(&system, &caller, id, body, Consent::Implied).await?))
 }
 
 /// Delete an environment

@@ -5,7 +5,7 @@ use axum::response::Response;
 use governance::Digest;
 use governance::action::ActionBody;
 use governance::policy::{Mode, PolicyBody};
-use governance::policy_file::{Plan, PolicyFile};
+use governance::policy_file::{Plan, PolicyDocument, PolicyFile};
 use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use service::System;
@@ -44,17 +44,31 @@ struct ApplyQuery {
     confirm: Option<Digest>,
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct ExportQuery {
+    /// Whether to include the `environments` of schedules. Commands up to 0.4.0 can't read them.
+    #[serde(default)]
+    #[param(required = false)]
+    limits: bool,
+}
+
 /// Export the policy file
 ///
 /// Returns a policy file with a stable order and without default values. The file refers to members by email address,
 /// and to everything else by name.
-#[utoipa::path(get, path = "/policy-set/file", tag = "Policy set",
-    responses((status = 200, description = "All live policies and schedules, and their bindings", body = PolicyFile)))]
+#[utoipa::path(get, path = "/policy-set/file", tag = "Policy set", params(ExportQuery),
+    responses((status = 200, description = "All live policies and schedules, and their bindings", body = PolicyDocument)))]
 async fn export_file(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-) -> Result<Json<PolicyFile>, Problem> {
-    Ok(Json(files::export(&system, &caller).await?))
+    Query(ExportQuery { limits }): Query<ExportQuery>,
+) -> Result<Json<PolicyDocument>, Problem> {
+    Ok(Json(if limits {
+        files::export_document(&system, &caller).await?
+    } else {
+        files::export(&system, &caller).await?.into()
+    }))
 }
 
 /// Export policies and bindings
@@ -107,9 +121,9 @@ struct PolicyOnlyBinding {
 async fn plan(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Json(file): Json<PolicyFile>,
+    Json(file): Json<PolicyDocument>,
 ) -> Result<Json<Plan>, Problem> {
-    Ok(Json(files::plan(&system, &caller, &file).await?))
+    Ok(Json(files::plan_document(&system, &caller, &file).await?))
 }
 
 /// Apply a policy file
@@ -125,10 +139,10 @@ async fn apply(
     Authenticated(caller): Authenticated,
     Query(options): Query<ApplyQuery>,
     key: IdempotencyKey,
-    Json(file): Json<PolicyFile>,
+    Json(file): Json<PolicyDocument>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("policy-set", &(&options, &file))?;
     let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
     let options = ApplyOptions { prune, base, reason, confirmed };
-    Ok(gated_response(files::apply(&system, &caller, &file, &options, key.as_ref()).await?))
+    Ok(gated_response(files::apply_document(&system, &caller, &file, &options, key.as_ref()).await?))
 }

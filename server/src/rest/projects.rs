@@ -4,7 +4,9 @@ use axum::extract::State;
 use axum::response::Response;
 use governance::wire::Page;
 use governance::wire::directory::{ProjectBody, ProjectView};
+use governance::wire::environments::ProjectDetails;
 use governance::wire::policies::Gated;
+use governance::wire::project_lists::{ProjectImport, ProjectListBody};
 use service::System;
 use service::directory::projects;
 use service::directory::slugs;
@@ -19,7 +21,7 @@ use super::reason::ReasonQuery;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(list, create)).routes(routes!(show, update, delete))
+    OpenApiRouter::default().routes(routes!(list, create)).routes(routes!(show, update, delete)).routes(routes!(import))
 }
 
 /// List projects
@@ -31,8 +33,8 @@ async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<ProjectView>>, Problem> {
-    paging.paginate(projects::list(&system, &caller).await?, |project| project.id)
+) -> Result<Json<Page<ProjectDetails>>, Problem> {
+    paging.paginate(projects::list_details(&system, &caller).await?, |project| project.id)
 }
 
 /// Create a project
@@ -51,6 +53,21 @@ async fn create(
     Ok(created(&format!("/projects/{}", project.id), project))
 }
 
+/// Import projects
+///
+/// Creates the missing projects, environments, teams and service accounts of a list, all or none. What exists stays as it
+/// is, so a second call changes nothing. Environments such as `prod-eu` count as production. Needs `resources.manage`, and
+/// the permissions for any new team or service account.
+#[utoipa::path(post, path = "/project-imports", tag = "Projects",
+    responses((status = 200, description = "What was created, or would be", body = ProjectImport)))]
+async fn import(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Json(body): Json<ProjectListBody>,
+) -> Result<Json<ProjectImport>, Problem> {
+    Ok(Json(service::directory::import::import(&system, &caller, body).await?))
+}
+
 /// Show a project
 #[utoipa::path(get, path = "/projects/{id}", tag = "Projects",
     responses((status = 200, description = "The project", body = ProjectView)))]
@@ -58,9 +75,9 @@ async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
-) -> Result<Json<ProjectView>, Problem> {
+) -> Result<Json<ProjectDetails>, Problem> {
     let id = slugs::project_id(&system, &caller, &name).await?;
-    Ok(Json(projects::show(&system, &caller, id).await?))
+    Ok(Json(projects::show_details(&system, &caller, id).await?))
 }
 
 /// Change a project
@@ -73,9 +90,9 @@ async fn update(
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
     Json(body): Json<ProjectBody>,
-) -> Result<Json<ProjectView>, Problem> {
+) -> Result<Json<ProjectDetails>, Problem> {
     let id = slugs::project_id(&system, &caller, &name).await?;
-    Ok(Json(projects::update(&system, &caller, id, body).await?))
+    Ok(Json(projects::update_details(&system, &caller, id, body).await?))
 }
 
 /// Delete a project

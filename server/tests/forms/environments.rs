@@ -22,9 +22,10 @@ async fn among_60_projects_an_admin_closes_12_gaps_and_no_form_lists_all_project
 
 /// In the last 12 projects, production needs approval only at weekends. Returns the policy that the others have.
 async fn create_projects(acme: &Installation) -> String {
-    let always = acme.create("/approval-policies", merged(one_approval(), json!({ "name": "Always" }))).await;
+    let deployments = merged(one_approval(), json!({ "actions": governance::request::RELEASE_ACTIONS }));
+    let always = acme.create("/approval-policies", merged(deployments.clone(), json!({ "name": "Always" }))).await;
     let weekends = json!({ "name": "Weekends", "conditions": { "weekdays": ["sat", "sun"] } });
-    let weekends = acme.create("/approval-policies", merged(one_approval(), weekends)).await;
+    let weekends = acme.create("/approval-policies", merged(deployments, weekends)).await;
     for number in 1..=60 {
         let project = format!("app-{number}");
         let name = if number % 5 == 0 { "prod" } else { "production" };
@@ -99,11 +100,11 @@ async fn freeze_all_of_production(owner: &Page, rest: &Rest) {
     owner.press("Save schedule").await;
     owner.assert_contains("every Friday 16:00 to Monday 08:00");
     owner.assert_contains("Next freeze: ");
-    assert_eq!(rest.get("/schedules").await["items"][0]["bindings"].as_array().unwrap().len(), 60);
+    assert_eq!(rest.get("/schedules").await["items"][0]["environments"], json!(["prod", "production"]));
 
     owner.follow("Edit").await;
     let targets = owner.group("In").find("label:has([type=checkbox])");
-    assert_eq!(targets.texts(), ["All 60 production environments and clusters"]);
+    assert_eq!(targets.texts(), ["All production, including later environments"]);
 }
 
 async fn start_break_glass_by_name(owner: &Page) {

@@ -13,7 +13,9 @@ async fn example_protects_production_in_three_clicks_before_there_is_a_team_or_a
     owner.find("nav").link("Policies").nth(0).click().await;
     owner.link("Use example").containing("Production Deploy Gate").click().await;
     assert_eq!(owner.field("Where it applies").value(), "named:production");
-    owner.main().assert_contains("Covers every environment named production, in all projects. New ones are included.");
+    owner.main().assert_contains(
+        "Covers every environment that is named or counts as production, in all projects. New ones are included.",
+    );
     assert_eq!(owner.field("New team").value(), "SRE");
     owner.save_for_axe();
     owner.press("Create policy").await;

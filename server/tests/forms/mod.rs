@@ -37,6 +37,8 @@ mod pipelines;
 mod policy_editor;
 mod policy_versions;
 mod privacy;
+mod production;
+mod project_teams;
 mod refused_input;
 mod releases;
 mod restores;

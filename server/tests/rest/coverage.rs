@@ -111,6 +111,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
             json!({ "policy": simple_policy("New"), "places": [{ "environment": "shop/production" }] })
         }
         ("POST" | "PUT", "/schedules" | "/schedules/{id}" | "/schedules/replay") => schedule_body("New"),
+        ("POST", "/project-imports") => json!({ "list": "project\nimported" }),
         ("POST", "/schedules/import") => json!({ "calendar": "BEGIN:VCALENDAR" }),
         ("POST", "/notifications/read") => json!({ "all": true }),
         ("PUT", "/notification-preferences") => json!({ "kinds": ["waiting"] }),
@@ -341,8 +342,8 @@ async fn an_unknown_field_or_parameter_is_refused_everywhere() {
             assert_eq!(errors[0]["field"], "surprise", "{method} {path}");
         }
         let parameters = operation["parameters"].as_array().into_iter().flatten();
-        // This route was released without parameters, and ignored any.
-        let is_strict = path != "/requests/{id}/bound";
+        // These routes were released without parameters, and ignored any.
+        let is_strict = path != "/requests/{id}/bound" && path != "/policy-set/file";
         if is_strict && parameters.filter(|parameter| parameter["in"] == "query").count() > 0 {
             queries += 1;
             let address = format!("{address}?surprise=1");

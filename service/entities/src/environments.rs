@@ -19,6 +19,7 @@ pub struct Model {
     /// The labels, as a JSON object.
     pub labels: Option<String>,
     pub deleted_at: Option<DateTimeUtc>,
+    pub counts_as: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

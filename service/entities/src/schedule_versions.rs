@@ -16,6 +16,8 @@ pub struct Model {
     pub is_current: bool,
     pub saved_by: Uuid,
     pub saved_at: DateTimeUtc,
+    /// The environment names that the binding to the organization is limited to, as a JSON list.
+    pub environments: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

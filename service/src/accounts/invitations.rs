@@ -42,42 +42,60 @@ pub async fn create(
 ) -> Result<Invited, Error> {
     let body = &body;
     retry_on_conflict(key, || async {
-        let secret = secret::random();
-        let (hash, now) = (secret::fingerprint(&secret), system.now());
+        let now = system.now();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::MembersManage).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
             let invitation = invitations::lock(&tx, caller.organization, id.into(), now).await?;
-            invitations::replace_secret(&tx, invitation.id, &hash).await?;
-            let roster = facts::roster(&tx, caller.organization).await?;
+            let invited = renew_link(&tx, system, &invitation).await?;
             tx.commit().await?;
-            return Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) });
+            return Ok(invited);
         }
         let id: InvitationId = system.new_id();
         // Store the idempotency key first, so that this call waits for an earlier one with the same key.
         record_created(&tx, caller, key, id.0, now).await?;
-        let roster = facts::roster(&tx, caller.organization).await?;
         let pending = invitations::list_pending(&tx, caller.organization, now).await?;
-        let invitation = build_invitation(id, system, caller, body, &roster, &pending)?;
-        let person = duplicates::identify_address(&invitation.email);
-        if let Some(member) = duplicates::find(&tx, caller.organization, &roster, person).await?.first() {
-            let message = if member.active {
-                t!(accounts.invitee_has_other_address, name = member.name)
-            } else {
-                t!(accounts.invitee_is_deactivated, name = member.name)
-            };
-            return Err(Error::field("email", message));
-        }
-        grants::check_role_change(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
-        invitations::insert(&tx, &invitation, &hash).await?;
-        let about = AccountMailKind::Invitation { organization: caller.organization, id };
-        account_mails::enqueue(&tx, None, &invitation.email, &about, now).await?;
-        let subject = t!(subjects.invitation, email = invitation.email);
-        events::record(&tx, system, caller, subject, Happening::MemberInvited).await?;
+        let invited = insert(&tx, system, caller, id, body, &pending).await?;
         tx.commit().await?;
-        Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) })
+        Ok(invited)
     })
     .await
+}
+
+pub(super) async fn insert(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    id: InvitationId,
+    body: &InvitationBody,
+    pending: &[Invitation],
+) -> Result<Invited, Error> {
+    let roster = facts::roster(tx, caller.organization).await?;
+    let invitation = build_invitation(id, system, caller, body, &roster, pending)?;
+    let person = duplicates::identify_address(&invitation.email);
+    if let Some(member) = duplicates::find(tx, caller.organization, &roster, person).await?.first() {
+        let message = if member.active {
+            t!(accounts.invitee_has_other_address, name = member.name)
+        } else {
+            t!(accounts.invitee_is_deactivated, name = member.name)
+        };
+        return Err(Error::field("email", message));
+    }
+    grants::check_role_change(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
+    let secret = secret::random();
+    invitations::insert(tx, &invitation, &secret::fingerprint(&secret)).await?;
+    let about = AccountMailKind::Invitation { organization: caller.organization, id };
+    account_mails::enqueue(tx, None, &invitation.email, &about, system.now()).await?;
+    let subject = t!(subjects.invitation, email = invitation.email);
+    events::record(tx, system, caller, subject, Happening::MemberInvited).await?;
+    Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) })
+}
+
+pub(super) async fn renew_link(tx: &Tx, system: &System, invitation: &Invitation) -> Result<Invited, Error> {
+    let secret = secret::random();
+    invitations::replace_secret(tx, invitation.id, &secret::fingerprint(&secret)).await?;
+    let roster = facts::roster(tx, invitation.organization).await?;
+    Ok(Invited { invitation: to_view(invitation, &roster), url: invitation_url(system, &secret) })
 }
 
 /// Builds the invitation email with a new link, or returns `None` if the invitation is no longer pending. Only the

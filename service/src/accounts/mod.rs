@@ -26,6 +26,7 @@ pub mod browsers;
 pub mod code_hosts;
 pub mod email;
 pub mod factors;
+pub mod invitation_lists;
 pub mod invitations;
 pub mod login;
 pub(crate) mod mail_content;

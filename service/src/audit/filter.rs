@@ -1,6 +1,7 @@
 //! The audit log filter, as written in URLs and API calls, and its resolution to database criteria.
 
 use crate::Error;
+use crate::requests::filter::matching_environments;
 use crate::store::log::EventCriteria;
 use crate::store::{Tx, facts, requests};
 use governance::Timestamp;
@@ -168,6 +169,10 @@ fn resolve_project(text: &str, directory: &Directory) -> Option<ProjectId> {
 
 fn resolve_environment(text: &str, within: Option<ProjectId>, directory: &Directory) -> Option<EnvironmentId> {
     let found = directory.find_environment(within, text).or_else(|| directory.find_environment_path(text));
+    let found = found.or_else(|| {
+        let counting = matching_environments(text, directory).filter(|one| Some(one.project) == within);
+        governance::names::only(&Vec::from_iter(counting))
+    });
     // A deleted environment can only be found by its id.
     let id = || text.rsplit('/').next()?.trim().parse().ok();
     found.map(|environment| environment.id).or_else(id)

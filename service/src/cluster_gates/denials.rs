@@ -53,7 +53,8 @@ pub(super) fn draft(decision: &GateDecision, facts: &Facts, is_blocked: bool) ->
 }
 
 pub(super) fn pending(system: &System, request: &Request, facts: &Facts) -> Answer {
-    let roster = &request.narrow(&facts.roster);
+    let pool = request.approver_pool(&facts.roster);
+    let roster = pool.roster();
     let verdicts = request.enforced().zip(request.verdicts(roster));
     let needs = join_needs(verdicts.map(|(matched, verdict)| {
         (matched.policy.template.name.as_str(), verdict.describe_missing(&matched.policy, roster))

@@ -20,33 +20,40 @@ pub(crate) struct CoverageCache(OrgCache<Vec<Entry>>);
 
 #[derive(Debug)]
 struct Entry {
-    action: Action,
+    actions: Vec<Action>,
     facts: Facts,
     valid: Range<Timestamp>,
     items: Items,
 }
 
-pub(super) async fn items(system: &System, caller: &Caller, facts: &Facts, action: Action) -> Result<Items, Error> {
+/// Returns the targets of the first action, each with the protection of its weakest one.
+pub(super) async fn items(system: &System, caller: &Caller, facts: &Facts, actions: &[Action]) -> Result<Items, Error> {
     let (cache, now) = (&system.analyses().coverage.0, system.now());
     let entries = cache.entry(caller.organization);
     let is_current = |entry: &Entry| entry.valid.contains(&now) && entry.facts == *facts;
-    if let Some(entry) = lock(&entries).iter().find(|entry| entry.action == action && is_current(entry)) {
+    if let Some(entry) = lock(&entries).iter().find(|entry| entry.actions == actions && is_current(entry)) {
         return Ok(entry.items.clone());
     }
     let analyzed = facts.clone();
+    let compared = actions.to_vec();
     let analyze = move || {
         let mut analysis = ProtectionAnalysis::new(&analyzed, now);
-        let items: Items = CoverageItem::all(action, &analyzed.directory, &mut analysis).into();
+        let items: Items = CoverageItem::all_weakest(&compared, &analyzed.directory, &mut analysis).into();
         (items, analysis.valid_until())
     };
     let (items, until) = system.analyses().run(analyze).await?;
     let size = {
         let mut entries = lock(&entries);
-        entries.retain(|entry| entry.action != action && is_current(entry));
+        entries.retain(|entry| entry.actions != actions && is_current(entry));
         if entries.len() == MAX_ACTIONS_PER_ORGANIZATION {
             entries.remove(0);
         }
-        entries.push(Entry { action, facts: facts.clone(), valid: now..until, items: items.clone() });
+        entries.push(Entry {
+            actions: actions.to_vec(),
+            facts: facts.clone(),
+            valid: now..until,
+            items: items.clone(),
+        });
         // The facts count, too, because an entry keeps them after their own cache has dropped them.
         entries.iter().map(|entry| entry.items.len()).sum::<usize>() + facts.roster.members().count()
     };

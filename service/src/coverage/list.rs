@@ -51,7 +51,7 @@ pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> 
             && cluster.is_none_or(|id| directory.cluster_of(target) == Some(id))
             && environments.as_ref().is_none_or(|(_, named)| target.environment.is_some_and(|id| named.contains(&id)))
     };
-    let all = cache::items(system, caller, &facts, action).await?;
+    let all = cache::items(system, caller, &facts, &[action]).await?;
     let found = all
         .iter()
         .filter(|(target, item)| is_wanted(target) && filter.production.is_none_or(|is| is == item.production));

@@ -15,14 +15,18 @@ pub use history::history;
 pub use list::{CoverageFilter, list};
 pub use options::{BindingOptions, binding_options};
 pub use production_gaps::production_gaps;
+pub(crate) use production_gaps::protects_policies;
 pub use show::{PlaceBinding, PlaceCoverage, show};
-pub use table::{CoverageTable, table};
+pub use table::{CoverageTable, TableQuery, filtered_table, table};
 
 use crate::store::{Tx, deployments, facts};
 use crate::{Caller, Error, System};
+use governance::action::{Executor, Risk};
+use governance::request::RELEASE_ACTIONS;
 use governance::wire::coverage::CoverageItem;
 use governance::wire::directory::TokenScope;
 use governance::{Action, Facts, Scope, Target};
+use std::iter::once;
 
 async fn begin_read(system: &System, caller: &Caller) -> Result<(Tx, Facts), Error> {
     // A token that can change policies can also read them.
@@ -39,10 +43,19 @@ fn find_action(key: Option<&str>, facts: &Facts) -> Result<Action, Error> {
     key.map_or(Ok(Action::ReleaseDeploy), find)
 }
 
-/// Returns the action to show for clusters: `manifest.apply`, if the chosen one can't target a cluster.
-fn action_for_clusters(action: Action, facts: &Facts) -> Action {
-    let fits = facts.directory.actions().definition(action).is_some_and(|own| own.targets.contains(&Scope::Cluster));
-    if fits { action } else { Action::ManifestApply }
+/// Returns the actions that a choice on the pages stands for. Promotions and rollbacks deploy, too.
+fn shown_actions(chosen: Action) -> Vec<Action> {
+    if chosen == Action::ReleaseDeploy { RELEASE_ACTIONS.to_vec() } else { vec![chosen] }
+}
+
+/// Returns the actions to show for clusters: `manifest.apply` and the critical ones, if the chosen one can't target a cluster.
+fn actions_for_clusters(chosen: Action, facts: &Facts) -> Vec<Action> {
+    let for_clusters = || facts.directory.actions().all().filter(|own| own.targets.contains(&Scope::Cluster));
+    if for_clusters().any(|own| own.action == chosen) {
+        return vec![chosen];
+    }
+    let critical = for_clusters().filter(|own| own.risk == Risk::Critical && own.action.executor() == Executor::Caller);
+    once(Action::ManifestApply).chain(critical.map(|own| own.action)).collect()
 }
 
 async fn with_deployments(

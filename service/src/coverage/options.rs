@@ -1,10 +1,12 @@
 //! Offers the policies that could protect some targets.
 
-use super::{action_for_clusters, begin_read, cache, find_action};
+use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions};
 use crate::{Caller, Error, System};
 use governance::changes::{self, BindingOption};
+use governance::ids::EnvironmentId;
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Permission, Target};
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,6 +15,8 @@ pub struct BindingOptions {
     pub action: Action,
     pub targets: Vec<(Target, CoverageItem)>,
     pub policies: Vec<BindingOption>,
+    /// The environments whose gap closes if they count as production.
+    pub protected_as_production: BTreeSet<EnvironmentId>,
 }
 
 /// `chosen` has the IDs of environments and clusters. `None` stands for all gaps in production. Needs `policies.manage`.
@@ -32,15 +36,24 @@ pub async fn binding_options(
         None => item.production && item.has_gap(),
     };
     let (mut targets, mut wanted) = (Vec::new(), Vec::new());
-    let for_clusters = Some(action_for_clusters(action, &facts)).filter(|other| *other != action && chosen.is_some());
-    for own in [action].into_iter().chain(for_clusters) {
+    let actions = shown_actions(action);
+    let for_clusters = Some(actions_for_clusters(action, &facts)).filter(|other| *other != actions && chosen.is_some());
+    for own in [&actions].into_iter().chain(&for_clusters) {
         let all = cache::items(system, caller, &facts, own).await?;
-        for found in all.iter().filter(|(target, item)| (own == action || target.project.is_none()) && is_chosen(item))
+        for found in
+            all.iter().filter(|(target, item)| (*own == actions || target.project.is_none()) && is_chosen(item))
         {
-            wanted.push((own, found.0));
+            wanted.extend(own.iter().map(|action| (*action, found.0)));
             targets.push(found.clone());
         }
     }
-    let policies = system.analyses().run(move || changes::binding_options(&facts, &wanted, now)).await?;
-    Ok(BindingOptions { action, targets, policies })
+    let gaps =
+        Vec::from_iter(targets.iter().filter(|(_, item)| item.production && item.has_gap()).map(|(target, _)| *target));
+    let analyze = move || BindingOptions {
+        action,
+        targets,
+        policies: changes::binding_options(&facts, &wanted, now),
+        protected_as_production: changes::protected_as_production(&facts, &actions, &gaps, now),
+    };
+    system.analyses().run(analyze).await
 }

@@ -2,7 +2,7 @@
 
 use super::begin_read;
 use crate::policies::binding_view;
-use crate::store::deployments;
+use crate::store::{deployments, unused_targets};
 use crate::{Caller, Error, System};
 use governance::analysis::{Protection, ProtectionAnalysis, protected_actions};
 use governance::grants::Resource;
@@ -24,6 +24,8 @@ pub struct PlaceCoverage {
     pub last_deployed: Option<Deployment>,
     /// Whether the resource is private, and the caller sees only the requests that they have a part in.
     pub hides_requests: bool,
+    /// Whether this is an environment or a cluster that never got a request.
+    pub never_requested: bool,
     /// The bindings to the resource itself.
     pub bindings: Vec<PlaceBinding>,
     /// The policies of the resource's scope that aren't bound to it.
@@ -54,9 +56,13 @@ pub async fn show(system: &System, caller: &Caller, place: Place) -> Result<Plac
     let resource = target.project.map(Resource::from).or(target.cluster.map(Resource::from));
     let hides_requests =
         caller.reader().limit(&tx).await?.zip(resource).is_some_and(|(limit, one)| limit.hides_resource(one));
+    let never_requested = !unused_targets::among(&tx, caller.reader(), &[target]).await?.is_empty();
     drop(tx);
     let now = system.now();
-    system.analyses().run(move || PlaceCoverage { last_deployed, hides_requests, ..analyze(place, &facts, now) }).await
+    system
+        .analyses()
+        .run(move || PlaceCoverage { last_deployed, hides_requests, never_requested, ..analyze(place, &facts, now) })
+        .await
 }
 
 fn analyze(place: Place, facts: &Facts, now: Timestamp) -> PlaceCoverage {
@@ -91,6 +97,7 @@ fn analyze(place: Place, facts: &Facts, now: Timestamp) -> PlaceCoverage {
         next_freeze,
         last_deployed: None,
         hides_requests: false,
+        never_requested: false,
         bindings,
         unbound,
         schedules: schedules.collect(),

@@ -1,10 +1,13 @@
 //! Loads one page of the table of projects and environments.
 
-use super::{action_for_clusters, begin_read, cache, find_action, with_deployments};
+use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions, with_deployments};
+use crate::store::unused_targets;
 use crate::{Caller, Error, System};
+use governance::grants::Resource;
+use governance::ids::TeamId;
 use governance::names::search_key;
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Target};
+use governance::{Action, Facts, Policy, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -16,7 +19,8 @@ pub struct CoverageTable {
     pub action: Action,
     /// The page's environments, project by project.
     pub environments: Vec<CoverageItem>,
-    /// The action that `clusters` are about: `manifest.apply`, if the chosen one can't target a cluster.
+    /// The action that `clusters` are about: `manifest.apply`, if the chosen one can't target a cluster. Then each
+    /// shows a critical action instead, if that is less protected.
     pub cluster_action: Action,
     pub clusters: Vec<CoverageItem>,
     /// The number of matching projects, on all pages.
@@ -26,9 +30,24 @@ pub struct CoverageTable {
     pub production_gaps: usize,
     /// The IDs of the environments and clusters on all pages, whatever the search.
     pub target_ids: BTreeSet<Uuid>,
+    /// The IDs of the page's environments and clusters that never got a request.
+    pub never_requested: BTreeSet<Uuid>,
 }
 
-/// `search` is a part of a target's name. Pages count from 0.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TableQuery {
+    /// Defaults to `release.deploy`, which includes promotions and rollbacks.
+    pub action: Option<String>,
+    /// A part of a target's name.
+    pub search: String,
+    /// Keeps the targets that are restricted to this team, or whose policies name it.
+    pub team: Option<TeamId>,
+    /// Counts from 0.
+    pub page: usize,
+}
+
+/// The short form of [`filtered_table`].
 #[operation]
 pub async fn table(
     system: &System,
@@ -37,25 +56,35 @@ pub async fn table(
     search: &str,
     page: usize,
 ) -> Result<CoverageTable, Error> {
-    let (tx, facts) = begin_read(system, caller).await?;
-    let (action, search) = (find_action(action, &facts)?, search_key(search));
-    let cluster_action = action_for_clusters(action, &facts);
-    let all = cache::items(system, caller, &facts, action).await?;
-    let for_clusters = cache::items(system, caller, &facts, cluster_action).await?;
+    let query = TableQuery { action: action.map(str::to_owned), search: search.to_owned(), team: None, page };
+    filtered_table(system, caller, &query).await
+}
 
-    let is_found =
-        |(_, item): &&(Target, CoverageItem)| search.is_empty() || search_key(&item.target.name).contains(&search);
+#[operation]
+pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery) -> Result<CoverageTable, Error> {
+    let (tx, facts) = begin_read(system, caller).await?;
+    let (action, search) = (find_action(query.action.as_deref(), &facts)?, search_key(&query.search));
+    let cluster_actions = actions_for_clusters(action, &facts);
+    let all = cache::items(system, caller, &facts, &shown_actions(action)).await?;
+    let for_clusters = cache::items(system, caller, &facts, &cluster_actions).await?;
+
+    let is_found = |(target, item): &&(Target, CoverageItem)| {
+        (search.is_empty() || search_key(&item.target.name).contains(&search))
+            && query.team.is_none_or(|team| involves(team, target, item, &facts))
+    };
     let found: Vec<_> = all.iter().filter(|(target, _)| target.environment.is_some()).filter(is_found).collect();
     let projects: Vec<_> = found.chunk_by(|(one, _), (next, _)| one.project == next.project).collect();
-    let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(page);
+    let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(query.page);
     let shown = pages.next().unwrap_or_default().concat();
     let has_next_page = pages.next().is_some();
     let clusters = for_clusters.iter().filter(|(target, _)| target.project.is_none());
     let target_ids =
         all.iter().chain(clusters.clone()).filter_map(|(_, item)| Some(item.target.resource?.id)).collect();
+    let visible = Vec::from_iter(shown.iter().copied().chain(clusters.clone()).map(|(target, _)| *target));
     Ok(CoverageTable {
         action,
-        cluster_action,
+        cluster_action: cluster_actions[0],
+        never_requested: unused_targets::among(&tx, caller.reader(), &visible).await?,
         target_ids,
         clusters: clusters.filter(is_found).map(|(_, item)| item.clone()).collect(),
         projects: projects.len(),
@@ -63,4 +92,15 @@ pub async fn table(
         production_gaps: all.iter().filter(|(_, item)| item.production && item.has_gap()).count(),
         environments: with_deployments(&tx, system, caller, &shown).await?,
     })
+}
+
+fn involves(team: TeamId, target: &Target, item: &CoverageItem, facts: &Facts) -> bool {
+    let resource = target.project.map(Resource::from).or(target.cluster.map(Resource::from));
+    let mut policies = item.protection.policies.iter().filter_map(|bound| facts.policies.policy(bound.id));
+    let names_team = |Policy { template, .. }: &Policy| {
+        template.quorum.required_team_ids.contains(&team)
+            || template.approvers.as_ref().is_some_and(|named| named.teams.contains(&team))
+    };
+    resource.is_some_and(|resource| facts.roster.access(resource).own_teams().contains(&team))
+        || policies.any(names_team)
 }

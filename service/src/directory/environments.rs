@@ -16,21 +16,34 @@ use governance::labels::{self, Labels};
 use governance::names::sort_key;
 use governance::resources::{Directory, Environment};
 use governance::wire::directory::{EnvironmentBody, EnvironmentView};
+use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// Returns all environments, sorted by project and name.
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
+    Ok(list_details(system, caller).await?.into_iter().map(|details| details.view).collect())
+}
+
+/// Like [`list`], with `countsAs`.
+#[operation]
+pub async fn list_details(system: &System, caller: &Caller) -> Result<Vec<EnvironmentDetails>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let all = directory.environments();
     let mut environments: Vec<_> = all.map(|environment| views::environment_view(environment, &directory)).collect();
-    environments.sort_by_cached_key(|one| (one.project.name.clone(), sort_key(&one.name)));
+    environments.sort_by_cached_key(|one| (one.view.project.name.clone(), sort_key(&one.view.name)));
     Ok(environments)
 }
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
+    show_details(system, caller, id).await.map(|details| details.view)
+}
+
+/// Like [`show`], with `countsAs`.
+#[operation]
+pub async fn show_details(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentDetails, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
@@ -44,6 +57,17 @@ pub async fn create(
     body: EnvironmentBody,
     key: Option<&Idempotency>,
 ) -> Result<EnvironmentView, Error> {
+    Ok(create_input(system, caller, body.into(), key).await?.view)
+}
+
+/// Like [`create`], with `countsAs`.
+#[operation]
+pub async fn create_input(
+    system: &System,
+    caller: &Caller,
+    body: EnvironmentInput,
+    key: Option<&Idempotency>,
+) -> Result<EnvironmentDetails, Error> {
     retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
@@ -63,19 +87,20 @@ pub async fn create(
 }
 
 /// Validates and stores a new environment. Returns it, and the directory that contains it.
-pub(super) async fn insert(
+async fn insert(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    body: &EnvironmentBody,
+    body: &EnvironmentInput,
     directory: &Directory,
 ) -> Result<(Environment, Directory), Error> {
-    let ValidatedEnvironment { environment, aliases, labels } = validate(system.new_id(), None, body, directory)?;
+    let ValidatedEnvironment { environment, aliases, labels, counts_as } =
+        validate(system.new_id(), None, body, directory)?;
     let place = Place::Environment(environment.id);
     let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
-    let created = created.with_aliases(place, aliases);
+    let created = created.with_aliases(place, aliases).with_counts_as(environment.id, counts_as);
     name_reuse::check_policies_preserved(tx, caller, place, directory, &created).await?;
-    resources::insert_environment(tx, caller.organization, &environment).await?;
+    resources::insert_environments(tx, caller.organization, &[&environment], &created).await?;
     resources::set_aliases(tx, place, created.aliases(place)).await?;
     resources::set_labels(tx, place, created.labels(place)).await?;
     let about = EventSubject::for_environment(&environment, &created);
@@ -96,7 +121,7 @@ pub async fn update(
     id: EnvironmentId,
     body: EnvironmentBody,
 ) -> Result<EnvironmentView, Error> {
-    update_with_consent(system, caller, id, body, Consent::Implied).await
+    Ok(update_input(system, caller, id, body.into(), Consent::Implied).await?.view)
 }
 
 /// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
@@ -110,27 +135,31 @@ pub async fn update_confirmed(
     body: EnvironmentBody,
     confirmed: Option<Digest>,
 ) -> Result<EnvironmentView, Error> {
-    update_with_consent(system, caller, id, body, Consent::Required(confirmed)).await
+    Ok(update_input(system, caller, id, body.into(), Consent::required(confirmed)).await?.view)
 }
 
-async fn update_with_consent(
+/// Like [`update`] and [`update_confirmed`], with `countsAs`.
+#[operation]
+pub async fn update_input(
     system: &System,
     caller: &Caller,
     id: EnvironmentId,
-    body: EnvironmentBody,
+    body: EnvironmentInput,
     consent: Consent,
-) -> Result<EnvironmentView, Error> {
+) -> Result<EnvironmentDetails, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    let ValidatedEnvironment { environment: after, aliases, labels } = validate(id, Some(before), &body, &directory)?;
+    let ValidatedEnvironment { environment: after, aliases, labels, counts_as } =
+        validate(id, Some(before), &body, &directory)?;
     let place = Place::Environment(id);
+    let counts_differently = counts_as.as_deref() != directory.counts_as(id);
     // Like a rename, a changed alias can redirect pipelines to an environment with different policies.
-    let renamed = after != *before || aliases != directory.aliases(place);
+    let renamed = after != *before || aliases != directory.aliases(place) || counts_differently;
     let relabelled = labels::changes(directory.labels(place), &labels);
     let changed = directory.clone().with_environment(after.clone()).with_labels(place, labels);
-    let changed = changed.with_aliases(place, aliases);
+    let changed = changed.with_aliases(place, aliases).with_counts_as(id, counts_as);
     if renamed || relabelled.is_some() {
         policy_guards::authorize_environment_change(&tx, caller, before, &directory).await?;
         policy_guards::check_protected_coverage(&tx, caller, &directory, &changed).await?;
@@ -141,12 +170,12 @@ async fn update_with_consent(
             coverage_loss::check_omitted_field(&tx, caller, "cluster", &with_old_cluster, &changed).await?;
         }
         coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
-        resources::update_environment(&tx, id, &after.name, after.cluster).await?;
+        resources::update_environment(&tx, &after, changed.counts_as(id)).await?;
         resources::set_aliases(&tx, place, changed.aliases(place)).await?;
         resources::set_labels(&tx, place, changed.labels(place)).await?;
         name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
     }
-    if after.name != before.name || relabelled.is_some() {
+    if after.name != before.name || counts_differently || relabelled.is_some() {
         tx.evidence().set_attributes(place, &changed);
     }
     let about = EventSubject::for_environment(&after, &directory);
@@ -187,12 +216,13 @@ struct ValidatedEnvironment {
     environment: Environment,
     aliases: Vec<String>,
     labels: Labels,
+    counts_as: Option<String>,
 }
 
 fn validate(
     id: EnvironmentId,
     before: Option<&Environment>,
-    body: &EnvironmentBody,
+    body: &EnvironmentInput,
     directory: &Directory,
 ) -> Result<ValidatedEnvironment, Error> {
     let mut errors = FieldErrors::default();
@@ -214,9 +244,19 @@ fn validate(
     if let (Some(text), None) = (cluster, found) {
         errors.add("cluster", t!(directory.cluster_not_found, name = text));
     }
+    let counts_as = match body.counts_as.as_deref().map(str::trim) {
+        None => directory.counts_as(id).map(str::to_owned),
+        Some("") => None,
+        Some(text) => Some(input::environment_name(&mut errors, "countsAs", text)),
+    };
     let freeze = before.and_then(|before| before.freeze.clone());
     let project = errors.or(project)?.ok_or_else(|| Error::field("project", t!(errors.required)))?;
-    Ok(ValidatedEnvironment { environment: Environment { id, project, name, cluster: found, freeze }, aliases, labels })
+    Ok(ValidatedEnvironment {
+        environment: Environment { id, project, name, cluster: found, freeze },
+        aliases,
+        labels,
+        counts_as,
+    })
 }
 
 /// Returns the project that `text` names. An existing environment must keep its project.

@@ -7,6 +7,7 @@
 //! | [`erasure`] | erase a member's personal data | `members.manage`, and the owner role |
 //! | [`org_roles`], [`organization`] | list, create, update, delete, settings | `organization.manage` |
 //! | [`projects`], [`environments`], [`clusters`] | list, show, create, update, delete | `resources.manage` |
+//! | [`import`], [`production`] | create projects from a list, and let environments count as production | `resources.manage` |
 //!
 //! Every member can read the directory, and so can tokens with the scope `requests.read`. Freezing, unfreezing and
 //! deleting a project go through the gate: see [`crate::requests::gated`].
@@ -26,6 +27,7 @@
 //! A change to members, teams or org roles needs confirmation if it would make policies or pending requests impossible
 //! to satisfy (`impact`).
 
+mod additions;
 pub mod clusters;
 mod coverage_loss;
 pub mod duplicates;
@@ -33,6 +35,7 @@ pub mod environments;
 pub mod erasure;
 pub(crate) mod grants;
 pub(crate) mod impact;
+pub mod import;
 pub mod members;
 pub mod message_settings;
 mod name_reuse;
@@ -40,10 +43,13 @@ mod naming;
 pub mod org_roles;
 pub mod organization;
 mod policy_guards;
+pub mod production;
 pub mod projects;
 pub mod slugs;
 pub mod teams;
 mod views;
+
+pub use coverage_loss::Consent;
 
 use crate::store::Tx;
 use crate::{Caller, Error, System};

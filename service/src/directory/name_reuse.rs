@@ -55,23 +55,24 @@ pub async fn store_former_names(
     }
     let (organization, row, until) = (caller.organization, system.new_id(), system.now());
     let labels = before.all_labels(place);
+    let counts_as = place.target(before).environment.and_then(|id| before.counts_as(id)).map(str::to_owned);
     match place {
         Place::Organization => {}
         Place::Project(id) => {
             if let Some(project) = before.project(id) {
-                let former = FormerResource { resource: project.clone(), names, labels, until };
+                let former = FormerResource { resource: project.clone(), names, labels, counts_as, until };
                 resources::insert_former_project(tx, organization, row, &former).await?;
             }
         }
         Place::Environment(id) => {
             if let Some(environment) = before.environment(id) {
-                let former = FormerResource { resource: environment.clone(), names, labels, until };
+                let former = FormerResource { resource: environment.clone(), names, labels, counts_as, until };
                 resources::insert_former_environment(tx, organization, row, &former).await?;
             }
         }
         Place::Cluster(id) => {
             if let Some(cluster) = before.cluster(id) {
-                let former = FormerResource { resource: cluster.clone(), names, labels, until };
+                let former = FormerResource { resource: cluster.clone(), names, labels, counts_as, until };
                 resources::insert_former_cluster(tx, organization, row, &former).await?;
             }
         }
@@ -171,6 +172,7 @@ impl NameChange<'_> {
                         resource: environment.clone(),
                         names,
                         labels,
+                        counts_as: self.after.counts_as(environment.id).map(str::to_owned),
                         until: project.until,
                     });
                 }
@@ -192,6 +194,7 @@ impl NameChange<'_> {
     fn former_environment_holder(&self, former: &FormerResource<Environment>) -> FormerHolder {
         let place = Place::Environment(former.resource.id);
         let directory = self.after.clone().with_environment(former.resource.clone());
+        let directory = directory.with_counts_as(former.resource.id, former.counts_as.clone());
         FormerHolder { place, directory: directory.with_labels(place, former.labels.clone()), until: former.until }
     }
 
@@ -238,6 +241,22 @@ impl NameChange<'_> {
         }
     }
 
+    /// Returns the name that the former holder counted as, and the directory in which the new one does, too.
+    fn counting_like(&self, former: &FormerHolder, new_holder: Place) -> Option<(String, Directory)> {
+        match (former.place, new_holder) {
+            (Place::Cluster(old), Place::Cluster(new)) => {
+                let name = former.directory.cluster(old)?.environment.clone()?;
+                let cluster = Cluster { environment: Some(name.clone()), ..self.after.cluster(new)?.clone() };
+                Some((name, self.after.clone().with_cluster(cluster)))
+            }
+            (Place::Environment(old), Place::Environment(new)) => {
+                let name = former.directory.counts_as(old)?.to_owned();
+                Some((name.clone(), self.after.clone().with_counts_as(new, Some(name))))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns advice on how to make `policy` apply to the name's new holder too.
     fn advice(
         &self,
@@ -247,20 +266,14 @@ impl NameChange<'_> {
         new_holder: Place,
     ) -> String {
         let former_directory = &former_holder.directory;
-        if let (Place::Cluster(old), Place::Cluster(new)) = (former_holder.place, new_holder)
-            && let Some(environment) = former_directory.cluster(old).and_then(|cluster| cluster.environment.clone())
-            && let Some(cluster) = self.after.cluster(new)
-        {
-            let message = t!(directory.advice_count_as, environment);
-            let counting = Cluster { environment: Some(environment), ..cluster.clone() };
-            let counting = self.after.clone().with_cluster(counting);
+        if let Some((environment, counting)) = self.counting_like(former_holder, new_holder) {
             let lost = former_policies.loss_from_moved_name(
                 (former_holder.place, former_directory),
                 self.policy_set,
                 (new_holder, &counting),
             );
             if lost.is_none_or(|other| other.id != policy.id) {
-                return message;
+                return t!(directory.advice_count_as, environment);
             }
         }
         let target = former_holder.place.target(former_directory);

@@ -1,29 +1,45 @@
 //! Operations on projects. Deleting one goes through the gate: see [`crate::requests::gated::delete_project`].
 
+use super::additions::Additions;
 use super::naming::RequestedNames;
-use super::{begin_read, environments, name_reuse, views};
+use super::{begin_read, name_reuse, views};
 use crate::store::events::EventSubject;
 use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ProjectId;
+use governance::policy::production::preset_counts_as;
 use governance::resources::{Directory, Project};
-use governance::wire::directory::{EnvironmentBody, ProjectBody, ProjectView};
+use governance::wire::directory::{ProjectBody, ProjectView};
+use governance::wire::environments::ProjectDetails;
 use governance::{FieldErrors, Permission, Place};
+use serde::Serialize;
 
 /// Returns all projects with their environments, sorted by slug.
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
+    Ok(list_details(system, caller).await?.into_iter().map(ProjectView::from).collect())
+}
+
+/// Like [`list`], with each environment's `countsAs`.
+#[operation]
+pub async fn list_details(system: &System, caller: &Caller) -> Result<Vec<ProjectDetails>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let mut projects: Vec<_> = directory.projects().map(|project| views::project_view(project, &directory)).collect();
+    let mut projects = views::project_views(&directory);
     projects.sort_by(|a, b| a.slug.cmp(&b.slug));
     Ok(projects)
 }
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
+    show_details(system, caller, id).await.map(ProjectView::from)
+}
+
+/// Like [`show`], with each environment's `countsAs`.
+#[operation]
+pub async fn show_details(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectDetails, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     directory
@@ -44,9 +60,6 @@ pub async fn create(
     create_with_environments(system, caller, body, &[], key).await
 }
 
-/// The number of environments that a project can be created with.
-const MAX_FIRST_ENVIRONMENTS: usize = 20;
-
 /// Like [`create`], with environments of these names. Their errors are in the field `environments`.
 #[operation]
 pub async fn create_with_environments(
@@ -56,31 +69,64 @@ pub async fn create_with_environments(
     environment_names: &[String],
     key: Option<&Idempotency>,
 ) -> Result<ProjectView, Error> {
-    if environment_names.len() > MAX_FIRST_ENVIRONMENTS {
-        return Err(Error::field("environments", t!(errors.at_most, most = MAX_FIRST_ENVIRONMENTS)));
+    let new = NewProject::new(body, environment_names.to_vec());
+    insert(system, caller, &new, |_| None, key).await.map(ProjectView::from)
+}
+
+/// A project as its form has it.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct NewProject {
+    pub body: ProjectBody,
+    pub environments: Vec<String>,
+    /// The name of the team that the project is restricted to. If it's empty, the project is open.
+    pub team: String,
+    /// The name of the service account that gets a grant, or empty.
+    pub service_account: String,
+}
+
+impl NewProject {
+    pub const fn new(body: ProjectBody, environments: Vec<String>) -> Self {
+        Self { body, environments, team: String::new(), service_account: String::new() }
     }
+}
+
+/// Like [`create_with_environments`], but environments such as `prod-eu` count as production. Creates the team and the
+/// service account if they're missing, which needs the permissions for that.
+#[operation]
+pub async fn create_with_team(
+    system: &System,
+    caller: &Caller,
+    new: &NewProject,
+    key: Option<&Idempotency>,
+) -> Result<ProjectDetails, Error> {
+    insert(system, caller, new, preset_counts_as, key).await
+}
+
+async fn insert(
+    system: &System,
+    caller: &Caller,
+    new: &NewProject,
+    counts_as: fn(&str) -> Option<String>,
+    key: Option<&Idempotency>,
+) -> Result<ProjectDetails, Error> {
     retry_on_conflict(key, || async {
-        let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
-        let directory = facts::directory(&tx, caller.organization).await?;
+        let facts = facts::load(&tx, caller.organization).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
-            let project = directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
-            return Ok(views::project_view(project, &directory));
+            let project = facts.directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
+            return Ok(views::project_view(project, &facts.directory));
         }
-        let (project, aliases) = validate(system.new_id(), &body, &directory)?;
-        let place = Place::Project(project.id);
-        let mut created = directory.clone().with_project(project.clone()).with_aliases(place, aliases);
-        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
-        resources::insert_project(&tx, caller.organization, &project).await?;
-        resources::set_aliases(&tx, place, created.aliases(place)).await?;
-        events::record(&tx, system, caller, EventSubject::for_project(&project), Happening::ProjectCreated).await?;
-        for name in environment_names {
-            let body =
-                EnvironmentBody { project: project.id.to_string(), name: name.clone(), ..EnvironmentBody::default() };
-            let inserted = environments::insert(&tx, system, caller, &body, &created).await;
-            (_, created) = inserted.map_err(|error| as_environments_error(name, error))?;
-        }
+        let (project, aliases) = validate(system.new_id(), &new.body, &facts.directory)?;
+        let mut additions = Additions::new(system, &facts);
+        let mut errors = FieldErrors::default();
+        let grantees = additions.grantees(&mut errors, &new.team, &new.service_account);
+        additions.add_project(project.clone(), aliases, grantees);
+        additions.add_environments(&mut errors, project.id, &new.environments, counts_as);
+        errors.or(())?;
+        let created = additions.check(&tx, caller).await?.map_err(|reused| Error::Conflict(reused.message))?;
+        additions.save(&tx, caller, &created).await?;
         record_created(&tx, caller, key, project.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(views::project_view(&project, &created))
@@ -88,17 +134,22 @@ pub async fn create_with_environments(
     .await
 }
 
-fn as_environments_error(name: &str, error: Error) -> Error {
-    let Error::Invalid(FieldErrors(errors)) = &error else { return error };
-    let messages: Vec<&str> = errors.iter().map(|error| error.message.as_str()).collect();
-    Error::field("environments", format!("`{name}`: {}", messages.join("; ")))
-}
-
 /// Updates a project's slug, name and aliases. Pipelines that use a removed slug or alias no longer find the project.
 ///
 /// Fails with [`Error::Conflict`] if reusing a name would bypass a policy whose changes require approval.
 #[operation]
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
+    update_details(system, caller, id, body).await.map(ProjectView::from)
+}
+
+/// Like [`update`], and returns each environment's `countsAs`.
+#[operation]
+pub async fn update_details(
+    system: &System,
+    caller: &Caller,
+    id: ProjectId,
+    body: ProjectBody,
+) -> Result<ProjectDetails, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;

@@ -5,8 +5,10 @@ use governance::names::sort_key;
 use governance::people::{Member, OrgRole, Roster};
 use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::wire::Ref;
-use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgRoleView, ProjectView, TeamView};
+use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgRoleView, TeamView};
+use governance::wire::environments::{EnvironmentDetails, ProjectDetails};
 use governance::{Place, Timestamp};
+use std::collections::BTreeMap;
 
 pub(super) fn member_view(member: &Member, roster: &Roster, joined_at: Timestamp) -> MemberView {
     MemberView {
@@ -41,23 +43,35 @@ pub(super) fn role_view(role: &OrgRole, roster: &Roster) -> OrgRoleView {
     }
 }
 
-pub(super) fn project_view(project: &Project, directory: &Directory) -> ProjectView {
-    let in_project = directory.environments().filter(|environment| environment.project == project.id);
-    let mut environments: Vec<_> = in_project.map(|one| environment_view(one, directory)).collect();
-    environments.sort_by_cached_key(|environment| sort_key(&environment.name));
-    ProjectView {
-        id: project.id.0,
-        slug: project.slug.clone(),
-        name: project.name.clone(),
-        environments,
-        aliases: directory.aliases(Place::Project(project.id)).to_vec(),
-    }
+pub(super) fn project_view(project: &Project, directory: &Directory) -> ProjectDetails {
+    project_with(project, directory.environments().filter(|environment| environment.project == project.id), directory)
 }
 
-pub(super) fn environment_view(environment: &Environment, directory: &Directory) -> EnvironmentView {
+pub(super) fn project_views(directory: &Directory) -> Vec<ProjectDetails> {
+    let mut by_project = BTreeMap::<_, Vec<&Environment>>::new();
+    for environment in directory.environments() {
+        by_project.entry(environment.project).or_default().push(environment);
+    }
+    directory
+        .projects()
+        .map(|project| project_with(project, by_project.remove(&project.id).unwrap_or_default(), directory))
+        .collect()
+}
+
+fn project_with<'a>(
+    project: &Project,
+    own: impl IntoIterator<Item = &'a Environment>,
+    directory: &Directory,
+) -> ProjectDetails {
+    let mut environments: Vec<_> = own.into_iter().map(|one| environment_view(one, directory)).collect();
+    environments.sort_by_cached_key(|environment| sort_key(&environment.view.name));
+    ProjectDetails::new(project, environments, directory.aliases(Place::Project(project.id)).to_vec())
+}
+
+pub(super) fn environment_view(environment: &Environment, directory: &Directory) -> EnvironmentDetails {
     let project = directory.project(environment.project).map_or("", |project| &project.slug);
     let cluster = environment.cluster.and_then(|id| directory.cluster(id));
-    EnvironmentView {
+    let view = EnvironmentView {
         id: environment.id.0,
         project: Ref::new(environment.project.0, project),
         name: environment.name.clone(),
@@ -66,7 +80,8 @@ pub(super) fn environment_view(environment: &Environment, directory: &Directory)
         aliases: directory.aliases(Place::Environment(environment.id)).to_vec(),
         labels: directory.labels(Place::Environment(environment.id)).clone(),
         inherited_labels: directory.inherited_labels(environment),
-    }
+    };
+    EnvironmentDetails::new(view, directory.counts_as(environment.id).map(str::to_owned))
 }
 
 pub(super) fn cluster_view(cluster: &Cluster, directory: &Directory) -> ClusterView {

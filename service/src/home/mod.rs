@@ -3,10 +3,12 @@
 
 mod follow_ups;
 mod recent_failures;
+mod safety;
 mod setup_progress;
 
 pub use follow_ups::{OwnFollowUp, follow_ups};
 pub use recent_failures::recent_failures;
+pub use safety::{Safety, safety};
 pub use setup_progress::{ApproverShortage, SetupProgress, SetupStatus, setup_progress, setup_status};
 
 pub use crate::deprecated::home::*;

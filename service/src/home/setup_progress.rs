@@ -2,14 +2,13 @@
 
 use crate::store::{facts, first_approval};
 use crate::{Caller, Error, System};
-use governance::evaluation::feasibility;
+use governance::evaluation::ApproverPool;
+use governance::gate::BindingPools;
 use governance::ids::MemberId;
-use governance::impact::rosters_at;
-use governance::policy::approvers::eligible;
 use governance::policy::{Binding, Mode};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
-use governance::{Facts, Permission, Place, Policy, Roster, Target, names};
+use governance::{Facts, Permission, Place, Policy, Target};
 
 /// The setup steps that lead to the first approval, and whether each is done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +44,7 @@ pub struct ApproverShortage {
 }
 
 /// Members with any of these permissions can complete a setup step.
-const SETUP_PERMISSIONS: [Permission; 3] =
+pub(super) const SETUP_PERMISSIONS: [Permission; 3] =
     [Permission::ResourcesManage, Permission::PoliciesManage, Permission::MembersManage];
 
 /// Like [`setup_status`], without the details.
@@ -71,12 +70,13 @@ pub async fn setup_status(system: &System, caller: &Caller) -> Result<Option<Set
     let in_effect = enforced.filter_map(|binding| {
         let policy = facts.policies.policy(binding.policy)?;
         let mut targets = covered_targets(binding, policy, &facts).peekable();
-        targets.peek().is_some().then(|| (policy, rosters_at(policy, targets, &facts)))
+        targets
+            .peek()
+            .is_some()
+            .then(|| (policy, BindingPools::at_targets(&policy.template, targets, &facts.roster, &facts.directory)))
     });
-    let in_effect: Vec<(&Policy, Vec<Roster>)> = in_effect.collect();
-    let shortages = in_effect
-        .iter()
-        .flat_map(|(policy, rosters)| rosters.iter().filter_map(|roster| find_shortage(policy, caller.member, roster)));
+    let in_effect: Vec<(&Policy, BindingPools)> = in_effect.collect();
+    let shortages = in_effect.iter().filter_map(|(policy, pools)| total_shortage(policy, pools, caller.member));
     let shortage = shortages.max_by_key(|shortage| shortage.missing);
     let progress = SetupProgress {
         has_target: possible_targets(&facts).next().is_some(),
@@ -95,19 +95,26 @@ fn covered_targets(binding: &Binding, policy: &Policy, facts: &Facts) -> impl It
     let (directory, environments) = (&facts.directory, &policy.template.conditions.environments);
     possible_targets(facts).filter_map(move |place| {
         let target = place.target(directory);
-        let is_named = |name: &String| {
-            directory.is_named(place, name)
-                || directory.environment_name(&target).is_some_and(|own| names::same(own, name))
-        };
+        let is_named = |name: &String| directory.is_named(place, name) || directory.has_environment_name(&target, name);
         let is_covered = binding.place.contains_target(&target, directory)
             && (environments.is_empty() || environments.iter().any(is_named));
         is_covered.then_some(target)
     })
 }
 
-fn find_shortage(policy: &Policy, requester: MemberId, roster: &Roster) -> Option<ApproverShortage> {
-    let reasons = Some(feasibility(policy, Some(requester), roster).reasons).filter(|reasons| !reasons.is_empty())?;
-    let approvers: Vec<_> = eligible(policy, Some(requester), roster).map(|(member, _)| member).collect();
+/// Adds up what the teams of a policy's projects lack.
+fn total_shortage(policy: &Policy, pools: &BindingPools, requester: MemberId) -> Option<ApproverShortage> {
+    let each = pools.pools().filter_map(|pool| find_shortage(policy, &pool.clone().requested_by(requester)));
+    let each = Vec::from_iter(each);
+    let of_teams: usize = each.iter().filter(|one| !one.is_open).map(|one| one.missing).sum();
+    let largest = each.into_iter().max_by_key(|one| one.missing)?;
+    Some(ApproverShortage { missing: largest.missing.max(of_teams), ..largest })
+}
+
+fn find_shortage(policy: &Policy, pool: &ApproverPool) -> Option<ApproverShortage> {
+    let roster = pool.roster();
+    let reasons = Some(pool.feasibility(policy).reasons).filter(|reasons| !reasons.is_empty())?;
+    let approvers: Vec<_> = pool.eligible(policy).map(|(member, _)| member).collect();
     let quorum = &policy.template.quorum;
     let teams = quorum.required_team_ids.iter().filter(|team| approvers.iter().all(|one| !one.teams.contains(team)));
     let required = quorum.min_approvals as usize;

@@ -6,7 +6,7 @@ use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::policy::PolicyBody;
 use governance::preview::DraftPreview;
-use governance::wire::studio::{EditorData, StudioFacts, draft};
+use governance::wire::studio::{Draft, EditorData, StudioFacts};
 
 /// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
 /// `policies.manage`.
@@ -34,12 +34,18 @@ pub async fn preview(
     body: PolicyBody,
     new_teams: Vec<String>,
 ) -> Result<DraftPreview, Error> {
+    preview_draft(system, caller, Draft::new(body, new_teams)).await
+}
+
+/// Like [`preview`], with the approvers of the places that the draft is bound to.
+#[operation]
+pub async fn preview_draft(system: &System, caller: &Caller, draft: Draft) -> Result<DraftPreview, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
     let (roster, reader, now) = (facts.roster.clone(), caller.member, system.now());
-    blocking_if_many_members(&roster, move || draft(&facts, reader, &body, &new_teams, now)).await
+    blocking_if_many_members(&roster, move || EditorData::new(&facts, reader, now).preview_draft(&draft)).await
 }
 
 /// Validates a policy without saving it. Needs `policies.manage`.

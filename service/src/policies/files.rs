@@ -1,7 +1,7 @@
 //! Policy files: export, plan and apply.
 
 use super::ChangeReason;
-use super::change::{change, find_earlier};
+use super::change::{change_with_limits, find_earlier};
 use crate::actions::schema;
 use crate::store::facts;
 use crate::store::idempotency::retry_on_conflict;
@@ -9,7 +9,7 @@ use crate::store::policies::{self, PolicyVersionRecord};
 use crate::{Caller, Error, Idempotency, System};
 use governance::names;
 use governance::policy::{Change, ChangeSet};
-use governance::policy_file::{CurrentVersion, Plan, PolicyFile, Verb};
+use governance::policy_file::{CurrentVersion, Plan, PolicyDocument, PolicyFile, Verb};
 use governance::wire::directory::TokenScope;
 use governance::wire::policies::Gated;
 use governance::{Digest, Facts, FieldErrors};
@@ -37,6 +37,13 @@ pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Erro
     Ok(PolicyFile::from_facts(&facts::load(&tx, caller.organization).await?))
 }
 
+/// Like [`export`], with the limits of schedules.
+#[operation]
+pub async fn export_document(system: &System, caller: &Caller) -> Result<PolicyDocument, Error> {
+    let tx = begin_read(system, caller).await?;
+    Ok(PolicyDocument::from_facts(&facts::load(&tx, caller.organization).await?))
+}
+
 async fn begin_read(system: &System, caller: &Caller) -> Result<crate::store::Tx, Error> {
     // A token that can change policies can also read them.
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
@@ -50,6 +57,12 @@ async fn begin_read(system: &System, caller: &Caller) -> Result<crate::store::Tx
 /// [`Error::Invalid`] names fields by path, such as `policies[2].quorum.requiredTeamIds`.
 #[operation]
 pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
+    plan_document(system, caller, &file.clone().into()).await
+}
+
+/// Like [`plan`], with the limits of schedules.
+#[operation]
+pub async fn plan_document(system: &System, caller: &Caller, file: &PolicyDocument) -> Result<Plan, Error> {
     let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let stored = policies::list(&tx, caller.organization, false).await?;
@@ -69,7 +82,7 @@ pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result
     Ok(plan)
 }
 
-async fn validate_payload_schemas(system: &System, file: &PolicyFile) -> Result<FieldErrors, Error> {
+async fn validate_payload_schemas(system: &System, file: &PolicyDocument) -> Result<FieldErrors, Error> {
     let mut faults = FieldErrors::default();
     for (index, action) in file.actions.iter().flatten().enumerate() {
         faults.0.extend(system.schemas().check_schema(&format!("actions[{index}].payloadSchema"), action).await?.0);
@@ -90,6 +103,18 @@ pub async fn apply(
     options: &ApplyOptions,
     key: Option<&Idempotency>,
 ) -> Result<Gated, Error> {
+    apply_document(system, caller, &file.clone().into(), options, key).await
+}
+
+/// Like [`apply`], with the limits of schedules.
+#[operation]
+pub async fn apply_document(
+    system: &System,
+    caller: &Caller,
+    file: &PolicyDocument,
+    options: &ApplyOptions,
+    key: Option<&Idempotency>,
+) -> Result<Gated, Error> {
     retry_on_conflict(key, || async {
         if let Some(earlier) = find_earlier(system, caller, key).await? {
             return Ok(earlier);
@@ -97,7 +122,7 @@ pub async fn apply(
         let faults = validate_payload_schemas(system, file).await?;
         let fallback_id: Uuid = system.new_id();
         let change_reason = ChangeReason::new(&options.reason, options.confirmed);
-        let gated = change(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
+        let gated = change_with_limits(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
             check_base_is_current(options.base, facts)?;
             let set = schema::with_schema_errors(file.changes(facts, || system.new_id()), faults)?;
             if !options.prune {

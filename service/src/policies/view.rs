@@ -2,8 +2,9 @@
 
 use crate::Error;
 use crate::store::policies::{PolicyRecord, PolicyVersionRecord};
-use governance::evaluation::{FeasibilityOutlook, outlook};
-use governance::policy::approvers::eligible;
+use governance::evaluation::FeasibilityOutlook;
+use governance::gate::BindingPools;
+use governance::letters::capital;
 use governance::policy::describe::{changes, describe_fields};
 use governance::policy::{Policy, PolicyBody, Template};
 use governance::wire::Ref;
@@ -14,7 +15,8 @@ pub(super) fn policy_view(stored: &PolicyRecord, facts: &Facts) -> Result<Policy
     let policy = Policy { id: stored.id, version: stored.current.version, template: stored.current.template.clone() };
     let template = &policy.template;
     let name = &template.name;
-    let FeasibilityOutlook { infeasible, in_vain } = outlook(&policy, &facts.roster);
+    let pools = BindingPools::new(&policy, facts);
+    let FeasibilityOutlook { infeasible, in_vain } = pools.outlook(&policy);
     Ok(PolicyView {
         id: stored.id,
         version: policy.version,
@@ -25,7 +27,7 @@ pub(super) fn policy_view(stored: &PolicyRecord, facts: &Facts) -> Result<Policy
         body: PolicyBody::from_template(template, &facts.roster),
         quorum_says: template.quorum.sentence(&facts.roster),
         conditions_say: template.conditions.sentence(facts.settings.timezone),
-        approvers_say: describe_approvers(&policy, facts),
+        approvers_say: describe_approvers(&policy, &pools, facts),
         reminders_say: template.reminders.as_ref().map(|reminders| reminders.sentence(&facts.roster)),
         requirements_say: template.requirement_clauses(),
         bindings: facts.policies.bindings_of(stored.id).map(|binding| binding_view(binding, name, facts)).collect(),
@@ -72,8 +74,11 @@ pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> Bi
 }
 
 /// Describes who can approve under a policy.
-pub(super) fn describe_approvers(policy: &Policy, facts: &Facts) -> String {
-    let count = eligible(policy, None, &facts.roster).count();
+pub(super) fn describe_approvers(policy: &Policy, pools: &BindingPools, facts: &Facts) -> String {
+    let count = pools.count_eligible(policy);
+    if let Some(teams) = pools.describe_teams(&policy.template) {
+        return t!(policies.approvers_named, names = capital(&teams), count);
+    }
     match &policy.template {
         Template { approvers: None, .. } => t!(policies.approvers_everyone, count),
         Template { approvers: Some(named), .. } => {

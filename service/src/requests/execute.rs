@@ -135,13 +135,13 @@ impl ActionRunner<'_> {
     /// Applies the approved policy changes, if they're still possible and affect only the environments whose policies
     /// approved them.
     async fn change_policies(&self) -> Result<ActionResult, Error> {
-        let Some(Payload::Json { json, .. }) = requests::payload(self.tx, self.request.id).await? else {
+        let Some(payload @ Payload::Json { json, .. }) = &requests::payload(self.tx, self.request.id).await? else {
             return Ok(Err(t!(requests.result_no_change).to_owned()));
         };
         let Ok(set) = json.read::<ChangeSet>() else {
             return Ok(Err(t!(requests.result_outdated).to_owned()));
         };
-        let facts = self.facts;
+        let facts = &set.facts_for_payload(payload, self.facts);
         let is_approved = |target: &Target| self.request.touches.contains(target) || self.request.target == *target;
         if let Some(other) = set.affected_targets(facts).into_iter().find(|target| !is_approved(target)) {
             let place = facts.directory.name(&other);

@@ -9,7 +9,7 @@ use governance::ids::{EnvironmentId, TemplateId};
 use governance::insights::{Age, OpenedBetween};
 use governance::request::{STALE_AFTER, StateName};
 use governance::resources::{Directory, Environment};
-use governance::{Facts, Place, Roster, Timestamp, names};
+use governance::{Facts, Place, Roster, Target, Timestamp, names};
 use std::str::FromStr;
 
 /// A filter on the state of requests.
@@ -202,7 +202,9 @@ pub(crate) fn matching_environments<'a>(
 ) -> impl Iterator<Item = &'a Environment> {
     let id = directory.find_environment_path(text).map(|environment| environment.id);
     directory.environments().filter(move |environment| {
-        Some(environment.id) == id || directory.is_named(Place::Environment(environment.id), text)
+        Some(environment.id) == id
+            || directory.is_named(Place::Environment(environment.id), text)
+            || directory.has_environment_name(&Target::for_environment(environment), text)
     })
 }
 

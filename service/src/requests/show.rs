@@ -8,7 +8,7 @@ use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::danger::Assessment;
 use governance::difference::has_secrets;
-use governance::evaluation::{Finding, feasibility, suggest_approvers};
+use governance::evaluation::{ApproverPool, Finding, suggest_approvers};
 use governance::event::Actor;
 use governance::gate::{self, Gate};
 use governance::ids::{MemberId, RequestId};
@@ -16,7 +16,6 @@ use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::BoundInputs;
 use governance::payload::Payload;
 use governance::policy::Mode;
-use governance::policy::approvers::eligible;
 use governance::policy_file::Planned;
 use governance::request::{Request, ResubmissionChanges};
 use governance::wire::Ref;
@@ -207,8 +206,9 @@ fn planned_policy_changes(
     facts: &Facts,
     now: Timestamp,
 ) -> Option<Vec<Planned>> {
-    let set = payload.and_then(|payload| request.requested_changes(payload, now));
-    set.map(|set| set.planned(facts, now))
+    let payload = payload?;
+    let set = request.requested_changes(payload, now)?;
+    Some(set.planned(&set.facts_for_payload(payload, facts), now))
 }
 
 /// The predicted result of opening a request.
@@ -294,7 +294,8 @@ fn build_preview(
     let (actions, targets, assessment) = (&[action], &[*target], Assessment::NO_PAYLOAD);
     let decision =
         gate::Proposed { by: actor, actions, targets, assessment, reason: Some(reason), options }.decide(facts, now);
-    let roster = &facts.roster.within(&gate::current_access_scope(action, targets, &facts.directory));
+    let pool = ApproverPool::for_targets(action, targets, facts).requested_by(requester);
+    let roster = pool.roster();
     let requester = Some(requester);
     let policies = decision.matched.iter().map(|matched| PreviewPolicy {
         policy: Ref::new(matched.policy.id.0, &matched.policy.template.name),
@@ -305,11 +306,9 @@ fn build_preview(
             .chain(matched.policy.template.requirement_clauses())
             .collect::<Vec<_>>()
             .join(", "),
-        eligible: eligible(&matched.policy, requester, roster)
-            .map(|(member, _)| Ref::new(member.id.0, &member.name))
-            .collect(),
+        eligible: pool.eligible(&matched.policy).map(|(member, _)| Ref::new(member.id.0, &member.name)).collect(),
         away: Absence::for_policy(&matched.policy, requester, &[], roster),
-        infeasible: feasibility(&matched.policy, requester, roster).reasons,
+        infeasible: pool.feasibility(&matched.policy).reasons,
     });
     let enforced = decision.matched.iter().filter(|matched| matched.enforced()).map(|matched| &matched.policy);
     let enforced: Vec<&Policy> = enforced.filter(|_| decision.gate == Gate::Pending).collect();

@@ -4,10 +4,14 @@
 mod restricted;
 mod set;
 mod show;
+mod staffing;
+mod team_projects;
 
 pub use restricted::restricted;
 pub use set::set;
 pub use show::show;
+pub use staffing::{Staffing, staffing};
+pub use team_projects::team_projects;
 
 use crate::store::events::{self, EventSubject};
 use crate::store::{Tx, resource_access as store};

@@ -7,6 +7,7 @@ use governance::Permission;
 use governance::ids::ScheduleId;
 use governance::policy::{Change, ChangeSet};
 use governance::policy_file::Planned;
+use governance::wire::schedule_limits::ScheduleInput;
 use governance::wire::schedules::{SaveScheduleBody, ScheduleView};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,16 +25,31 @@ pub async fn preview(
     id: Option<ScheduleId>,
     body: SaveScheduleBody,
 ) -> Result<SchedulePreview, Error> {
+    preview_input(system, caller, id, body.into()).await
+}
+
+/// Like [`preview`], with a limit to environments.
+#[operation]
+pub async fn preview_input(
+    system: &System,
+    caller: &Caller,
+    id: Option<ScheduleId>,
+    input: ScheduleInput,
+) -> Result<SchedulePreview, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let facts = facts::load(&tx, caller.organization).await?;
+    let mut facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
     let (new_id, now) = (system.new_id(), system.now());
     let work = move || {
-        let next = body.check(id.unwrap_or(new_id), &facts)?;
+        let next = input.check(id.unwrap_or(new_id), &mut facts)?;
         let schedule = ScheduleView::new(&next, &facts, now);
         let current = id.and_then(|id| facts.directory.schedule(id));
-        let edited = current.filter(|current| current.schedule != next.schedule || current.bindings != next.bindings);
+        let edited = current.filter(|current| {
+            current.schedule != next.schedule
+                || current.bindings != next.bindings
+                || current.environments(&facts.directory) != next.environments(&facts.directory)
+        });
         let change = edited.and_then(|_| ChangeSet::from(Change::SaveSchedule { next }).planned(&facts, now).pop());
         Ok(SchedulePreview { schedule, change })
     };

@@ -4,6 +4,7 @@ use crate::store::{facts, replay};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::Permission;
+use governance::wire::schedule_limits::ScheduleInput;
 use governance::wire::schedules::{SaveScheduleBody, ScheduleReplay};
 
 const DAYS: u32 = 30;
@@ -12,10 +13,16 @@ const DAYS: u32 = 30;
 /// Writes nothing. Needs `policies.manage`.
 #[operation]
 pub async fn replay(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<ScheduleReplay, Error> {
+    replay_input(system, caller, &body.clone().into()).await
+}
+
+/// Like [`replay`], with a limit to environments.
+#[operation]
+pub async fn replay_input(system: &System, caller: &Caller, input: &ScheduleInput) -> Result<ScheduleReplay, Error> {
     let (tx, now) = (system.store.read().await?, system.now());
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let facts = facts::load(&tx, caller.organization).await?;
-    let (bound, since) = (body.check(system.new_id(), &facts)?, now - TimeDelta::days(DAYS.into()));
+    let mut facts = facts::load(&tx, caller.organization).await?;
+    let (bound, since) = (input.check(system.new_id(), &mut facts)?, now - TimeDelta::days(DAYS.into()));
     let closed = bound.schedule.closed_periods(since..now + TimeDelta::seconds(1));
     let period = replay::ReplayPeriod::find(&tx, caller.organization, since).await?;
     let mut reader = replay::ReplayReader::new(period, None);

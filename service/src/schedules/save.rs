@@ -2,22 +2,23 @@
 
 use super::NOT_FOUND;
 use crate::policies::ChangeReason;
-use crate::policies::change::change;
+use crate::policies::change::change_with_limits;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ScheduleId;
 use governance::policy::Change;
 use governance::wire::policies::Gated;
+use governance::wire::schedule_limits::ScheduleInput;
 use governance::wire::schedules::{SaveScheduleBody, SavedSchedule};
 
 /// Creates a schedule with its bindings. That needs approval where a policy protects policy changes. Needs
 /// `policies.manage`.
 #[operation]
 pub async fn create(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<SavedSchedule, Error> {
-    write(system, caller, system.new_id(), body, true).await
+    save_input(system, caller, None, &body.clone().into()).await
 }
 
-/// Replaces a schedule and all its bindings, with the same approval as [`create`].
+/// Replaces a schedule and all its bindings, with the same approval as [`create`]. It keeps its limit to environments.
 ///
 /// Fails with [`Error::Conflict`] if `baseVersion` is outdated, or if a policy names a schedule that would be renamed.
 #[operation]
@@ -27,22 +28,25 @@ pub async fn save(
     id: ScheduleId,
     body: &SaveScheduleBody,
 ) -> Result<SavedSchedule, Error> {
-    write(system, caller, id, body, false).await
+    save_input(system, caller, Some(id), &body.clone().into()).await
 }
 
-async fn write(
+/// Like [`save`], or without `id` like [`create`]. The input can also set the limit to environments.
+#[operation]
+pub async fn save_input(
     system: &System,
     caller: &Caller,
-    id: ScheduleId,
-    body: &SaveScheduleBody,
-    is_new: bool,
+    id: Option<ScheduleId>,
+    input: &ScheduleInput,
 ) -> Result<SavedSchedule, Error> {
-    let prepare = |facts: &Facts| {
+    let is_new = id.is_none();
+    let id = id.unwrap_or_else(|| system.new_id());
+    let prepare = |facts: &mut Facts| {
         if !is_new && facts.directory.schedule(id).is_none() {
             return Err(NOT_FOUND);
         }
-        Ok(Change::SaveSchedule { next: body.check(id, facts)? }.into())
+        Ok(Change::SaveSchedule { next: input.check(id, facts)? }.into())
     };
-    let gated = change(system, caller, ChangeReason::from(&body.reason), None, prepare).await?;
+    let gated = change_with_limits(system, caller, ChangeReason::from(&input.reason), None, prepare).await?;
     Ok(SavedSchedule { id, change: gated.unwrap_or(Gated::Done { request: None }) })
 }

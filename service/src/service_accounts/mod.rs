@@ -41,7 +41,7 @@ async fn begin_authorized_write(system: &System, caller: &Caller) -> Result<(Tx,
     Ok((tx, roster))
 }
 
-async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
+pub(crate) async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     tx.authorize(caller, Permission::MembersManage).await?;
     tx.authorize(caller, Permission::TokensManage).await
 }

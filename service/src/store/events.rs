@@ -92,6 +92,11 @@ pub struct EventSubject {
 }
 
 impl EventSubject {
+    pub fn into_event(self, actor: Actor, happening: Happening, at: Timestamp) -> Event {
+        let Self { subject, target } = self;
+        Event { at, actor, request: None, session: None, target, subject, concerns: None, happening }
+    }
+
     pub fn for_project(project: &Project) -> Self {
         let target = Target { project: Some(project.id), ..Target::ORGANIZATION };
         Self { subject: t!(subjects.project, name = project.slug), target: Some(target) }
@@ -147,10 +152,7 @@ pub async fn record_as(
     about: impl Into<EventSubject>,
     happening: Happening,
 ) -> Result<(), Error> {
-    let EventSubject { subject, target } = about.into();
-    let event =
-        Event { at: system.now(), actor, request: None, session: None, target, subject, concerns: None, happening };
-    append(tx, organization, &[event]).await.map(drop)
+    append(tx, organization, &[about.into().into_event(actor, happening, system.now())]).await.map(drop)
 }
 
 /// Like [`record_as`], for an event about a member. Alerts that member unless they are the actor.

@@ -92,6 +92,7 @@ pub mod superseding;
 pub mod teams;
 pub mod tokens;
 mod tx;
+pub(crate) mod unused_targets;
 pub mod waits;
 pub(crate) mod watch;
 pub mod webhooks;

@@ -3,26 +3,39 @@
 use super::entities::{clusters, environments, projects};
 use super::{Tx, executors, json};
 use crate::Error;
+use governance::grants::ResourceAccess;
 use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
 use governance::labels::Labels;
-use governance::resources::{Cluster, Environment, Project};
+use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::{Place, Timestamp, names};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set};
 use uuid::Uuid;
 
-/// Fails with [`Error::Conflict`] if the slug is taken.
-pub async fn insert_project(tx: &Tx, organization: OrganizationId, project: &Project) -> Result<(), Error> {
-    let row = projects::ActiveModel {
-        id: Set(project.id.0),
-        organization_id: Set(organization.0),
-        slug: Set(project.slug.clone()),
-        name: Set(project.name.clone()),
-        aliases: Set(None),
-        deleted_at: Set(None),
-        access: Set(None),
-    };
-    row.insert(&**tx).await?;
+/// Stays below each database's limit on parameters.
+pub const MAX_ROWS_PER_INSERT: usize = 500;
+
+/// Fails with [`Error::Conflict`] if a slug is taken. An event must record each access as its evidence.
+pub async fn insert_projects(
+    tx: &Tx,
+    organization: OrganizationId,
+    new: &[(&Project, Option<&ResourceAccess>)],
+) -> Result<(), Error> {
+    for chunk in new.chunks(MAX_ROWS_PER_INSERT) {
+        let mut rows = Vec::new();
+        for (project, access) in chunk {
+            rows.push(projects::ActiveModel {
+                id: Set(project.id.0),
+                organization_id: Set(organization.0),
+                slug: Set(project.slug.clone()),
+                name: Set(project.name.clone()),
+                aliases: Set(None),
+                deleted_at: Set(None),
+                access: Set(access.map(json::serialize).transpose()?),
+            });
+        }
+        projects::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    }
     Ok(())
 }
 
@@ -82,6 +95,8 @@ pub struct FormerResource<T> {
     pub names: Vec<String>,
     /// All labels that the resource had at that time.
     pub labels: Labels,
+    /// The name that an environment counted as.
+    pub counts_as: Option<String>,
     /// The time when the names were released.
     pub until: Timestamp,
 }
@@ -103,7 +118,7 @@ pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Ve
         let Some(until) = row.deleted_at else { return Ok(None) };
         let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
         let resource = Project { id: ProjectId(id), slug: row.slug, name: row.name };
-        Ok(Some(FormerResource { resource, names, labels: Labels::new(), until }))
+        Ok(Some(FormerResource { resource, names, counts_as: None, labels: Labels::new(), until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
@@ -120,7 +135,13 @@ pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Form
         let (id, names) = decode_released_names(row.id, &row.name, row.aliases.as_deref())?;
         let cluster = row.cluster_id.map(ClusterId);
         let resource = Environment { id: EnvironmentId(id), project, name: row.name, cluster, freeze: None };
-        Ok(Some(FormerResource { resource, names, labels: parse_labels(row.labels.as_deref())?, until }))
+        Ok(Some(FormerResource {
+            resource,
+            counts_as: row.counts_as,
+            names,
+            labels: parse_labels(row.labels.as_deref())?,
+            until,
+        }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
@@ -136,7 +157,13 @@ pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Ve
         let Some(until) = row.deleted_at else { return Ok(None) };
         let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
         let resource = Cluster { id: ClusterId(id), slug: row.slug, name: row.name, environment: row.environment };
-        Ok(Some(FormerResource { resource, names, labels: parse_labels(row.labels.as_deref())?, until }))
+        Ok(Some(FormerResource {
+            resource,
+            names,
+            counts_as: None,
+            labels: parse_labels(row.labels.as_deref())?,
+            until,
+        }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
@@ -196,7 +223,7 @@ pub async fn insert_former_environment(
         aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
         labels: Set(Some(json::serialize(&former.labels)?)),
         deleted_at: Set(Some(former.until)),
-        ..environment_row(organization, &former.resource)
+        ..environment_row(organization, &former.resource, former.counts_as.as_deref())
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -220,13 +247,26 @@ pub async fn insert_former_cluster(
     Ok(())
 }
 
-/// Inserts an unfrozen environment. Fails with [`Error::Conflict`] if the name is taken in the project.
-pub async fn insert_environment(tx: &Tx, organization: OrganizationId, environment: &Environment) -> Result<(), Error> {
-    environment_row(organization, environment).insert(&**tx).await?;
+/// Inserts unfrozen environments of `directory`. Fails with [`Error::Conflict`] if a name is taken in its project.
+pub async fn insert_environments(
+    tx: &Tx,
+    organization: OrganizationId,
+    new: &[&Environment],
+    directory: &Directory,
+) -> Result<(), Error> {
+    for chunk in new.chunks(MAX_ROWS_PER_INSERT) {
+        let rows =
+            Vec::from_iter(chunk.iter().map(|one| environment_row(organization, one, directory.counts_as(one.id))));
+        environments::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    }
     Ok(())
 }
 
-fn environment_row(organization: OrganizationId, environment: &Environment) -> environments::ActiveModel {
+fn environment_row(
+    organization: OrganizationId,
+    environment: &Environment,
+    counts_as: Option<&str>,
+) -> environments::ActiveModel {
     environments::ActiveModel {
         id: Set(environment.id.0),
         organization_id: Set(organization.0),
@@ -236,20 +276,18 @@ fn environment_row(organization: OrganizationId, environment: &Environment) -> e
         frozen_at: Set(None),
         frozen_by: Set(None),
         freeze_reason: Set(None),
+        counts_as: Set(counts_as.map(str::to_owned)),
         aliases: Set(None),
         labels: Set(None),
         deleted_at: Set(None),
     }
 }
 
-pub async fn update_environment(
-    tx: &Tx,
-    id: EnvironmentId,
-    name: &str,
-    cluster: Option<ClusterId>,
-) -> Result<(), Error> {
+pub async fn update_environment(tx: &Tx, environment: &Environment, counts_as: Option<&str>) -> Result<(), Error> {
+    let Environment { id, name, cluster, .. } = environment;
     environments::Entity::update_many()
-        .col_expr(environments::Column::Name, Expr::value(name))
+        .col_expr(environments::Column::CountsAs, Expr::value(counts_as.map(str::to_owned)))
+        .col_expr(environments::Column::Name, Expr::value(name.as_str()))
         .col_expr(environments::Column::ClusterId, Expr::value(cluster.map(|id| id.0)))
         .filter(environments::Column::Id.eq(id.0))
         .exec(&**tx)

@@ -5,21 +5,38 @@ use super::{Tx, json};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId, ScheduleId};
-use governance::resources::BoundSchedule;
+use governance::resources::{BoundSchedule, Directory};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 
 #[derive(Clone, Debug)]
 pub struct ScheduleVersionRecord {
     pub content: BoundSchedule,
+    pub environments: Vec<String>,
     pub saved_by: MemberId,
     pub saved_at: Timestamp,
 }
 
+fn record(row: rows::Model) -> Result<ScheduleVersionRecord, Error> {
+    Ok(ScheduleVersionRecord {
+        content: json::deserialize(&row.content)?,
+        environments: row.environments.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
+        saved_by: MemberId(row.saved_by),
+        saved_at: row.saved_at,
+    })
+}
+
+/// Adds the limits of these versions to the directory.
+pub fn with_limits(directory: Directory, versions: &[ScheduleVersionRecord]) -> Directory {
+    versions
+        .iter()
+        .fold(directory, |directory, one| directory.with_schedule_limit(&one.content, one.environments.clone()))
+}
+
 /// Loads the current version of each schedule that isn't archived.
-pub(super) async fn current(tx: &Tx, organization: OrganizationId) -> Result<Vec<BoundSchedule>, Error> {
+pub(super) async fn current(tx: &Tx, organization: OrganizationId) -> Result<Vec<ScheduleVersionRecord>, Error> {
     let query = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::IsCurrent.eq(true));
-    query.all(&**tx).await?.iter().map(|row| json::deserialize(&row.content)).collect()
+    query.all(&**tx).await?.into_iter().map(record).collect()
 }
 
 /// Returns up to `limit` versions of a schedule below the version `before`, the newest first.
@@ -36,10 +53,6 @@ pub async fn versions(
         .filter(C::Version.lt(before))
         .order_by_desc(C::Version)
         .limit(limit);
-    let record = |row: rows::Model| {
-        let content = json::deserialize(&row.content)?;
-        Ok(ScheduleVersionRecord { content, saved_by: MemberId(row.saved_by), saved_at: row.saved_at })
-    };
     query.all(&**tx).await?.into_iter().map(record).collect()
 }
 
@@ -48,6 +61,7 @@ pub async fn save(
     tx: &Tx,
     organization: OrganizationId,
     next: &BoundSchedule,
+    environments: &[String],
     by: MemberId,
     at: Timestamp,
 ) -> Result<(), Error> {
@@ -60,6 +74,7 @@ pub async fn save(
         is_current: Set(true),
         saved_by: Set(by.0),
         saved_at: Set(at),
+        environments: Set(if environments.is_empty() { None } else { Some(json::serialize(&environments)?) }),
     };
     rows::Entity::insert(row).exec_without_returning(&**tx).await?;
     Ok(())

@@ -17,6 +17,7 @@ use governance::wire::simulations::NewSimulationBody;
 use governance::{Refusal, StateName, Timestamp, Violation};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use service::directory::{Consent, environments};
 use service::outbox::{Executions, Outbox};
 use service::page::PageRequest;
 use service::policies::files::{self, ApplyOptions};
@@ -66,6 +67,9 @@ fn attempt<T>(result: Result<T, Error>) -> Option<T> {
     }
 }
 
+/// The policies and the schedule reach production only through the name that it counts as.
+const COUNTS_AS: &str = "live";
+
 fn policy_file(rules: Rules) -> Value {
     let releases = [Kind::Release, Kind::Promotion, Kind::Rollback].map(Kind::action);
     let all = [&releases[..], &[Kind::Migration.action()]].concat();
@@ -90,12 +94,13 @@ fn policy_file(rules: Rules) -> Value {
             json!({ "name": "Staging first", "quorum": nothing, "actions": releases, "requireSuccessIn": staging }),
         ),
     ];
-    let bind = |key: &str, name: &Value, is_enforced: bool| json!({ key: name, "environment": "api/production", "mode": if is_enforced { "enforce" } else { "observe" } });
+    let bind = |key: &str, name: &Value, is_enforced: bool| json!({ key: name, "organization": true, "mode": if is_enforced { "enforce" } else { "observe" } });
     let bindings = policies.iter().map(|(is_enforced, policy)| bind("policy", &policy["name"], *is_enforced));
     let bindings: Vec<Value> =
         bindings.chain([bind("schedule", &"Weekend".into(), rules.weekend == Weekend::Frozen)]).collect();
     let policies = policies.map(|(_, mut policy)| {
-        policy["scope"] = "environment".into();
+        policy["scope"] = "organization".into();
+        policy["conditions"]["environments"] = json!([COUNTS_AS]);
         policy.as_object_mut().unwrap().entry("actions").or_insert(json!(all));
         policy
     });
@@ -141,6 +146,15 @@ impl Player {
         };
         world.create_team(&cast.di, "developers", &[&cast.el]).await;
         let outsider = world.join(&cast.di, "flo@example.com", &["member"]).await;
+        let production = body(json!({ "name": "production", "cluster": "eu-1", "countsAs": COUNTS_AS }));
+        environments::update_input(&world.system, &cast.di, cast.production, production, Consent::Implied)
+            .await
+            .unwrap();
+        // The policy file keeps this limit.
+        let schedule = &policy_file(story.rules)["schedules"][0];
+        let limited =
+            json!({ "schedule": schedule, "bindings": [{ "organization": true }], "environments": [COUNTS_AS] });
+        service::schedules::save_input(&world.system, &cast.di, None, &body(limited)).await.unwrap();
         let player = Self { world, cast, pipeline, outsider, model, running: BTreeMap::new() };
         player.apply(story.rules).await;
         if !story.executor.is_empty() {

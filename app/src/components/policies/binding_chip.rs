@@ -3,6 +3,7 @@
 use governance::ids::OrganizationId;
 use governance::names::{self, sort_key};
 use governance::policy::Mode;
+use governance::policy::production::means_production;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
@@ -34,7 +35,7 @@ pub fn binding_name(binding: &BindingView, environments: &[String], production: 
     }
     let contains =
         |all: &[String], some: &[String]| some.iter().all(|name| all.iter().any(|one| names::same(one, name)));
-    match contains(environments, production) && contains(production, environments) {
+    match contains(environments, production) && environments.iter().all(|name| means_production(name)) {
         true => t!(bindings.all_production).to_owned(),
         false => t!(bindings.all_named, names = environments.join(", ")),
     }

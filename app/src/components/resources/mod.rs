@@ -12,4 +12,4 @@ pub use bindings::BindingsCard;
 pub use facts::{RelatedResource, ResourceFacts};
 pub use frame::{EnvironmentFrame, EnvironmentTab};
 pub use names::cluster_label;
-pub use protection::{frozen_label, protection_badge};
+pub use protection::{frozen_label, protection_badge, unused_protection_badge};

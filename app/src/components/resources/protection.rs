@@ -10,8 +10,17 @@ use crate::moment::Moment;
 
 /// A gap is coloured only where it `is_urgent`, because few teams protect every action and environment.
 pub fn protection_badge(protection: &Protection, is_urgent: bool) -> AnyView {
+    badge(protection, is_urgent, Tone::Ok)
+}
+
+/// The badge of a target that never got a request. It isn't green, because its pipeline may not ask at all.
+pub fn unused_protection_badge(protection: &Protection, is_urgent: bool) -> AnyView {
+    badge(protection, is_urgent, Tone::Neutral)
+}
+
+fn badge(protection: &Protection, is_urgent: bool, protected: Tone) -> AnyView {
     let (tone, icon) = match (protection.needs_approval, is_urgent) {
-        (ApprovalNeed::Always, _) => (Tone::Ok, Glyph::ShieldCheck),
+        (ApprovalNeed::Always, _) => (protected, Glyph::ShieldCheck),
         (ApprovalNeed::Sometimes, true) => (Tone::Warn, Glyph::TriangleAlert),
         (ApprovalNeed::Sometimes, false) => (Tone::Neutral, Glyph::Clock),
         (_, true) => (Tone::Danger, Glyph::TriangleAlert),

@@ -4,8 +4,9 @@ use chrono::{Weekday, WeekdaySet};
 use leptos::prelude::*;
 use words::view;
 
+use crate::components::file_text::FileText;
 use crate::form::FormHandle;
-use crate::kit::{Button, Card, Choice, Disclosure, Field, Glyph, Script, Select, Size, TextArea, TextInput, Variant};
+use crate::kit::{Button, Card, Choice, Disclosure, Field, Glyph, Select, Size, TextArea, TextInput, Variant};
 use crate::server_functions::schedules::fields::WindowFields;
 use crate::server_functions::schedules::repeat::{CHOICES, CUSTOM, EVERY_WEEK};
 
@@ -28,17 +29,12 @@ pub(super) fn WindowsCard(
                 {rows}
                 <div class="actions"><Button name="intent" value="add" icon=Glyph::Plus>{t!(schedules.add_window)}</Button></div>
                 <Disclosure summary=t!(schedules.import_summary) open=is_importing>
-                    <file-text class="form">
-                        <label class="field" hidden>
-                            <span class="field-label">{t!(schedules.import_file)}</span>
-                            <input type="file" class="max-w-full file:me-3 file:cursor-pointer file:font-medium file:underline" accept=".ics,text/calendar" />
-                        </label>
+                    <FileText label=t!(schedules.import_file) accept=".ics,text/calendar">
                         <Field name="calendar" label=t!(schedules.calendar_label) hint=t!(schedules.calendar_hint) error=form.error("calendar")>
                             <TextArea rows=4 mono=true value=calendar />
                         </Field>
                         <div class="actions"><Button name="intent" value="import">{t!(schedules.import_button)}</Button></div>
-                    </file-text>
-                    <Script name="file-text.js" text=include_str!("../../../../public/file-text.js") />
+                    </FileText>
                 </Disclosure>
             </div>
         </Card>

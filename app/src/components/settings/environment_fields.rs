@@ -1,6 +1,7 @@
 //! The form fields of an environment.
 
 use governance::labels::{Labels, texts};
+use governance::policy::production::PRODUCTION;
 use governance::wire::directory::ClusterView;
 use leptos::prelude::*;
 use words::view;
@@ -9,10 +10,12 @@ use super::{AliasesField, LabelsField};
 use crate::components::resources::cluster_label;
 use crate::form::FormHandle;
 use crate::kit::{Choice, Field, FormRow, Select, TextInput};
+use crate::server_functions::environments::FROM_NAME;
 
 /// Field names and labels, for the error summary.
-pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
+pub const ENVIRONMENT_LABELS: [(&str, &str); 5] = [
     ("name", t!(environments.name)),
+    ("countsAs", t!(environments.counts_as)),
     ("cluster", t!(environments.cluster)),
     ("labels", t!(settings.labels)),
     ("aliases", t!(settings.aliases)),
@@ -23,6 +26,9 @@ pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
 pub fn EnvironmentFields(
     form: FormHandle,
     #[prop(into, optional)] name: String,
+    /// The stored name, which can be empty. Absent for a new environment.
+    #[prop(optional)]
+    counts_as: Option<String>,
     #[prop(optional)] aliases: Vec<String>,
     #[prop(optional)] labels: Labels,
     /// The labels inherited from the cluster.
@@ -48,6 +54,18 @@ pub fn EnvironmentFields(
         (labels, _) => t!(environments.labels_note_inherited, labels),
     };
     let (name, selected) = (form.value("name", &name), form.value("cluster", &cluster));
+    let control = move || match counts_as {
+        Some(stored) => view! { <TextInput value=form.value("countsAs", &stored) autocomplete="off" /> }.into_any(),
+        None => {
+            let choices = vec![
+                Choice::new(FROM_NAME, t!(environments.counts_as_from_name)),
+                Choice::new(PRODUCTION, PRODUCTION),
+                Choice::new("", t!(environments.counts_as_nothing)),
+            ];
+            view! { <Select choices selected=form.value("countsAs", FROM_NAME) /> }.into_any()
+        }
+    };
+    let counts_as_id = format!("{prefix}countsAs");
     let host = (!no_cluster).then(|| {
         view! {
             <Field
@@ -73,8 +91,11 @@ pub fn EnvironmentFields(
             >
                 <TextInput value=name placeholder="production" />
             </Field>
-            {host}
+            <Field name="countsAs" label=t!(environments.counts_as) id=counts_as_id hint=t!(environments.counts_as_hint) error=form.error("countsAs")>
+                {control()}
+            </Field>
         </FormRow>
+        {host}
         <FormRow>
             <LabelsField form labels prefix=before.clone() note />
             <AliasesField form aliases prefix=before example="review/login" />

@@ -1,6 +1,7 @@
 //! Lists a project's environments, with a form to add one.
 
-use governance::wire::directory::{ClusterView, EnvironmentView, ProjectView};
+use governance::wire::directory::{ClusterView, EnvironmentView};
+use governance::wire::environments::{EnvironmentDetails, ProjectDetails};
 use leptos::prelude::*;
 use words::view;
 
@@ -36,7 +37,7 @@ pub fn EnvironmentChips(environments: Vec<EnvironmentView>) -> impl IntoView {
 /// A table of the project's environments, with a form to add one.
 #[component]
 pub fn EnvironmentsCard(
-    project: ProjectView,
+    project: ProjectDetails,
     /// The clusters that can host a new environment.
     clusters: Vec<ClusterView>,
     /// Whether the user can add an environment.
@@ -70,7 +71,9 @@ pub fn EnvironmentsCard(
 }
 
 #[component]
-fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
+fn EnvironmentRow(environment: EnvironmentDetails) -> impl IntoView {
+    let EnvironmentDetails { view: environment, counts_as, .. } = environment;
+    let counts_as = counts_as.map(|name| view! { <Badge>{t!(environments.counts_as_badge, name)}</Badge> });
     let cluster = match environment.cluster {
         Some(cluster) => {
             view! { <Chip icon=Glyph::Server href=format!("/settings/clusters/{}", cluster.id)>{cluster.name}</Chip> }
@@ -88,6 +91,7 @@ fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
             <Cell>
                 <div class="flex flex-wrap items-center gap-x-2 gap-y-0.5">
                     <a class="cell-title" href=format!("/settings/environments/{}", environment.id)>{environment.name}</a>
+                    {counts_as}
                     {frozen}
                 </div>
             </Cell>

@@ -76,7 +76,7 @@ pub fn FreezeCard(
         }
     });
     view! {
-        <Card title=t!(environments.freeze_title)>
+        <Card id="freeze" title=t!(environments.freeze_title)>
             <div class="form">{state} {change}</div>
         </Card>
     }

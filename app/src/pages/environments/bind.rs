@@ -1,6 +1,7 @@
 //! `/environments/bind?action=…&target=…`: binds one policy to the selected targets, or with `gaps=true` to all gaps in
 //! production.
 
+use super::count_offer::count_offer;
 use governance::Scope;
 use governance::changes::BindingOption;
 use leptos::prelude::*;
@@ -33,11 +34,16 @@ async fn load() -> Result<(BindingOptions, bool), AppError> {
     Ok((coverage::binding_options(&system()?, &caller().await?, action.as_deref(), chosen).await?, chosen.is_none()))
 }
 
-fn render((BindingOptions { action, targets, policies, .. }, is_for_gaps): (BindingOptions, bool)) -> impl IntoView {
+fn render(
+    (BindingOptions { action, targets, policies, protected_as_production, .. }, is_for_gaps): (BindingOptions, bool),
+) -> impl IntoView {
     let selected = targets.iter().filter_map(|(_, item)| item.target.resource).filter(|_| !is_for_gaps);
     let selected = Vec::from_iter(selected.map(|resource| format!("&target={}", resource.id))).concat();
     let (count, back) = (targets.len(), format!("/environments?action={action}{selected}"));
-    let title = t!(coverage.bind_title, count);
+    let offer = count_offer(action, &targets, &protected_as_production);
+    let is_offer_enough = offer.is_some() && protected_as_production.len() == count && policies.is_empty();
+    let title = if offer.is_some() { t!(coverage.protect_title, count) } else { t!(coverage.bind_title, count) };
+    let description = if is_offer_enough { "" } else { t!(coverage.bind_description) };
     let chips = targets.iter().map(|(_, item)| {
         let text = format!("{}: {}", item.target.name, item.protection.label);
         view! { <Chip>{text}</Chip> }
@@ -87,10 +93,11 @@ fn render((BindingOptions { action, targets, policies, .. }, is_for_gaps): (Bind
         <div class="page page-narrow">
             <PageHeader
                 title
-                description=t!(coverage.bind_description)
+                description
                 breadcrumb=vec![Crumb::new(t!(coverage.title), "/environments")]
             />
-            <Card>{content}</Card>
+            {offer}
+            {(!is_offer_enough).then(|| view! { <Card>{content}</Card> })}
         </div>
     }
 }

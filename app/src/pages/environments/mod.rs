@@ -2,6 +2,7 @@
 
 mod bind;
 mod columns;
+mod count_offer;
 mod table;
 
 pub use bind::BindTargetsPage;

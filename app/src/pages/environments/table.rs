@@ -1,12 +1,13 @@
 //! `/environments?action=release.deploy`: whether each environment and cluster needs someone else's approval.
 
 use governance::resources::GateMode;
+use governance::wire::Ref;
 use governance::wire::coverage::CoverageItem;
 use governance::wire::requests::RequestView;
 use governance::{Action, Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::coverage::{self, CoverageTable};
+use service::coverage::{self, CoverageTable, TableQuery};
 use service::directory;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -15,7 +16,7 @@ use words::view;
 use super::columns::{Columns, environment_name};
 use crate::components::policies::ChangeRequestNotice;
 use crate::components::policies::scope::resource_path;
-use crate::components::resources::{cluster_label, frozen_label, protection_badge};
+use crate::components::resources::{cluster_label, frozen_label, protection_badge, unused_protection_badge};
 use crate::kit::{
     Card, Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, Notice, PageHeader, Select, Size, Tone, Variant,
 };
@@ -31,9 +32,8 @@ struct PageData {
     table: CoverageTable,
     /// The clusters' full names, by ID.
     cluster_labels: BTreeMap<Uuid, String>,
-    search: String,
-    /// Counts from 1.
-    page: usize,
+    query: TableQuery,
+    teams: Vec<Ref>,
     /// The IDs of the selected targets. `None` if the viewer can't bind policies.
     selected: Option<BTreeSet<Uuid>>,
     /// The approval request for the change that the viewer just submitted.
@@ -48,22 +48,25 @@ pub fn EnvironmentsPage() -> impl IntoView {
 
 async fn load() -> Result<PageData, AppError> {
     let (system, viewer) = (system()?, viewer().await?);
-    let (action, search) = (page::query("action"), page::query("q").unwrap_or_default());
-    let page = page::query("page").and_then(|number| number.parse().ok()).unwrap_or(1_usize).max(1);
+    let mut query = TableQuery::default();
+    query.action = page::query("action");
+    query.search = page::query("q").unwrap_or_default();
+    query.team = page::query("team").and_then(|id| id.parse().ok());
+    query.page = page::query("page").and_then(|number| number.parse().ok()).unwrap_or(1_usize).saturating_sub(1);
     let selected = page::query_all("target").iter().filter_map(|id| id.parse().ok()).collect();
     let clusters = directory::clusters::list(&system, &viewer.caller).await?;
     Ok(PageData {
         cluster_labels: clusters.iter().map(|cluster| (cluster.id, cluster_label(cluster))).collect(),
-        table: coverage::table(&system, &viewer.caller, action.as_deref(), &search, page - 1).await?,
+        table: coverage::filtered_table(&system, &viewer.caller, &query).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
         selected: viewer.can(Permission::PoliciesManage).then_some(selected),
         moment: viewer.moment,
-        search,
-        page,
+        teams: directory::teams::choices(&system, &viewer.caller).await?,
+        query,
     })
 }
 
-fn render(PageData { table, cluster_labels, search, page, selected, waiting, moment }: PageData) -> impl IntoView {
+fn render(PageData { table, cluster_labels, query, teams, selected, waiting, moment }: PageData) -> impl IntoView {
     let CoverageTable {
         action,
         environments,
@@ -73,15 +76,24 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
         has_next_page,
         production_gaps,
         target_ids,
+        never_requested,
         ..
     } = table;
+    let page = query.page + 1;
+    let TableQuery { search, team, .. } = query;
+    let team_filter = (!teams.is_empty()).then(|| {
+let choices = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
+let selected = team.map(|id| id.to_string()).unwrap_or_default();
+view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_team) choices selected attr:autocomplete="off" /> }
+});
     let known = actions::known();
     let choices =
         known.all().filter(|own| own.targets.iter().any(|kind| matches!(kind, Scope::Environment | Scope::Cluster)));
     let choices = choices
-        .map(|own| Choice::new(own.action.key(), own.name.to_string()).group(actions::group_heading(own)))
+        .map(|own| Choice::new(own.action.key(), action_label(own.action)).group(actions::group_heading(own)))
         .collect();
-    let (selected, is_searching) = (selected.as_ref(), !search.is_empty());
+    let (selected, is_searching) = (selected.as_ref(), !search.is_empty() || team.is_some());
+    let context = CellContext { selected, never_requested: &never_requested, moment };
     let page_button = |number: usize, label: &'static str| {
         view! { <button class="btn btn-secondary btn-sm" form=FORM_ID formaction="/environments" name="page" value=number.to_string()>{label}</button> }
     };
@@ -98,8 +110,8 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
     let shown = environments.iter().chain(&clusters).filter_map(|item| Some(item.target.resource?.id)).collect();
     let bar = selected.map(|selected| selection_bar(action, selected - &shown, &target_ids));
     let gaps = gap_notice(action, if is_searching { 0 } else { production_gaps }, selected.is_some());
-    let projects = match (environments.is_empty(), search.is_empty()) {
-        (false, _) => project_rows(&environments, selected, moment),
+    let projects = match (environments.is_empty(), !is_searching) {
+        (false, _) => project_rows(&environments, context),
         (true, false) => view! { <EmptyState icon=Glyph::Search title=t!(coverage.no_match) /> }.into_any(),
         (true, true) => view! {
             <EmptyState icon=Glyph::Layers title=t!(coverage.empty_title) text=t!(coverage.empty_text)>
@@ -110,8 +122,11 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
     };
     let clusters = (!clusters.is_empty()).then(|| {
         let label = |item: &CoverageItem| cluster_labels.get(&item.target.resource?.id);
-        let cells = clusters.iter().map(|item| cell(item, label(item).unwrap_or(&item.target.name), false, selected, moment)).collect_view();
-        let description = t!(coverage.clusters_for, action = actions::name(cluster_action));
+        let cells = clusters.iter().map(|item| cell(item, label(item).unwrap_or(&item.target.name), false, context)).collect_view();
+        let description = match cluster_action == action {
+            true => t!(coverage.clusters_for, action = actions::name(action)),
+            false => t!(coverage.clusters_weakest, action = actions::name(cluster_action)),
+        };
         view! { <Card title=t!(coverage.clusters) description flush=true><div class="coverage-clusters">{cells}</div></Card> }
     });
     view! {
@@ -122,6 +137,7 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
             <FilterForm parts="coverage">
                 <Filters label=t!(coverage.filters_label) search=t!(coverage.search) searched=search id=FORM_ID>
                     <Select name="action" label=t!(coverage.action) choices selected=action.key() attr:autocomplete="off" />
+                    {team_filter}
                 </Filters>
             </FilterForm>
             <div id="coverage" class="stack">{gaps} <Card flush=true>{projects}</Card> {pages} {clusters} {bar}</div>
@@ -134,7 +150,10 @@ fn gap_notice(action: Action, count: usize, can_bind: bool) -> Option<impl IntoV
     let close = can_bind.then(|| {
         view! { <LinkButton href variant=Variant::Primary size=Size::Small>{t!(coverage.close_gaps, count)}</LinkButton> }
     });
-    let title = t!(coverage.gaps, count, action = actions::name(action));
+    let title = match action {
+        Action::ReleaseDeploy => t!(coverage.home_gaps, count),
+        _ => t!(coverage.gaps, count, action = actions::name(action)),
+    };
     (count > 0).then(|| view! { <Notice tone=Tone::Warn title>{close}</Notice> })
 }
 
@@ -156,14 +175,25 @@ fn selection_bar(action: Action, elsewhere: BTreeSet<Uuid>, target_ids: &BTreeSe
     .into_any()
 }
 
-fn project_rows(items: &[CoverageItem], selected: Option<&BTreeSet<Uuid>>, moment: Moment) -> AnyView {
+fn action_label(action: Action) -> String {
+    if action == Action::ReleaseDeploy { t!(coverage.deployments).to_owned() } else { actions::name(action) }
+}
+
+#[derive(Clone, Copy)]
+struct CellContext<'a> {
+    selected: Option<&'a BTreeSet<Uuid>>,
+    never_requested: &'a BTreeSet<Uuid>,
+    moment: Moment,
+}
+
+fn project_rows(items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
     let Columns { titles, of_items } = Columns::new(items);
     let placed: Vec<(&CoverageItem, usize)> = items.iter().zip(of_items).collect();
     let row = |project: &[(&CoverageItem, usize)]| {
         let column = |(index, title): (usize, &String)| {
             let cells = project.iter().filter(|(_, column)| *column == index).map(|(item, _)| {
                 let name = item.target.name.split_once(" / ").map_or(environment_name(item), |(_, name)| name);
-                cell(item, name, name.eq_ignore_ascii_case(title), selected, moment)
+                cell(item, name, name.eq_ignore_ascii_case(title), context)
             });
             view! { <td role="cell">{cells.collect_view()}</td> }
         };
@@ -184,13 +214,8 @@ fn project_rows(items: &[CoverageItem], selected: Option<&BTreeSet<Uuid>>, momen
 }
 
 /// On a wide screen, a name that `is_in_heading` isn't repeated.
-fn cell(
-    item: &CoverageItem,
-    name: &str,
-    is_in_heading: bool,
-    selected: Option<&BTreeSet<Uuid>>,
-    moment: Moment,
-) -> AnyView {
+fn cell(item: &CoverageItem, name: &str, is_in_heading: bool, context: CellContext<'_>) -> AnyView {
+    let CellContext { selected, never_requested, moment } = context;
     let Some(resource) = item.target.resource else { return ().into_any() };
     let label = t!(coverage.select, target = item.target.name);
     let checkbox = selected.map(|selected| {
@@ -203,6 +228,22 @@ fn cell(
         Some(GateMode::Observe) => Some(t!(coverage.gate_in_test_mode)),
         Some(GateMode::Enforce) | None => None,
     };
+    let is_unused = never_requested.contains(&resource.id) && (item.production || item.protection.approvals > 0);
+    // An enforcing gate asks by itself.
+    let badge =
+        if is_unused && item.gate != Some(GateMode::Enforce) { unused_protection_badge } else { protection_badge };
+    let approvers = match &item.protection.approvers {
+        _ if item.protection.approvals == 0 => None,
+        Some(approvers) => Some(t!(coverage.approvers, approvers)),
+        None => Some(t!(coverage.any_approver).to_owned()),
+    };
+    let notes = [
+        item.weaker_action.map(|action| t!(coverage.weakest, action = actions::name(action))),
+        approvers,
+        gate.map(str::to_owned),
+        is_unused.then(|| t!(coverage.no_requests).to_owned()),
+    ];
+    let notes = notes.into_iter().flatten().map(|text| view! { <span class="text-sm text-muted">{text}</span> });
     let deployed = item.last_deployed.as_ref().map(|last| {
         let text = last.artifact.clone().unwrap_or_else(|| t!(coverage.deployed_request, number = last.request.number));
         view! { <span class="coverage-artifact"><span class="sr-only">{t!(coverage.last_deployed)} " "</span>{text}</span> }
@@ -212,9 +253,9 @@ fn cell(
             {checkbox}
             <a href=resource_path(resource.kind, resource.id)>
                 <span class=if is_in_heading { "coverage-name coverage-name-narrow" } else { "coverage-name" }>{name.to_owned()}</span>
-                {protection_badge(&item.protection, item.production)}
+                {badge(&item.protection, item.production)}
+                {notes.collect_view()}
                 {frozen}
-                {gate.map(|text| view! { <span class="text-sm text-muted">{text}</span> })}
                 {deployed}
             </a>
         </div>

@@ -9,7 +9,7 @@ use crate::onboarding::{SetupStep, StepLink, next_step};
 
 /// Lists the steps with their status, and highlights the next one that the user can do.
 #[component]
-pub fn Checklist(steps: Vec<SetupStep>) -> impl IntoView {
+pub fn Checklist(title: &'static str, steps: Vec<SetupStep>) -> impl IntoView {
     let next = next_step(&steps).and_then(|step| step.links.first()).cloned();
     let opens_editor = next.as_ref().is_some_and(|link| link.href == "/approval-policies/new");
     let done = steps.iter().filter(|step| step.is_done).count();
@@ -36,7 +36,7 @@ pub fn Checklist(steps: Vec<SetupStep>) -> impl IntoView {
     });
     let items = items.collect_view();
     view! {
-        <Card title=t!(home.checklist_title) description flush=true>
+        <Card title description flush=true>
             <ol class="steps">{items}</ol>
         </Card>
         {opens_editor.then(|| view! { <PrefetchEditor /> })}

@@ -3,6 +3,7 @@
 mod checklist;
 mod figures;
 mod overview;
+mod safety_steps;
 mod task;
 
 use leptos::prelude::*;

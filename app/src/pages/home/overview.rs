@@ -17,6 +17,7 @@ use words::view;
 
 use super::checklist::Checklist;
 use super::figures::RecentMetrics;
+use super::safety_steps::safety_steps;
 use super::task::{ActiveSessions, FollowUpTask, ReviewTask};
 use crate::components::requests::row::RequestRow;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, Notice, PageHeader, Size, Tone};
@@ -30,8 +31,8 @@ const MAX_ITEMS_PER_LIST: u64 = 5;
 
 struct HomePageData {
     viewer: Viewer,
-    /// The onboarding progress. `None` after the organization's first approval, or if the user can't do the setup.
-    set_up: Option<Vec<SetupStep>>,
+    /// The checklist's title and steps. `None` once it's done, or if the user can't do the setup.
+    set_up: Option<(&'static str, Vec<SetupStep>)>,
     counts: InboxCounts,
     /// Requests that await the user's review. They have the inbox's order, with replaced ones last.
     approvals: Vec<RequestWithContext>,
@@ -91,6 +92,13 @@ async fn load() -> Result<HomePageData, AppError> {
     own.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     // There are no metrics to show before the first approval.
     let has_figures = set_up.is_none() && viewer.can(Permission::AuditRead);
+    let set_up = home::safety(&system, caller).await?.and_then(|safety| {
+        let last = safety_steps(&safety, &viewer);
+        match set_up {
+            Some(first) => Some((t!(home.checklist_title), [first, last].concat())),
+            None => onboarding::next_step(&last).is_some().then_some((t!(home.safety_title), last)),
+        }
+    });
     let sees_gaps = viewer.can(Permission::PoliciesManage) || viewer.can(Permission::AuditRead);
     Ok(HomePageData {
         gaps: if sees_gaps { coverage::production_gaps(&system, caller).await? } else { 0 },
@@ -158,7 +166,7 @@ fn render_page(data: HomePageData) -> impl IntoView {
         <div class="page">
             <PageHeader title=t!(home.title) actions=view! { {actions} }.into_any() />
             <div id="home" class="stack" data-live="" data-live-requests="" data-live-sessions="">
-                {set_up.map(|steps| view! { <Checklist steps /> })}
+                {set_up.map(|(title, steps)| view! { <Checklist title steps /> })}
                 {gaps}
                 <TaskList counts approvals reviews follow_ups me moment />
                 <OwnRequests requests=own open me moment />

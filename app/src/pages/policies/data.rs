@@ -3,7 +3,6 @@
 use governance::Permission;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
-use governance::policy::production::production_names;
 use governance::preview::DraftPreview;
 use governance::wire::replays::ReplayView;
 use governance::wire::studio::EditorData;
@@ -49,25 +48,32 @@ impl EditorContext {
         let facts = &self.facts;
         let (environments, zone) = (facts.environments.clone(), facts.zone.name().to_owned());
         let options = PolicyEditorOptions::new(&facts.roster, environments, zone, facts.actions.clone());
-        PolicyEditorOptions { labels: facts.labels.clone(), schedules: self.schedules.clone(), ..options }
+        PolicyEditorOptions {
+            labels: facts.labels.clone(),
+            production: facts.production_names(),
+            schedules: self.schedules.clone(),
+            ..options
+        }
     }
 
     /// Builds the draft from the submitted form if there is one, or else from `stored` and the initial values.
-    pub(super) fn draft(&self, form: &FormState, stored: &PolicyBody, start: &NewPolicyDefaults) -> DraftPreview {
-        let (body, new_teams) = if form.refused.is_some() {
-            let submitted = PolicyForm::from(form);
-            let new_teams = submitted.new_team_names();
-            (submitted.into_body(), new_teams)
-        } else {
-            start.apply_to(stored)
-        };
-        self.facts.preview(&body, &new_teams)
+    pub(super) fn draft(
+        &self,
+        id: Option<TemplateId>,
+        form: &FormState,
+        stored: &PolicyBody,
+        start: &NewPolicyDefaults,
+    ) -> DraftPreview {
+        let mut draft =
+            if form.refused.is_some() { PolicyForm::from(form).into_draft() } else { start.apply_to(stored) };
+        draft.policy = id;
+        self.facts.preview_draft(&draft)
     }
 
     /// Returns the initial values of a new policy: the targets to bind it to, and the teams to create with it. Removes
     /// from `stored` the environments and teams that these values replace.
     pub(super) fn initial_values(&self, stored: &mut PolicyBody, creates_teams: bool) -> NewPolicyDefaults {
-        let named = || AppliesTo::Named(production_names(self.facts.environments.iter().map(String::as_str)));
+        let named = || AppliesTo::Named(self.facts.production_names());
         let environments = &mut stored.conditions.environments;
         let applies_to = match stored.scope.as_str() {
             "" | "environment" => Some(named()),
@@ -126,6 +132,5 @@ pub(super) async fn replay(id: Option<TemplateId>, form: &FormState) -> Option<R
 
 /// Returns the names of the organization's production environments.
 pub async fn load_production_names(system: &System, caller: &Caller) -> Result<Vec<String>, AppError> {
-    let environments = directory::environments::list(system, caller).await?;
-    Ok(production_names(environments.iter().map(|environment| environment.name.as_str())))
+    Ok(directory::production::names(system, caller).await?)
 }

@@ -60,7 +60,7 @@ fn render(
     replay: Option<Result<ReplayView, AppError>>,
 ) -> impl IntoView + use<> {
     let id = policy.id;
-    let draft = context.draft(&form, &policy.body, &NewPolicyDefaults::default());
+    let draft = context.draft(Some(id), &form, &policy.body, &NewPolicyDefaults::default());
     let bound: Vec<String> = policy
         .bindings
         .iter()

@@ -50,7 +50,7 @@ pub fn NewPolicyPage() -> impl IntoView {
                 (None, None) => blank_policy(),
             };
             let start = studio.initial_values(&mut stored, creates_teams);
-            let draft = studio.draft(&form, &stored, &start);
+            let draft = studio.draft(None, &form, &stored, &start);
             // Hide the presets after a submission, so that no one discards their input by mistake.
             let presets = form.refused.is_none().then(|| {
                 view! { <Disclosure summary=t!(policies.examples_title)><PresetCards chosen /></Disclosure> }

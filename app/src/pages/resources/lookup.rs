@@ -6,6 +6,7 @@ use governance::policy::production::means_production;
 use governance::resources::Freeze;
 use governance::wire::Ref;
 use governance::wire::directory::EnvironmentView;
+use governance::wire::environments::EnvironmentDetails;
 use governance::{Place, Scope};
 use service::{Caller, Error, System, directory};
 use uuid::Uuid;
@@ -74,20 +75,21 @@ pub(super) async fn find_resource(
             }
         }
         Scope::Environment => {
-            let environment = directory::environments::show(system, caller, EnvironmentId(id)).await?;
+            let EnvironmentDetails { view: environment, counts_as, .. } =
+                directory::environments::show_details(system, caller, EnvironmentId(id)).await?;
             let project = environment.project.clone();
             let name = format!("{} / {}", project.name, environment.name);
+            let mut attributes = Vec::from_iter(counts_as.clone().map(|name| (t!(environments.counts_as), name)));
+            attributes.push((t!(resources.labels), format_labels(&environment.labels, &environment.inherited_labels)));
             let hosts = environment.cluster.iter().map(|cluster| resource_link(Scope::Cluster, cluster)).collect();
             ResourceDetails {
                 kind,
                 id,
                 name,
                 place: Place::Environment(EnvironmentId(id)),
-                is_production: means_production(&environment.name),
-                attributes: vec![(
-                    t!(resources.labels),
-                    format_labels(&environment.labels, &environment.inherited_labels),
-                )],
+                is_production: means_production(&environment.name)
+                    || counts_as.as_deref().is_some_and(means_production),
+                attributes,
                 related: vec![
                     (t!(resources.project), vec![resource_link(Scope::Project, &project)]),
                     (t!(resources.hosted_by), hosts),

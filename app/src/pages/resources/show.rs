@@ -23,7 +23,9 @@ use crate::components::resources::{
     ActionsCard, BindingsCard, EnvironmentFrame, EnvironmentTab, RelatedResource, ResourceFacts, frozen_label,
 };
 use crate::form::{self, FormHandle};
-use crate::kit::{Badge, Card, Choice, Code, Crumb, Disclosure, EmptyState, Fact, Facts, Glyph, PageHeader};
+use crate::kit::{
+    Badge, Card, Choice, Code, Crumb, Disclosure, EmptyState, Fact, Facts, Glyph, LinkButton, PageHeader, Size,
+};
 use crate::moment::Moment;
 use crate::page;
 use crate::server_functions::bindings::bind::Bind;
@@ -38,7 +40,16 @@ fn render(data: ResourcePageData) -> AnyView {
     let ResourceDetails { kind, id, name, is_production, attributes, mut related, freeze, settings_path, .. } =
         resource;
     let PlaceCoverage {
-        actions, frozen, next_freeze, last_deployed, hides_requests, bindings, unbound, schedules, ..
+        actions,
+        frozen,
+        next_freeze,
+        last_deployed,
+        never_requested,
+        hides_requests,
+        bindings,
+        unbound,
+        schedules,
+        ..
     } = coverage;
     let (path, moment, can_manage) = (resource_path(kind, id), viewer.moment, viewer.can(Permission::PoliciesManage));
     let is_environment = kind == Scope::Environment;
@@ -46,9 +57,13 @@ fn render(data: ResourcePageData) -> AnyView {
 
     let deployed = (is_environment && (last_deployed.is_some() || !hides_requests))
         .then(|| last_deployment(last_deployed, moment));
-    let freeze = freeze_state(frozen, freeze.zip(frozen_by), next_freeze, moment);
-    let state =
-        (is_environment || kind == Scope::Cluster).then(|| view! { <Card><Facts>{deployed} {freeze}</Facts></Card> });
+    let unused =
+        never_requested.then(|| view! { <Fact term=t!(resources.use_term)>{t!(resources.never_requested)}</Fact> });
+    let freeze_form =
+        (is_environment && viewer.can(Permission::ResourcesManage)).then(|| format!("{settings_path}#freeze"));
+    let freeze = freeze_state(frozen, freeze.zip(frozen_by), next_freeze, freeze_form, moment);
+    let state = (is_environment || kind == Scope::Cluster)
+        .then(|| view! { <Card><Facts>{unused} {deployed} {freeze}</Facts></Card> });
     if !schedules.is_empty() {
         related.push((t!(schedules.title), schedules.into_iter().map(schedule_link).collect()));
     }
@@ -111,8 +126,11 @@ fn freeze_state(
     frozen: Option<EarliestStart>,
     by_hand: Option<(Freeze, String)>,
     next: Option<Timestamp>,
+    form_url: Option<String>,
     moment: Moment,
 ) -> impl IntoView {
+    let label = if by_hand.is_some() { t!(resources.unfreeze_link) } else { t!(resources.freeze_link) };
+    let button = form_url.map(|href| view! { <LinkButton href size=Size::Small>{label}</LinkButton> });
     let value = match (frozen, next) {
         (Some(frozen), _) => {
             let by_hand = by_hand.map(|(freeze, name)| {
@@ -128,7 +146,7 @@ fn freeze_state(
         (None, Some(at)) => t!(resources.next_freeze, when = instant_in_words(at, moment.zone)).into_any(),
         (None, None) => t!(resources.not_frozen).into_any(),
     };
-    view! { <Fact term=t!(resources.freeze)>{value}</Fact> }
+    view! { <Fact term=t!(resources.freeze)><div class="flex flex-wrap items-center gap-3"><div>{value}</div>{button}</div></Fact> }
 }
 
 fn schedule_link((schedule, mode): (Ref, Mode)) -> RelatedResource {

@@ -17,7 +17,7 @@ use crate::form::{self, FormState};
 use crate::kit::{Choice, Notice, PageHeader};
 use crate::moment::Moment;
 use crate::pages::settings::require_permission;
-use crate::server_functions::schedules::fields::{FormFacts, PRODUCTION, ScheduleForm, WindowFields};
+use crate::server_functions::schedules::fields::{FormFacts, NAMED, PRODUCTION, ScheduleForm, WindowFields};
 use crate::server_functions::schedules::{SaveSchedule, load_form_facts, load_preview};
 use crate::session::system;
 use crate::{AppError, page};
@@ -48,8 +48,8 @@ async fn load(id: Option<ScheduleId>) -> Result<EditorPageData, AppError> {
     let facts = load_form_facts().await?;
     let (title, mut fields) = match id {
         Some(id) => {
-            let stored = schedules::show(&system, &caller, id).await?;
-            (t!(schedules.edit_title, name = stored.schedule.name), ScheduleForm::from_view(stored, &facts))
+            let stored = schedules::show_details(&system, &caller, id).await?;
+            (t!(schedules.edit_title, name = stored.view.schedule.name), ScheduleForm::from_view(stored, &facts))
         }
         None => (t!(schedules.new).to_owned(), ScheduleForm::default()),
     };
@@ -61,14 +61,13 @@ async fn load(id: Option<ScheduleId>) -> Result<EditorPageData, AppError> {
         fields.base_version = current.unwrap_or(fields.base_version);
     } else if id.is_none() {
         fields.timezone = Moment::load().await?.zone.name().to_owned();
-        fields.places = Vec::from_iter((facts.production.len() > 1).then(|| PRODUCTION.to_owned()));
+        fields.places = vec![PRODUCTION.to_owned()];
     }
     let notice = apply_intent(&system, &caller, &facts, &mut fields).await.unwrap_or_else(|refused| {
         form.refused = Some(refused);
         None
     });
-    let (places, preview) =
-        (place_choices(&system, &caller, facts.production.len()).await?, load_preview(fields.clone()).await);
+    let (places, preview) = (place_choices(&system, &caller, &fields).await?, load_preview(fields.clone()).await);
     Ok(EditorPageData { id, title, fields, form, places, preview, notice })
 }
 
@@ -89,7 +88,7 @@ async fn apply_intent(
         "preview" => {
             // Weekly windows count as if they had begun before the replayed month.
             let facts = FormFacts { today: facts.today - chrono::Days::new(35), production: facts.production.clone() };
-            let replay = schedules::replay(system, caller, &fields.clone().try_into_body(&facts)?).await?;
+            let replay = schedules::replay_input(system, caller, &fields.clone().try_into_body(&facts)?).await?;
             let ScheduleReplay { days, covered, refused } = replay;
             Ok(Some(match covered {
                 0 => t!(schedules.replay_none, days),
@@ -118,9 +117,13 @@ async fn import(system: &System, caller: &Caller, fields: &mut ScheduleForm) -> 
     Ok(notice)
 }
 
-async fn place_choices(system: &System, caller: &Caller, production: usize) -> Result<Vec<Choice>, AppError> {
-    let all = (production > 1).then(|| Choice::new(PRODUCTION, t!(schedules.place_production, production)));
-    let mut places = Vec::from_iter(all);
+async fn place_choices(system: &System, caller: &Caller, fields: &ScheduleForm) -> Result<Vec<Choice>, AppError> {
+    let mut places = vec![Choice::new(PRODUCTION, t!(schedules.place_production))];
+    // A stored limit can have other names.
+    for place in fields.places.iter().chain(&fields.observed) {
+        places
+            .extend(place.strip_prefix(NAMED).map(|name| Choice::new(place.clone(), t!(schedules.place_named, name))));
+    }
     places.push(Choice::new("organization", t!(schedules.place_organization)));
     for ProjectView { slug, environments, .. } in directory::projects::list(system, caller).await? {
         places.push(Choice::new(format!("project:{slug}"), t!(schedules.place_project, slug)));

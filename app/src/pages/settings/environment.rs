@@ -3,6 +3,7 @@
 use governance::Permission;
 use governance::ids::EnvironmentId;
 use governance::wire::directory::{ClusterView, EnvironmentView};
+use governance::wire::environments::EnvironmentDetails;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use service::directory::{clusters, environments, members};
@@ -27,6 +28,7 @@ use crate::{AppError, form, page};
 struct EnvironmentPageData {
     viewer: Viewer,
     environment: EnvironmentView,
+    counts_as: Option<String>,
     frozen_by: String,
     clusters: Vec<ClusterView>,
     /// The approval request for the change that the viewer just submitted.
@@ -43,12 +45,14 @@ pub fn EnvironmentPage() -> impl IntoView {
 async fn load() -> Result<EnvironmentPageData, AppError> {
     let id: EnvironmentId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
-    let environment = environments::show(&system, &viewer.caller, id).await?;
+    let EnvironmentDetails { view: environment, counts_as, .. } =
+        environments::show_details(&system, &viewer.caller, id).await?;
     let frozen_by = match &environment.freeze {
         Some(freeze) => members::show(&system, &viewer.caller, freeze.by).await?.name,
         None => String::new(),
     };
     Ok(EnvironmentPageData {
+        counts_as,
         frozen_by,
         clusters: clusters::list(&system, &viewer.caller).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
@@ -59,7 +63,7 @@ async fn load() -> Result<EnvironmentPageData, AppError> {
 }
 
 fn render(data: EnvironmentPageData) -> impl IntoView {
-    let EnvironmentPageData { viewer, environment, frozen_by, clusters, waiting, moment } = data;
+    let EnvironmentPageData { viewer, environment, counts_as, frozen_by, clusters, waiting, moment } = data;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let project = &environment.project;
     let title = format!("{} / {}", project.name, environment.name);
@@ -69,7 +73,7 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
     let freeze = FormHandle::new(freeze);
     let details = if can_manage {
         let may_regardless = viewer.can(Permission::PoliciesManage);
-        view! { <EditEnvironment environment=environment.clone() clusters can_manage_policies=may_regardless /> }
+        view! { <EditEnvironment counts_as=counts_as.unwrap_or_default() environment=environment.clone() clusters can_manage_policies=may_regardless /> }
             .into_any()
     } else {
         let cluster = environment.cluster.as_ref().map_or(t!(settings.none), |cluster| &cluster.name).to_owned();
@@ -77,6 +81,7 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
         view! {
             <Card>
                 <Facts>
+                    {counts_as.map(|name| view! { <Fact term=t!(environments.counts_as)>{name}</Fact> })}
                     <Fact term=t!(environments.cluster)>{cluster}</Fact>
                     <Fact term=t!(settings.labels)>{labels}</Fact>
                 </Facts>
@@ -110,6 +115,7 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
 
 #[component]
 fn EditEnvironment(
+    counts_as: String,
     environment: EnvironmentView,
     clusters: Vec<ClusterView>,
     /// Whether the viewer can change the environment even if policies apply to it.
@@ -126,6 +132,7 @@ fn EditEnvironment(
                 <EnvironmentFields
                     form
                     name=environment.name
+                    counts_as
                     aliases=environment.aliases
                     labels=environment.labels
                     inherited=environment.inherited_labels

@@ -14,14 +14,14 @@ use super::require_permission;
 use crate::components::OneTimeSecretCard;
 use crate::components::settings::{InvitationTable, MembershipFields, SettingsFrame, SettingsSection};
 use crate::form::{FormHandle, IdempotencyKeyInput};
-use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, Notice, TextInput, Tone, Variant};
+use crate::kit::{Button, Card, CopyButton, ErrorSummary, Field, Form, Glyph, Notice, TextArea, Tone, Variant};
 use crate::moment::Moment;
 use crate::server_functions::invitations::{InviteMember, RevokeInvitation};
 use crate::session::{Viewer, system};
 use crate::{AppError, form, page};
 
 const LABELS: [(&str, &str); 3] =
-    [("email", t!(invitations.email)), ("orgRoles", t!(invitations.org_roles)), ("teams", t!(invitations.teams))];
+    [("email", t!(invitations.emails)), ("orgRoles", t!(invitations.org_roles)), ("teams", t!(invitations.teams))];
 
 struct InvitationsPageData {
     viewer: Viewer,
@@ -95,17 +95,7 @@ fn render(data: InvitationsPageData) -> impl IntoView {
             </Notice>
         }
     });
-    let text = if mail { t!(invitations.link_text_by_email) } else { t!(invitations.link_text) };
-    let new_link = form::secret().map(|secret| {
-        view! {
-            <OneTimeSecretCard
-                title=t!(invitations.link_title)
-                text
-                secret
-                copy=t!(invitations.copy_link)
-            />
-        }
-    });
+    let new_link = form::secret().map(|secret| link_card(secret, mail));
     view! {
         <SettingsFrame viewer section=SettingsSection::Invitations description=SettingsSection::Invitations.description()>
             {new_link}
@@ -118,6 +108,30 @@ fn render(data: InvitationsPageData) -> impl IntoView {
             <InvitationTable invitations moment />
         </SettingsFrame>
     }
+}
+
+/// `secret` is one link, or a line with an address and a link for each person.
+fn link_card(secret: String, mail: bool) -> AnyView {
+    if !secret.contains('\n') {
+        let text = if mail { t!(invitations.link_text_by_email) } else { t!(invitations.link_text) };
+        return view! { <OneTimeSecretCard title=t!(invitations.link_title) text secret copy=t!(invitations.copy_link) /> }.into_any();
+    }
+    let text = if mail { t!(invitations.links_text_by_email) } else { t!(invitations.links_text) };
+    let links = secret.lines().filter_map(|line| line.rsplit_once(' ')).map(|(email, link)| {
+        view! {
+            <li class="grid gap-2">
+                <div class="actions"><strong>{email.to_owned()}</strong> <CopyButton text=link.to_owned() label=t!(invitations.copy_link).to_owned() /></div>
+                <code class="secret">{link.to_owned()}</code>
+            </li>
+        }
+    });
+    let links = links.collect_view();
+    view! {
+        <Card title=t!(invitations.links_title)>
+            <div class="form"><Notice tone=Tone::Warn>{text}</Notice><ul class="form">{links}</ul></div>
+        </Card>
+    }
+    .into_any()
 }
 
 /// The invitation form. `mail` is whether invitations are also emailed. The built-in role `member` is preselected, and
@@ -137,12 +151,12 @@ fn InviteCard(teams: Vec<Ref>, team_ids: Vec<String>, roles: Vec<OrgRoleView>, m
                 <IdempotencyKeyInput />
                 <Field
                     name="email"
-                    label=t!(invitations.email)
+                    label=t!(invitations.emails)
                     hint=t!(invitations.email_hint)
                     required=true
                     error=form.error("email")
                 >
-                    <TextInput kind="email" value=email autocomplete="off" />
+                    <TextArea rows=2 value=email />
                 </Field>
                 <MembershipFields form role_ids=with_roles team_ids teams roles />
                 <div class="actions">

@@ -30,7 +30,7 @@ pub use members::{DeactivateMemberPage, MemberPage, MembersPage};
 pub use org_roles::{NewOrgRolePage, OrgRolePage, OrgRolesPage};
 pub use organization::OrganizationPage;
 pub use overview::SettingsPage;
-pub use projects::{NewProjectPage, ProjectPage, ProjectsPage};
+pub use projects::{ImportProjectsPage, NewProjectPage, ProjectPage, ProjectsPage};
 pub use service_accounts::{
     CodeHostIdsPage, NewServiceAccountPage, RecipePage, ServiceAccountPage, ServiceAccountsPage,
 };

@@ -1,6 +1,7 @@
 //! The policy editor's "applies to" choice.
 
 use governance::Scope;
+use governance::resources::Place;
 use governance::wire::policies::PlaceBody;
 
 /// The resources that a new policy applies to. The form encodes it as one string, such as `environment:<id>`.
@@ -47,6 +48,16 @@ impl AppliesTo {
             Self::Project(_) => Scope::Project,
             Self::Environment(_) => Scope::Environment,
             Self::Cluster(_) => Scope::Cluster,
+        }
+    }
+
+    /// Like [`Self::place`], for a preview. Returns `None` if the choice holds no ID.
+    pub fn bound_place(&self) -> Option<Place> {
+        match self {
+            Self::Named(_) | Self::Organization => Some(Place::Organization),
+            Self::Project(id) => id.parse().ok().map(Place::Project),
+            Self::Environment(id) => id.parse().ok().map(Place::Environment),
+            Self::Cluster(id) => id.parse().ok().map(Place::Cluster),
         }
     }
 

@@ -6,6 +6,7 @@ use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
 use governance::policy::reminders::RemindersBody;
 use governance::policy::{PolicyBody, PromotionRule, TicketRule};
+use governance::wire::studio::Draft;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -41,6 +42,8 @@ macro_rules! policy_form {
 }
 
 policy_form! {
+    /// The edited policy. Empty for a new one.
+    id: String = "id",
     name: String = "name",
     description: String = "description",
     /// The policy's scope. Used only if `applies_to` is empty.
@@ -169,6 +172,16 @@ impl PolicyForm {
             time_match: "any".to_owned(),
             ..self
         }
+    }
+
+    /// Converts the form for a preview.
+    pub fn into_draft(self) -> Draft {
+        let mut draft = Draft::default();
+        draft.new_teams = self.new_team_names();
+        draft.policy = self.id.parse().ok();
+        draft.place = self.applies_to().and_then(|choice| choice.bound_place());
+        draft.body = self.into_body();
+        draft
     }
 
     /// Like [`Self::into_body`], but omits the new teams. Use it for checks that only know existing teams.

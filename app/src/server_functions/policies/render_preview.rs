@@ -12,7 +12,6 @@ pub async fn render_policy_preview(#[server(flatten)] policy: PolicyForm) -> Res
     use crate::kit::form_answer::render_fragment;
     use crate::session::{caller, system};
 
-    let new_teams = policy.new_team_names();
-    let draft = service::policies::preview(&system()?, &caller().await?, policy.into_body(), new_teams).await?;
+    let draft = service::policies::preview_draft(&system()?, &caller().await?, policy.into_draft()).await?;
     Ok(render_fragment(|| view! { <PreviewFragment draft /> }))
 }

@@ -7,6 +7,7 @@ use governance::ids::ScheduleId;
 use governance::policy::Mode;
 use governance::policy_file::BindingEntry;
 use governance::schedule::{ScheduleBody, WindowBody, WindowKind, format_local, parse_local};
+use governance::wire::schedule_limits::{ScheduleDetails, ScheduleInput};
 use governance::wire::schedules::{SaveScheduleBody, ScheduleView};
 use serde::{Deserialize, Serialize};
 
@@ -18,11 +19,16 @@ use crate::server_functions::policies::form::append_names;
 /// The place that stands for all of [`FormFacts::production`].
 pub const PRODUCTION: &str = "all production";
 
+const ORGANIZATION: &str = "organization";
+
+/// The prefix of a place that stands for all environments with a name, such as `named:staging`.
+pub const NAMED: &str = "named:";
+
 /// The facts that converting the form needs.
 #[derive(Clone, Debug, Default)]
 pub struct FormFacts {
     pub today: NaiveDate,
-    /// The environments and clusters that are production, as values of [`place_value`].
+    /// The names that cover all production, each after [`NAMED`].
     pub production: Vec<String>,
 }
 
@@ -135,7 +141,7 @@ impl ScheduleForm {
     }
 
     /// Converts the form without validating the schedule. Fails only for mistakes that the body can't express.
-    pub fn try_into_body(self, facts: &FormFacts) -> Result<SaveScheduleBody, AppError> {
+    pub fn try_into_body(self, facts: &FormFacts) -> Result<ScheduleInput, AppError> {
         let (mut refused, rows) = (AppError::invalid(), self.windows());
         let mut windows = Vec::new();
         for (index, row) in rows.into_iter().enumerate() {
@@ -152,12 +158,15 @@ impl ScheduleForm {
         if self.covers == "only" && actions.is_empty() {
             refused = refused.field("actions", t!(schedules.actions_missing));
         }
-        let [enforced, observed] =
+        let [mut enforced, mut observed] =
             [(self.places, self.more_places), (self.observed, self.more_observed)].map(|(picked, typed)| {
                 let expand = |place: String| if place == PRODUCTION { facts.production.clone() } else { vec![place] };
                 append_names(picked, &typed).into_iter().flat_map(expand).collect::<BTreeSet<_>>()
             });
-        if let Some(place) = enforced.intersection(&observed).next() {
+        let limit = [take_limit(&mut enforced), take_limit(&mut observed)].concat();
+        if enforced.contains(ORGANIZATION) && observed.contains(ORGANIZATION) {
+            refused = refused.field("observed", t!(schedules.one_mode_for_all));
+        } else if let Some(place) = enforced.intersection(&observed).next() {
             refused = refused.field("observed", t!(schedules.bound_twice, place));
         }
         if !refused.errors.is_empty() {
@@ -165,12 +174,13 @@ impl ScheduleForm {
         }
         let enforced = enforced.iter().map(|place| parse_place(place, Mode::Enforce));
         let (name, description, timezone) = (self.name, self.description, Some(self.timezone.trim().to_owned()));
-        Ok(SaveScheduleBody {
+        let body = SaveScheduleBody {
             schedule: ScheduleBody { name, description, timezone, actions, except_actions, windows },
             bindings: enforced.chain(observed.iter().map(|place| parse_place(place, Mode::Observe))).collect(),
             base_version: self.base_version.parse().ok(),
             reason: self.reason,
-        })
+        };
+        Ok(ScheduleInput::from(body).limited_to(limit))
     }
 }
 
@@ -209,10 +219,16 @@ impl From<&FormState> for ScheduleForm {
 }
 
 impl ScheduleForm {
-    pub fn from_view(ScheduleView { id, version, schedule, bindings, .. }: ScheduleView, facts: &FormFacts) -> Self {
+    pub fn from_view(ScheduleDetails { view, environments, .. }: ScheduleDetails, facts: &FormFacts) -> Self {
+        let ScheduleView { id, version, schedule, bindings, .. } = view;
         let places = |mode: Mode| {
             let mut places: Vec<_> = bindings.iter().filter(|binding| binding.mode == mode).map(place_value).collect();
-            if facts.production.len() > 1 && facts.production.iter().all(|place| places.contains(place)) {
+            if !environments.is_empty()
+                && let Some(index) = places.iter().position(|place| place == ORGANIZATION)
+            {
+                places.splice(index..=index, environments.iter().map(|name| format!("{NAMED}{name}")));
+            }
+            if facts.production.iter().all(|place| places.contains(place)) {
                 places.retain(|place| !facts.production.contains(place));
                 places.insert(0, PRODUCTION.to_owned());
             }
@@ -357,18 +373,29 @@ impl From<WindowBody> for WindowFields {
     }
 }
 
+/// Replaces the [`NAMED`] places with the organization, and returns the names that it's limited to.
+fn take_limit(places: &mut BTreeSet<String>) -> Vec<String> {
+    let names = Vec::from_iter(places.iter().filter_map(|place| place.strip_prefix(NAMED)).map(str::to_owned));
+    places.retain(|place| !place.starts_with(NAMED));
+    if names.is_empty() || places.contains(ORGANIZATION) {
+        return Vec::new();
+    }
+    places.insert(ORGANIZATION.to_owned());
+    names
+}
+
 /// Returns the name that the form has for a place: `organization`, `project:api`, `api/production` or `cluster:eu-1`.
 fn place_value(binding: &BindingEntry) -> String {
     let named = [("project:", &binding.project), ("", &binding.environment), ("cluster:", &binding.cluster)];
     let value = named.into_iter().find_map(|(prefix, name)| Some(format!("{prefix}{}", name.as_ref()?)));
-    value.unwrap_or_else(|| "organization".to_owned())
+    value.unwrap_or_else(|| ORGANIZATION.to_owned())
 }
 
 /// Any other name is a project's. Validation reports it if there is none.
 fn parse_place(value: &str, mode: Mode) -> BindingEntry {
     let (entry, name) = (BindingEntry { mode, ..BindingEntry::default() }, |name: &str| Some(name.to_owned()));
     match value.split_once(':') {
-        _ if value == "organization" => BindingEntry { organization: Some(true), ..entry },
+        _ if value == ORGANIZATION => BindingEntry { organization: Some(true), ..entry },
         Some(("cluster", cluster)) => BindingEntry { cluster: name(cluster), ..entry },
         Some(("project", project)) => BindingEntry { project: name(project), ..entry },
         _ if value.contains('/') => BindingEntry { environment: name(value), ..entry },
@@ -449,20 +476,18 @@ mod tests {
     }
 
     #[test]
-    fn production_stands_for_its_places_and_a_place_has_one_mode() {
-        let facts = FormFacts { today: TODAY, production: vec!["api/production".into(), "cluster:eu-1".into()] };
-        let form = ScheduleForm {
-            places: vec![PRODUCTION.into()],
-            more_observed: "web, web/staging".into(),
-            ..ScheduleForm::default()
+    fn production_limits_the_organization_and_a_place_has_one_mode() {
+        let facts = FormFacts { today: TODAY, production: vec!["named:prod".into(), "named:production".into()] };
+        let convert = |places: &str, observed: &str| {
+            ScheduleForm { more_places: places.into(), more_observed: observed.into(), ..ScheduleForm::default() }
+                .try_into_body(&facts)
         };
-        let bindings = form.clone().try_into_body(&facts).unwrap().bindings;
-        let bound: Vec<_> = bindings.iter().map(|one| format!("{} {}", place_value(one), one.mode.word())).collect();
-        assert_eq!(
-            bound,
-            ["api/production enforce", "cluster:eu-1 enforce", "project:web observe", "web/staging observe"]
-        );
-        let twice = ScheduleForm { observed: vec!["api/production".into()], ..form };
-        assert!(twice.try_into_body(&facts).unwrap_err().errors.contains_key("observed"));
+        let input = convert(PRODUCTION, "web, web/staging").unwrap();
+        let bound = input.bindings.iter().map(|binding| format!("{} {}", place_value(binding), binding.mode.word()));
+        assert_eq!(Vec::from_iter(bound), ["organization enforce", "project:web observe", "web/staging observe"]);
+        assert_eq!(input.environments.unwrap(), ["prod", "production"]);
+        assert_eq!(convert("all production, organization", "").unwrap().environments, Some(Vec::new()));
+        assert!(convert(PRODUCTION, ORGANIZATION).unwrap_err().errors.contains_key("observed"));
+        assert!(convert("web/staging", "web/staging").unwrap_err().errors.contains_key("observed"));
     }
 }

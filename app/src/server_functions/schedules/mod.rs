@@ -4,7 +4,6 @@ pub mod fields;
 pub mod repeat;
 
 use governance::ids::ScheduleId;
-use governance::policy::production::means_production;
 use governance::wire::policies::Gated;
 use leptos::prelude::*;
 use service::directory;
@@ -32,10 +31,7 @@ pub async fn save_schedule(#[server(flatten)] schedule: ScheduleForm) -> Result<
     }
     let (system, caller, id) = (system()?, caller().await?, schedule.id()?);
     let body = schedule.try_into_body(&load_form_facts().await?)?;
-    let saved = match id {
-        Some(id) => schedules::save(&system, &caller, id, &body).await?,
-        None => schedules::create(&system, &caller, &body).await?,
-    };
+    let saved = schedules::save_input(&system, &caller, id, &body).await?;
     // A new schedule has no page until its change is approved.
     let exists = id.is_some() || matches!(saved.change, Gated::Done { .. });
     let page = if exists { schedule_path(saved.id) } else { "/schedules".to_owned() };
@@ -52,12 +48,8 @@ pub async fn preview_schedule(#[server(flatten)] schedule: ScheduleForm) -> Resu
 
 pub async fn load_form_facts() -> Result<FormFacts, AppError> {
     let (system, caller, moment) = (system()?, caller().await?, Moment::load().await?);
-    let environments = directory::environments::list(&system, &caller).await?.into_iter();
-    let environments = environments.filter(|one| means_production(&one.name));
-    let clusters = directory::clusters::list(&system, &caller).await?.into_iter();
-    let clusters = clusters.filter(|one| one.environment.as_deref().is_some_and(means_production));
-    let production = environments.map(|one| format!("{}/{}", one.project.name, one.name));
-    let production = production.chain(clusters.map(|one| format!("cluster:{}", one.slug))).collect();
+    let names = directory::production::names(&system, &caller).await?;
+    let production = names.iter().map(|name| format!("{}{name}", fields::NAMED)).collect();
     Ok(FormFacts { today: moment.local(moment.now).date_naive(), production })
 }
 
@@ -71,8 +63,13 @@ pub async fn load_preview(mut schedule: ScheduleForm) -> Option<Result<ScheduleP
     }
     let load = async {
         let id = schedule.id()?;
-        Ok(schedules::preview(&system()?, &caller().await?, id, schedule.try_into_body(&load_form_facts().await?)?)
-            .await?)
+        Ok(schedules::preview_input(
+            &system()?,
+            &caller().await?,
+            id,
+            schedule.try_into_body(&load_form_facts().await?)?,
+        )
+        .await?)
     };
     Some(load.await)
 }

@@ -181,6 +181,10 @@ impl<'a> ProtectionAnalysis<'a> {
             }
             all.policies
                 .retain(|index, _| policies.policies[*index].template.conditions.matches_target(&target, directory));
+            all.schedules.retain(|index| {
+                let bound = &directory.schedules()[*index];
+                bound.environments(directory).is_empty() || bound.mode_at(&[target], directory) == Some(Mode::Enforce)
+            });
             all
         });
         let is_blocked = directory.actions().definition(action).is_none_or(|own| own.blocked_by_freeze);

@@ -32,6 +32,9 @@ pub struct Protection {
     /// What all such requests need, in words: "2 approvals, including 1 from SRE".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requires: Option<String>,
+    /// Who approves, in words: "Payments", "SRE and any reviewer". Absent if anyone who can review does, or no one has to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approvers: Option<String>,
     /// Present unless `needsApproval` is `always`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap: Option<Gap>,

@@ -16,9 +16,9 @@ use uuid::Uuid;
 pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> (Facts, Vec<DocumentIssue>) {
     let mut warnings = Vec::new();
     let roster = people::build_roster(document);
-    let directory = resources::build_directory(document, errors);
+    let mut directory = resources::build_directory(document, errors);
     let roster = resources::add_access(document, roster, &directory, errors);
-    let schedules = policies::build_schedules(document, &directory, errors);
+    let schedules = policies::build_schedules(document, &mut directory, errors);
     let directory = directory.with_schedules(schedules);
     let policies = policies::build_policies(document, &roster, &directory, errors, &mut warnings);
     let bindings = policies::build_bindings(document, &policies, &directory, errors);

@@ -30,6 +30,7 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
         labelled.push((Place::Cluster(cluster.id), validate_labels(&entry.labels, &path, errors)));
     }
     let mut projects = Vec::new();
+    let mut counting = Vec::new();
     let mut environments: Vec<Environment> = Vec::new();
     for (number, (slug, entry)) in document.projects.iter().enumerate() {
         let project = ProjectId(sequential_id(number));
@@ -42,6 +43,7 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
             }
             let id = EnvironmentId(sequential_id(environments.len()));
             labelled.push((Place::Environment(id), validate_labels(&entry.labels, &path.key("labels"), errors)));
+            counting.push((id, entry.counts_as.clone()));
             let hosting = entry.cluster.as_ref().map(|text| {
                 let found = names::find(clusters.iter(), text, |cluster| [cluster.slug.as_str()]);
                 (text, names::only(&found))
@@ -70,6 +72,7 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
     }
     let directory =
         Directory::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors));
+    let directory = counting.into_iter().fold(directory, |directory, (id, name)| directory.with_counts_as(id, name));
     labelled.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels))
 }
 

@@ -7,12 +7,12 @@ use super::{
 };
 use crate::Timestamp;
 use crate::danger::{Danger, Doubt};
-use crate::evaluation::{ApproverSuggestion, evaluate};
+use crate::evaluation::{ApproverPool, ApproverSuggestion};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::letters::capital;
 use crate::people::{Roster, summarize_names};
-use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility, eligible};
+use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility};
 use crate::policy::{Approval, Policy, PolicyMatch, Scope};
 use crate::refusal::Violation;
 use crate::request::{BulkReviewKey, Request, Review, State, StateName, Verdict};
@@ -33,11 +33,11 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &request.narrow(&facts.roster);
+        let pool = request.approver_pool(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
-            progress.eligible = outstanding_approvers(policy, request, roster).collect();
-            progress.away = Absence::for_policy(policy, request.barred_requesters(roster), &request.reviews, roster);
+            progress.eligible = outstanding_approvers(policy, request, &pool).collect();
+            progress.away = Absence::for_policy(policy, pool.requesters(), &request.reviews, pool.roster());
         })
     }
 
@@ -50,11 +50,11 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &request.narrow(&facts.roster);
+        let pool = request.approver_pool(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
-            progress.eligible_count = Some(count_outstanding_approvers(policy, request, roster));
-            progress.away = Absence::for_policy(policy, request.barred_requesters(roster), &request.reviews, roster);
+            progress.eligible_count = Some(count_outstanding_approvers(policy, request, &pool));
+            progress.away = Absence::for_policy(policy, pool.requesters(), &request.reviews, pool.roster());
         })
     }
 
@@ -68,15 +68,13 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &request.narrow(&facts.roster);
+        let pool = request.approver_pool(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             let others = request.enforced().map(|other| &other.policy).filter(|other| other.id != policy.id);
             let common = |other: &Policy| {
-                let is_common = |member: &Ref| {
-                    eligibility(other, member.id.into(), request.barred_requesters(roster), roster).is_eligible()
-                };
-                outstanding_approvers(policy, request, roster).find(is_common)
+                let is_common = |member: &Ref| pool.eligibility(other, MemberId(member.id)).is_eligible();
+                outstanding_approvers(policy, request, &pool).find(is_common)
             };
             progress.eligible = others.filter_map(common).collect();
         })
@@ -281,9 +279,10 @@ impl FinishView {
 impl PolicyProgress {
     /// Builds a matched policy's progress on a request, without listing the eligible approvers.
     pub(super) fn new(matched: &PolicyMatch, request: &Request, facts: &Facts) -> Self {
-        let roster = &request.narrow(&facts.roster);
+        let pool = request.approver_pool(&facts.roster);
+        let roster = pool.roster();
         let (policy, is_open) = (&matched.policy, request.state.name().is_open());
-        let verdict = evaluate(policy, request.approvals(), request.barred_requesters(roster), roster);
+        let verdict = pool.evaluate(policy, request.approvals());
         let needed = verdict.needed_approvals(policy, roster);
         let quorum = &policy.template.quorum;
         let groups = quorum.required_team_ids.len() + quorum.required_org_roles.len();
@@ -314,7 +313,7 @@ impl PolicyProgress {
             conditions: policy.template.conditions.sentence(facts.settings.timezone),
             applies_because: request.assessment.check(policy.template.conditions.changes).map(|finding| finding.says),
             finding: verdict.finding,
-            uncounted: uncounted_approvals(policy, request, roster),
+            uncounted: uncounted_approvals(policy, request, &pool),
             eligible: Vec::new(),
             eligible_count: None,
             away: Vec::new(),
@@ -327,23 +326,21 @@ impl PolicyProgress {
 pub(super) fn outstanding_approvers<'a>(
     policy: &'a Policy,
     request: &'a Request,
-    roster: &'a Roster,
+    pool: &'a ApproverPool,
 ) -> impl Iterator<Item = Ref> + 'a {
-    eligible(policy, request.barred_requesters(roster), roster)
+    pool.eligible(policy)
         .take_while(|_| !policy.template.quorum.asks_for_nothing())
         .filter(move |(member, _)| !reviewers(policy, request).any(|id| id == member.id))
         .map(|(member, _)| Ref::new(member.id.0, &member.name))
 }
 
 /// Counts [`outstanding_approvers`] without iterating over them.
-pub(super) fn count_outstanding_approvers(policy: &Policy, request: &Request, roster: &Roster) -> usize {
+pub(super) fn count_outstanding_approvers(policy: &Policy, request: &Request, pool: &ApproverPool) -> usize {
+    let roster = pool.roster();
     if policy.template.quorum.asks_for_nothing() {
         return 0;
     }
-    let barred = roster
-        .counted_requesters(request.barred_requesters(roster))
-        .iter()
-        .filter(|_| !policy.template.requester_can_approve);
+    let barred = roster.counted_requesters(pool.requesters()).iter().filter(|_| !policy.template.requester_can_approve);
     let left_out: BTreeSet<MemberId> = reviewers(policy, request).chain(barred).collect();
     let is_counted = |id: &&MemberId| eligibility(policy, **id, None, roster).is_eligible();
     count_eligible(policy, roster) - left_out.iter().filter(is_counted).count()
@@ -358,7 +355,8 @@ fn reviewers<'a>(policy: &'a Policy, request: &'a Request) -> impl Iterator<Item
 
 /// Returns the request's approvals that don't count for a policy: those of members who were deactivated or are no
 /// longer its approvers, and those of other policies' approvers.
-fn uncounted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> Vec<UncountedApproval> {
+fn uncounted_approvals(policy: &Policy, request: &Request, pool: &ApproverPool) -> Vec<UncountedApproval> {
+    let roster = pool.roster();
     let why = |bar| match bar {
         IneligibilityReason::Inactive => t!(requests.bar_deactivated).to_owned(),
         IneligibilityReason::Requester => t!(requests.bar_requester).to_owned(),
@@ -371,7 +369,7 @@ fn uncounted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> V
             t!(requests.bar_not_named, approvers)
         }
     };
-    let requesters = roster.counted_requesters(request.barred_requesters(roster));
+    let requesters = roster.counted_requesters(pool.requesters());
     let barred = |approval: Approval| match approval.eligibility(policy, requesters, roster) {
         Eligibility::Eligible(_) => None,
         Eligibility::NotEligible(bar) => Some((approval, bar)),
@@ -490,12 +488,10 @@ fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateNam
 
 /// Whether the viewer's approval, in their default name, would satisfy every enforced policy.
 fn is_last_approval(request: &Request, viewer: MemberId, roster: &Roster) -> bool {
-    let roster = &request.narrow(roster);
-    let approval = request.review_options(viewer, roster).first().copied();
-    let is_satisfied = |matched: &PolicyMatch| {
-        evaluate(&matched.policy, request.approvals().chain(approval), request.barred_requesters(roster), roster)
-            .satisfied
-    };
+    let pool = request.approver_pool(roster);
+    let approval = request.review_options(viewer, pool.roster()).first().copied();
+    let is_satisfied =
+        |matched: &PolicyMatch| pool.evaluate(&matched.policy, request.approvals().chain(approval)).satisfied;
     request.enforced().all(is_satisfied)
 }
 

@@ -1,7 +1,7 @@
 //! Counts the approvals of a pending request across all its policies, by the people that it really takes.
 
 use super::conversions::{count_outstanding_approvers, outstanding_approvers};
-use crate::evaluation::{ApprovalNeedCheck, MissingRequirement, PolicyVerdict};
+use crate::evaluation::{ApprovalNeedCheck, ApproverPool, MissingRequirement, PolicyVerdict};
 use crate::ids::MemberId;
 use crate::list::join_with_conjunction;
 use crate::people::Roster;
@@ -45,7 +45,8 @@ pub struct ProgressSlot {
 impl RequestProgress {
     /// Returns `None` if no policy is enforced. `reviewer` is the viewer, if they can approve.
     pub fn new(request: &Request, reviewer: Option<MemberId>, roster: &Roster) -> Option<Self> {
-        let roster = &request.narrow(roster);
+        let pool = request.approver_pool(roster);
+        let roster = pool.roster();
         let policies: Vec<&Policy> = request.enforced().map(|matched| &matched.policy).collect();
         policies.first()?;
         let verdicts = request.verdicts(roster);
@@ -54,13 +55,13 @@ impl RequestProgress {
         let slots = merge_slots(all().flat_map(|(policy, verdict)| slots(policy, verdict, roster)));
 
         let is_feasible = open.iter().all(|(policy, _)| request.obstacles_to(policy, roster).is_empty());
-        let Some(rest) = is_feasible.then(|| Rest::find(request, &open, roster)).flatten() else {
+        let Some(rest) = is_feasible.then(|| Rest::find(request, &open, &pool)).flatten() else {
             // No approval helps a request that can't be completed, so count all that some policy accepts.
             let received = verdicts.iter().flat_map(|verdict| &verdict.counted).collect::<BTreeSet<_>>().len();
             let missing = open.iter().map(|(_, verdict)| fewest_people(verdict)).max().unwrap_or_default();
             return Some(Self { received, required: received + missing, slots, ..Self::default() });
         };
-        let received = count_helpful_approvals(request, &policies, roster);
+        let received = count_helpful_approvals(request, &policies, &pool);
         let is_anyone_enough = rest.people == 1 && slots.iter().all(|slot| slot.met);
         let is_unneeded = |member| request.overtaken_by().is_none() && !request.needs_member(member, roster);
         Some(Self {
@@ -82,16 +83,17 @@ struct Rest {
 }
 
 impl Rest {
-    fn find(request: &Request, open: &[(&Policy, &PolicyVerdict)], roster: &Roster) -> Option<Self> {
+    fn find(request: &Request, open: &[(&Policy, &PolicyVerdict)], pool: &ApproverPool) -> Option<Self> {
+        let roster = pool.roster();
         // The search looks at every member. The usual request needs none, which keeps lists fast.
         if let [(policy, verdict)] = open
             && is_simple(verdict)
         {
-            let candidates = outstanding_approvers(policy, request, roster).take(MAX_NAMED_APPROVERS);
+            let candidates = outstanding_approvers(policy, request, pool).take(MAX_NAMED_APPROVERS);
             return Some(Self {
                 people: fewest_people(verdict),
                 candidates: candidates.map(|member| member.name).collect(),
-                candidate_count: count_outstanding_approvers(policy, request, roster),
+                candidate_count: count_outstanding_approvers(policy, request, pool),
             });
         }
         let found = request.smallest_approver_set(roster)?;
@@ -127,14 +129,14 @@ fn fewest_people(verdict: &PolicyVerdict) -> usize {
 
 /// Counts the approvals that were needed when they were given. Say that one policy asks for anyone, and another for
 /// Search. An approval from outside Search satisfies the first, but saves no one the work, so it isn't counted.
-fn count_helpful_approvals(request: &Request, policies: &[&Policy], roster: &Roster) -> usize {
+fn count_helpful_approvals(request: &Request, policies: &[&Policy], pool: &ApproverPool) -> usize {
     let mut earlier = BTreeSet::new();
     let mut count = 0;
     for approval in request.approvals() {
-        count += usize::from(ApprovalNeedCheck::new(approval, roster).is_needed_by(
+        count += usize::from(ApprovalNeedCheck::new(approval, pool.roster()).is_needed_by(
             policies,
             &earlier,
-            request.barred_requesters(roster),
+            pool.requesters(),
         ));
         earlier.insert(approval);
     }

@@ -45,6 +45,7 @@ fn has_required_labels(conditions: &Conditions, target: &Target, facts: &Facts) 
 /// Returns the matching policies, each with the strictest mode among its bindings.
 pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) -> BTreeMap<TemplateId, Mode> {
     let environment = environment_name(target, facts);
+    let names = [environment.as_deref(), target.environment.and_then(|id| facts.directory.counts_as(id))];
     let mut found: BTreeMap<TemplateId, Mode> = BTreeMap::new();
     for place in places(target, facts) {
         for binding in facts.policies.bindings.iter().filter(|binding| binding.place == place) {
@@ -58,7 +59,10 @@ pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) ->
             };
             let zone = template.conditions.timezone.unwrap_or(facts.settings.timezone);
             let labelled = has_required_labels(&template.conditions, target, facts);
-            if protects && labelled && super::conditions_hold(&template.conditions, at, environment.as_deref(), zone) {
+            if protects
+                && labelled
+                && names.iter().any(|name| super::conditions_hold(&template.conditions, at, *name, zone))
+            {
                 let enforced = binding.mode == Mode::Enforce || found.get(&policy.id) == Some(&Mode::Enforce);
                 found.insert(policy.id, if enforced { Mode::Enforce } else { Mode::Observe });
             }

@@ -154,6 +154,7 @@ fn directory(frozen_mask: u8) -> Directory {
     )
     .with_labels(Place::Cluster(CLUSTERS[0]), labels(&[("tier", "critical")]))
     .with_labels(Place::Cluster(CLUSTERS[1]), labels(&[("tier", "standard"), ("team", "payments")]))
+    .with_counts_as(ENVIRONMENTS[2], Some("Dev".to_owned()))
     .with_labels(Place::Environment(ENVIRONMENTS[0]), labels(&[("team", "payments")]))
     .with_labels(Place::Environment(ENVIRONMENTS[1]), labels(&[("Tier", "high")]))
     .with_labels(Place::Environment(ENVIRONMENTS[2]), labels(&[("TIER", "critical")]))

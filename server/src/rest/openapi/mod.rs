@@ -5,7 +5,11 @@ mod shared_parts;
 use std::sync::LazyLock;
 
 use axum::Json;
+use governance::wire::directory::EnvironmentView;
+use governance::wire::environments::EnvironmentDetails;
 use governance::wire::requests::{RequestContext, RequestView};
+use governance::wire::schedule_limits::ScheduleDetails;
+use governance::wire::schedules::ScheduleView;
 use serde_json::Value;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::openapi::tag::TagBuilder;
@@ -86,6 +90,8 @@ pub fn document() -> OpenApi {
     let mut document = super::operations().into_openapi();
     shared_parts::add_shared_parts(&mut document);
     add_flattened::<RequestView, RequestContext>(&mut document);
+    add_flattened::<EnvironmentView, EnvironmentDetails>(&mut document);
+    add_flattened::<ScheduleView, ScheduleDetails>(&mut document);
     document
 }
 
@@ -94,9 +100,16 @@ fn add_flattened<Released: ToSchema, Added: ToSchema>(document: &mut OpenApi) {
     let schemas = &mut document.components.get_or_insert_default().schemas;
     let mut used = Vec::new();
     Added::schemas(&mut used);
-    schemas.extend(used);
-    if let (Some(RefOr::T(Schema::Object(released))), RefOr::T(Schema::Object(added))) =
-        (schemas.get_mut(&*Released::name()), Added::schema())
+    for (name, schema) in used {
+        schemas.entry(name).or_insert(schema);
+    }
+    // A wrapper's schema has two parts: the released one, and its own fields.
+    let own = match Added::schema() {
+        RefOr::T(Schema::AllOf(mut parts)) => parts.items.pop(),
+        whole => Some(whole),
+    };
+    if let (Some(RefOr::T(Schema::Object(released))), Some(RefOr::T(Schema::Object(added)))) =
+        (schemas.get_mut(&*Released::name()), own)
     {
         released.properties.extend(added.properties);
     }

@@ -104,6 +104,7 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
             labels.push((place, json::deserialize(text)?));
         }
     }
+    let counting = Vec::from_iter(environments.iter().map(|row| (EnvironmentId(row.id), row.counts_as.clone())));
     let mut gates = Vec::new();
     for row in &clusters {
         if let Some(text) = &row.gate {
@@ -122,7 +123,10 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
     );
     let directory = directory.with_actions(actions::read(tx, organization).await?);
     let directory = directory.with_restore(crate::store::restores::find(tx, organization).await?);
-    let directory = directory.with_schedules(schedules::current(tx, organization).await?);
+    let current = schedules::current(tx, organization).await?;
+    let directory = schedules::with_limits(directory, &current);
+    let directory = directory.with_schedules(current.into_iter().map(|version| version.content).collect());
+    let directory = counting.into_iter().fold(directory, |directory, (id, name)| directory.with_counts_as(id, name));
     let directory = gates.into_iter().fold(directory, |directory, (cluster, gate)| directory.with_gate(cluster, gate));
     let directory =
         aliases.into_iter().fold(directory, |directory, (place, aliases)| directory.with_aliases(place, aliases));

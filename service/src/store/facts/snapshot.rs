@@ -12,7 +12,7 @@ use crate::store::entities::organizations as rows;
 use crate::store::{Tx, break_glass, executors, mails, members, notifications, organizations, slack, tokens, webhooks};
 use crate::{Caller, Error};
 use governance::break_glass::Session;
-use governance::event::NotificationKind;
+use governance::event::{EventKind, NotificationKind};
 use governance::ids::{MemberId, OrganizationId, TokenId};
 use governance::names::sort_key;
 use governance::{Directory, PolicySet, Roster, Shared, Timestamp};
@@ -105,6 +105,18 @@ async fn reload_for_cache(tx: &Tx, organization: OrganizationId) -> Result<Cache
 pub struct Snapshot {
     pub(in crate::store) row: Arc<rows::Model>,
     pub facts: Arc<CachedFacts>,
+}
+
+impl Snapshot {
+    pub(crate) fn created_at(&self) -> Timestamp {
+        self.row.created_at
+    }
+
+    /// Whether Slack is connected, or a webhook gets new requests.
+    pub(crate) fn sends_messages(&self) -> bool {
+        self.facts.has_slack
+            || self.facts.webhooks.iter().any(|webhook| webhook.events.matches(EventKind::RequestOpened))
+    }
 }
 
 /// Returns the organization's snapshot as this transaction sees it.

@@ -89,6 +89,11 @@ pub async fn for_place(
     let mut subjects = BTreeSet::new();
     for row in versions.all(&**tx).await? {
         let then: BoundSchedule = json::deserialize(&row.content)?;
+        let limit: Vec<String> = row.environments.as_deref().map(json::deserialize).transpose()?.unwrap_or_default();
+        let is_named = limit.iter().any(|name| directory.has_environment_name(&place.target(directory), name));
+        if matches!(place, Place::Environment(_)) && then.bindings.len() == 1 && !limit.is_empty() && !is_named {
+            continue;
+        }
         let now = directory.schedules().iter().find(|bound| bound.id == then.id);
         subjects.extend(now.into_iter().chain([&then]).map(|bound| format!("schedule {}", bound.schedule.name)));
     }

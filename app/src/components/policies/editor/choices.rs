@@ -7,7 +7,6 @@ use governance::action::{Actions, Definition, Risk};
 use governance::danger::Danger;
 use governance::names::sort_key;
 use governance::policy::presets::recovery_action_keys;
-use governance::policy::production::production_names;
 use governance::policy::protects::every_action_but;
 use governance::policy::{PolicyBody, Weekday};
 use governance::{Action, Member, OrgRole, Roster, Team, names};
@@ -28,6 +27,8 @@ pub struct PolicyEditorOptions {
     pub member_suggestions: Arc<[PickerSuggestion]>,
     /// Teams, with their ids as values.
     pub teams: Arc<[Choice]>,
+    /// Whether some project or cluster is restricted, so that its teams approve there.
+    pub has_restrictions: bool,
     /// Org roles, with their names as values.
     pub roles: Vec<Choice>,
     /// The distinct names of the organization's environments.
@@ -48,7 +49,7 @@ pub struct PolicyEditorOptions {
 }
 
 impl PolicyEditorOptions {
-    /// Builds the options from the roster. `targets`, `labels` and `schedules` start empty.
+    /// Builds the options from the roster. `production`, `targets`, `labels` and `schedules` start empty.
     pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let is_suggested = |member: &Member| member.active && roster.duplicate_of(member.id).is_none();
         let member = |member: &Member| {
@@ -81,7 +82,8 @@ impl PolicyEditorOptions {
             members: members.into_iter().map(member).collect(),
             teams: sort_by_label(roster.teams().map(team)).into(),
             roles: sort_by_label(roster.roles().map(role)),
-            production: production_names(environments.iter().map(String::as_str)),
+            production: Vec::new(),
+            has_restrictions: roster.has_restrictions(),
             targets: Vec::new(),
             labels: BTreeSet::new(),
             schedules: Vec::new(),
@@ -150,8 +152,8 @@ fn join_sorted_keys(keys: &[String]) -> String {
 /// Sets of actions that are often protected together, as a
 /// [`ProtectedActions`](crate::server_functions::policies::protected::ProtectedActions) value and a label.
 const COMMON_ACTION_SETS: [(&str, &str); 2] = [
-    ("only:release.deploy", t!(editor.deployments)),
-    ("only:release.deploy,promotion.execute,rollback.execute", t!(editor.deployments_and_more)),
+    ("only:release.deploy,promotion.execute,rollback.execute", t!(editor.deployments)),
+    ("only:release.deploy", t!(editor.deploy_only)),
 ];
 
 /// Encodes the actions that a policy protects as the value of the `protects` select.
@@ -239,7 +241,9 @@ mod tests {
         assert_eq!(choice(except(&["break_glass.initiate", "environment.policy_update"])), ["Every action"]);
         assert_eq!(choice(except(&[])), ["Every action, including break-glass and policy changes"]);
         assert_eq!(choice(except(&["cluster.scale"])), ["Every action except cluster scale changes"]);
-        assert_eq!(choice(only("release.deploy")), ["Deployments"]);
+        assert_eq!(choice(only("release.deploy")), ["Deployments, but no promotions or rollbacks"]);
+        let actions = governance::request::RELEASE_ACTIONS.iter().map(ToString::to_string).collect();
+        assert_eq!(choice(PolicyBody { actions, ..PolicyBody::default() }), ["Deployments"]);
         assert_eq!(choice(only("cluster.scale")), ["Chosen actions"]);
         assert_eq!(choice(only("terraform.apply")), ["terraform.apply"], "by its key where it's gone");
     }

@@ -21,6 +21,7 @@ use governance::policy::PolicyBody;
 use governance::preview::DraftPreview;
 use governance::wire::comparisons::ComparisonView;
 use governance::wire::replays::ReplayView;
+use governance::wire::studio::Draft;
 use leptos::prelude::*;
 use words::view;
 
@@ -67,18 +68,21 @@ pub struct NewPolicyDefaults {
 }
 
 impl NewPolicyDefaults {
-    /// Returns the policy body with these defaults applied, and the names of the teams to create with it.
-    pub fn apply_to(&self, stored: &PolicyBody) -> (PolicyBody, Vec<String>) {
+    /// Returns the draft that has these defaults applied.
+    pub fn apply_to(&self, stored: &PolicyBody) -> Draft {
         let Self { applies_to, new_teams, .. } = self.clone();
         let form = PolicyForm { applies_to, new_teams, ..PolicyForm::default() };
         let (mut body, new_teams) = (stored.clone(), form.new_team_names());
         body.quorum.required_team_ids.extend(new_teams.clone());
+        let place = form.applies_to().and_then(|choice| choice.bound_place());
         if form.applies_to().is_some() {
             let start = form.into_body();
             body.scope = start.scope;
             body.conditions.environments.extend(start.conditions.environments);
         }
-        (body, new_teams)
+        let mut draft = Draft::new(body, new_teams);
+        draft.place = place;
+        draft
     }
 }
 

@@ -80,6 +80,11 @@ pub(super) fn RuleCard(
     let new_team_hint = new_teams
         .is_some()
         .then(|| view! { <p class="field-hint policy-new-team-hint">{t!(editor.new_team_hint)}</p> });
+    let any_team = if options.has_restrictions && stored.approvers.is_none() {
+        t!(editor.project_team)
+    } else {
+        t!(editor.any_team)
+    };
     let noun = approvals_noun(&min_approvals);
     let observe = is_new.then(|| {
         view! {
@@ -114,7 +119,7 @@ pub(super) fn RuleCard(
                         </Field>
                         <span id=APPROVALS_NOUN_ID>{noun}</span>
                     </div>
-                    <RequiredTeams form available=options.teams.to_vec() stored=stored.quorum.required_team_ids new_teams />
+                    <RequiredTeams form any_team available=options.teams.to_vec() stored=stored.quorum.required_team_ids new_teams />
                 </div>
                 {further_place}
                 <p class="field-hint policy-named">{production_hint}</p>

@@ -13,6 +13,8 @@ use crate::server_functions::policies::form::{ANY_TEAM, NEW_TEAM};
 #[component]
 pub(super) fn RequiredTeams(
     form: FormHandle,
+    /// The label for requiring no certain team.
+    any_team: &'static str,
     available: Vec<Choice>,
     stored: Vec<String>,
     /// The names of the teams to create, or `None` if the user can't create any.
@@ -30,7 +32,7 @@ pub(super) fn RequiredTeams(
     } else if selected.is_empty() {
         selected.push(ANY_TEAM.to_owned());
     }
-    let mut choices = vec![Choice::new(ANY_TEAM, t!(editor.any_team))];
+    let mut choices = vec![Choice::new(ANY_TEAM, any_team)];
     choices.extend(teams);
     choices.extend(new_teams.is_some().then(|| Choice::new(NEW_TEAM, t!(editor.a_new_team))));
     let has_select = !selected.is_empty();
@@ -48,7 +50,7 @@ pub(super) fn RequiredTeams(
     });
     let new_team = new_teams.map(|names| {
         let (words, placeholder) =
-            if has_select { (t!(editor.rule_named), "") } else { (t!(editor.rule_including), t!(editor.any_team)) };
+            if has_select { (t!(editor.rule_named), "") } else { (t!(editor.rule_including), any_team) };
         let typed = form.value("newTeams", &names);
         view! {
             <div class="policy-part policy-new-team">

@@ -14,12 +14,13 @@ use service::accounts::email::is_member_verified;
 use service::accounts::providers::ProviderManagedFields;
 use service::delegations;
 use service::directory::{members, org_roles, teams};
+use service::resource_access::team_projects;
 use words::view;
 
 use crate::components::OneTimeSecretCard;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
-    ConfirmImpact, DangerCard, DeactivatedBadge, DuplicateCard, EraseCard, ManagedFields, MemberFacts,
+    ConfirmImpact, DangerCard, DeactivatedBadge, DuplicateCard, EraseCard, LinkChips, ManagedFields, MemberFacts,
     MembershipFields, SettingsFrame, SettingsSection,
 };
 use crate::form::FormHandle;
@@ -34,6 +35,7 @@ struct MemberPageData {
     viewer: Viewer,
     member: MemberView,
     duplicate_of: Option<MemberView>,
+    projects: Vec<Ref>,
     /// Whether the member's email address is verified. `None` if it's unverified and the server can't verify addresses.
     verified: Option<bool>,
     teams: Vec<Ref>,
@@ -67,7 +69,9 @@ async fn load() -> Result<MemberPageData, AppError> {
         Some(other) => Some(members::show(&system, &viewer.caller, other.id.into()).await?),
         None => None,
     };
+    let own_teams = member.teams.iter().map(|team| team.id.into()).collect();
     Ok(MemberPageData {
+        projects: team_projects(&system, &viewer.caller, &own_teams).await?,
         verified: (verified || verifiable).then_some(verified),
         member,
         duplicate_of: counted,
@@ -101,8 +105,12 @@ fn render(data: MemberPageData) -> impl IntoView {
         managed,
         delegations,
         effective_delegators,
+        projects,
         moment,
     } = data;
+    let projects = (!projects.is_empty()).then(|| {
+view! { <Card title=t!(projects.caption) description=t!(projects.of_member)><LinkChips items=projects base_path="/settings/projects" /></Card> }
+});
     // An erased member can't be changed anymore.
     let erased = is_erased(&member.email);
     let can_edit = viewer.can(Permission::MembersManage) && !erased;
@@ -136,6 +144,7 @@ fn render(data: MemberPageData) -> impl IntoView {
             {link}
             <MemberFacts member verified moment />
             {duplicate}
+            {projects}
             {delegations}
             {edit}
             {password}

@@ -27,7 +27,10 @@ pub fn ProjectsPage() -> impl IntoView {
 fn render(viewer: Viewer, projects: Vec<ProjectView>) -> impl IntoView {
     let can_manage = viewer.can(Permission::ResourcesManage);
     let new = || {
-        view! { <LinkButton href="/settings/projects/new" variant=Variant::Primary icon=Glyph::Plus>{t!(projects.new)}</LinkButton> }
+        view! {
+            <LinkButton href="/settings/projects/import">{t!(projects.import_link)}</LinkButton>
+            <LinkButton href="/settings/projects/new" variant=Variant::Primary icon=Glyph::Plus>{t!(projects.new)}</LinkButton>
+        }
     };
     let actions = (can_manage && !projects.is_empty()).then(new);
     let name_conflicts = projects.iter().map(

@@ -1,9 +1,11 @@
 //! Settings pages for projects.
 
+mod import;
 mod list;
 mod new;
 mod show;
 
+pub use import::ImportProjectsPage;
 pub use list::ProjectsPage;
 pub use new::NewProjectPage;
 pub use show::ProjectPage;
@@ -11,10 +13,12 @@ pub use show::ProjectPage;
 use governance::wire::directory::ProjectView;
 
 /// The form's field names and their labels, for the error summary.
-const LABELS: [(&str, &str); 4] = [
+const LABELS: [(&str, &str); 6] = [
     ("name", t!(settings.name)),
     ("slug", t!(settings.slug)),
     ("environments", t!(projects.environments)),
+    ("team", t!(projects.team)),
+    ("serviceAccount", t!(projects.pipeline)),
     ("aliases", t!(settings.aliases)),
 ];
 

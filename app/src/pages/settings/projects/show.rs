@@ -2,21 +2,26 @@
 
 use governance::ids::ProjectId;
 use governance::wire::directory::{ClusterView, ProjectBody, ProjectView};
+use governance::wire::environments::ProjectDetails;
 use governance::wire::requests::RequestView;
 use governance::{Permission, Place};
 use leptos::prelude::*;
 use service::directory::{clusters, projects};
+use service::resource_access;
+use service::resource_access::Staffing;
 use words::view;
 
 use super::{LABELS, environment_links};
 use crate::components::policies::ChangeRequestNotice;
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use crate::components::settings::{
-    AccessCard, AccessChoices, DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, ProjectFields,
+    AccessCard, AccessChoices, DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, LinkChips, ProjectFields,
     SettingsFrame, SettingsSection,
 };
 use crate::form::FormHandle;
-use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Glyph, LinkButton, TextArea};
+use crate::kit::{
+    Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Glyph, LinkButton, Notice, TextArea, Tone,
+};
 use crate::pages::pending_change::load_pending_change;
 use crate::pages::settings::executor::load_executor;
 use crate::server_functions::projects::{DeleteProject, UpdateProject};
@@ -25,7 +30,8 @@ use crate::{AppError, form, page};
 
 struct ProjectPageData {
     viewer: Viewer,
-    project: ProjectView,
+    details: ProjectDetails,
+    staffing: Option<Staffing>,
     clusters: Vec<ClusterView>,
     access: AccessChoices,
     /// The approval request for the change that the viewer just submitted.
@@ -46,7 +52,8 @@ async fn load() -> Result<ProjectPageData, AppError> {
     let executing = load_executor(&system, &viewer, Place::Project(id)).await?;
     Ok(ProjectPageData {
         executor: executing,
-        project: projects::show(&system, &viewer.caller, id).await?,
+        staffing: resource_access::staffing(&system, &viewer.caller, id).await?,
+        details: projects::show_details(&system, &viewer.caller, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
         access: AccessChoices::load(&system, &viewer.caller, id.into()).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
@@ -55,7 +62,16 @@ async fn load() -> Result<ProjectPageData, AppError> {
 }
 
 fn render(data: ProjectPageData) -> impl IntoView {
-    let ProjectPageData { viewer, project, clusters, access, waiting, executor: executing } = data;
+    let ProjectPageData {
+        viewer,
+        details: with_environments,
+        staffing,
+        clusters,
+        access,
+        waiting,
+        executor: executing,
+    } = data;
+    let project = ProjectView::from(with_environments.clone());
     let moment = viewer.moment;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let title = project.name.clone();
@@ -75,13 +91,29 @@ fn render(data: ProjectPageData) -> impl IntoView {
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <ErrorSummary title=t!(projects.not_deleted) errors={form::state_for::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
             <DuplicateNamesNotice kind=t!(environments.plural) items=environments />
-            <EnvironmentsCard project clusters can_add=can_manage />
+            {staffing.map(staffing_warnings)}
+            <EnvironmentsCard project=with_environments clusters can_add=can_manage />
             <AccessCard choices=access can_manage />
             {details}
             {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}
             {delete_card}
         </SettingsFrame>
     }
+}
+
+fn staffing_warnings(Staffing { teams, approvers, has_pipeline, .. }: Staffing) -> impl IntoView {
+    let few = (approvers < 2).then(|| {
+        view! {
+            <Notice tone=Tone::Warn title=t!(projects.few_approvers, count = approvers)>
+                <p>{t!(projects.few_approvers_text)}</p>
+                <LinkChips items=teams base_path="/settings/teams" />
+            </Notice>
+        }
+    });
+    let pipeline = (!has_pipeline).then(
+        || view! { <Notice tone=Tone::Warn title=t!(projects.no_pipeline)>{t!(projects.no_pipeline_text)}</Notice> },
+    );
+    view! { {few} {pipeline} }
 }
 
 #[component]

@@ -2,10 +2,12 @@
 
 use governance::Permission;
 use governance::ids::{MemberId, TeamId};
+use governance::wire::Ref;
 use governance::wire::directory::{MemberView, TeamBody, TeamView};
 use leptos::prelude::*;
 use service::accounts::providers::ProviderManagedFields;
 use service::directory::teams;
+use service::resource_access::team_projects;
 use words::view;
 
 use super::LABELS;
@@ -20,9 +22,19 @@ use crate::server_functions::teams::{DeleteTeam, UpdateTeam};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, form, page};
 
+struct PageData {
+    viewer: Viewer,
+    team: TeamView,
+    projects: Vec<Ref>,
+    members: Option<(Vec<MemberView>, ProviderManagedFields)>,
+}
+
 #[component]
 pub fn TeamPage() -> impl IntoView {
-    page::load_in_frame(load(), |(viewer, team, members)| {
+    page::load_in_frame(load(), |PageData { viewer, team, projects, members }| {
+        let projects = (!projects.is_empty()).then(|| {
+view! { <Card title=t!(projects.caption) description=t!(projects.of_team)><LinkChips items=projects base_path="/settings/projects" /></Card> }
+});
         let title = team.name.clone();
         let content = match members {
             Some((members, managed)) => view! { <EditTeam team members managed /> }.into_any(),
@@ -31,13 +43,13 @@ pub fn TeamPage() -> impl IntoView {
                     .into_any()
             }
         };
-        view! { <SettingsFrame viewer section=SettingsSection::Teams title>{content}</SettingsFrame> }
+        view! { <SettingsFrame viewer section=SettingsSection::Teams title>{projects} {content}</SettingsFrame> }
     })
 }
 
 /// Loads the team. If the viewer can edit it, also loads all members and the memberships that identity providers
 /// control.
-async fn load() -> Result<(Viewer, TeamView, Option<(Vec<MemberView>, ProviderManagedFields)>), AppError> {
+async fn load() -> Result<PageData, AppError> {
     let id: TeamId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let team = teams::show(&system, &viewer.caller, id).await?;
@@ -48,7 +60,8 @@ async fn load() -> Result<(Viewer, TeamView, Option<(Vec<MemberView>, ProviderMa
         )),
         false => None,
     };
-    Ok((viewer, team, members))
+    let projects = team_projects(&system, &viewer.caller, &[id].into()).await?;
+    Ok(PageData { viewer, team, projects, members })
 }
 
 #[component]

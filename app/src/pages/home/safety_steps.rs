@@ -1,0 +1,46 @@
+//! The checklist's last steps: notifications, emergencies and changes of policies.
+
+use governance::Permission;
+use service::home::Safety;
+
+use crate::onboarding::{SetupStep, StepLink};
+use crate::session::Viewer;
+
+pub(super) fn safety_steps(safety: &Safety, viewer: &Viewer) -> Vec<SetupStep> {
+    let step = |is_done, title: &str, description: &str, needed, links: &[(&str, &str)]| {
+        let links = if viewer.can(needed) { links } else { &[] };
+        SetupStep {
+            is_done,
+            is_waiting: false,
+            title: title.to_owned(),
+            description: description.to_owned(),
+            links: links
+                .iter()
+                .map(|&(href, label)| StepLink { href: href.to_owned(), label: label.to_owned() })
+                .collect(),
+        }
+    };
+    let channels = [
+        ("/settings/slack", t!(home.slack_link)),
+        ("/settings/email", t!(home.email_link)),
+        ("/settings/webhooks/new", t!(home.webhook_link)),
+    ];
+    let members = [("/settings/members", t!(home.emergency_link))];
+    let editor = [("/approval-policies/new?action=environment.policy_update", t!(home.guard_link))];
+    // Such a policy would lock a sole approver out.
+    let (guard_text, guard_links) = match safety.can_protect_policies {
+        true => (t!(home.guard_text), editor.as_slice()),
+        false => (t!(home.guard_later), [].as_slice()),
+    };
+    vec![
+        step(safety.notifies, t!(home.notify_title), t!(home.notify_text), Permission::OrganizationManage, &channels),
+        step(
+            safety.has_break_glass,
+            t!(home.emergency_title),
+            t!(home.emergency_text),
+            Permission::MembersManage,
+            &members,
+        ),
+        step(safety.protects_policies, t!(home.guard_title), guard_text, Permission::PoliciesManage, guard_links),
+    ]
+}

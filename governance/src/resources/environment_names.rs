@@ -1,0 +1,61 @@
+//! The names by which conditions, schedules and filters find an environment (docs/rules.md, section 4).
+
+use super::{Directory, Target};
+use crate::ids::EnvironmentId;
+use crate::names;
+
+/// A target's environment name, and the name that it also counts as. `prod-eu` can count as `production`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct EnvironmentNames<'a> {
+    pub own: Option<&'a str>,
+    pub counts_as: Option<&'a str>,
+}
+
+impl<'a> EnvironmentNames<'a> {
+    pub fn all(self) -> impl Iterator<Item = &'a str> {
+        self.own.into_iter().chain(self.counts_as)
+    }
+
+    /// Returns the first of these names that is listed.
+    pub fn find_in(self, listed: impl IntoIterator<Item = impl AsRef<str>> + Copy) -> Option<&'a str> {
+        self.all().find(|name| {
+            let key = names::key(name);
+            listed.into_iter().any(|one| names::has_key(one.as_ref(), &key))
+        })
+    }
+}
+
+impl Directory {
+    /// Sets the name that an environment counts as, besides its own.
+    #[must_use]
+    pub fn with_counts_as(mut self, id: EnvironmentId, name: Option<String>) -> Self {
+        match name {
+            Some(name) => self.0.counts_as.insert(id, name),
+            None => self.0.counts_as.remove(&id),
+        };
+        self
+    }
+
+    pub fn counts_as(&self, id: EnvironmentId) -> Option<&str> {
+        self.0.counts_as.get(&id).map(String::as_str)
+    }
+
+    pub(crate) fn environment_names(&self, target: &Target) -> EnvironmentNames<'_> {
+        EnvironmentNames {
+            own: self.environment_name(target),
+            counts_as: target.environment.and_then(|id| self.counts_as(id)),
+        }
+    }
+
+    /// Whether the target has this environment name, or counts as it.
+    pub fn has_environment_name(&self, target: &Target, name: &str) -> bool {
+        self.environment_names(target).find_in([name]).is_some()
+    }
+
+    /// Returns every name that an environment or a cluster has or counts as. Names can repeat.
+    pub(crate) fn all_environment_names(&self) -> impl Iterator<Item = &str> {
+        let own = self.environments().map(|environment| environment.name.as_str());
+        let of_clusters = self.clusters().filter_map(|cluster| cluster.environment.as_deref());
+        own.chain(self.0.counts_as.values().map(String::as_str)).chain(of_clusters)
+    }
+}

@@ -1,0 +1,77 @@
+//! The resources, grants and bindings that decide who approves under a draft, as the policy editor gets them.
+
+use crate::facts::Facts;
+use crate::grants::{Resource, ResourceAccess};
+use crate::ids::{ClusterId, EnvironmentId, ProjectId};
+use crate::labels::Labels;
+use crate::policy::Binding;
+use crate::resources::{Cluster, Directory, Environment, Place, Project};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Restrictions {
+    resources: Vec<ResourceFact>,
+    pub access: Vec<(Resource, ResourceAccess)>,
+    pub bindings: Vec<Binding>,
+}
+
+/// A project, an environment or a cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct ResourceFact {
+    name: String,
+    project: Option<ProjectId>,
+    environment: Option<EnvironmentId>,
+    cluster: Option<ClusterId>,
+    counts_as: Option<String>,
+    labels: Labels,
+}
+
+impl Restrictions {
+    /// Empty if nothing is restricted, because the same people then approve everywhere.
+    pub fn new(Facts { roster, directory, policies, .. }: &Facts) -> Self {
+        if !roster.has_restrictions() {
+            return Self::default();
+        }
+        let fact = |place: Place, name: &str, counts_as: Option<&str>| {
+            let target = directory.resolve_cluster(place.target(directory));
+            ResourceFact {
+                name: name.to_owned(),
+                project: target.project,
+                environment: target.environment,
+                cluster: target.cluster,
+                counts_as: counts_as.map(str::to_owned),
+                labels: directory.labels(place).clone(),
+            }
+        };
+        let projects = directory.projects().map(|one| fact(Place::Project(one.id), &one.slug, None));
+        let environments = directory
+            .environments()
+            .map(|one| fact(Place::Environment(one.id), &one.name, directory.counts_as(one.id)));
+        let clusters =
+            directory.clusters().map(|one| fact(Place::Cluster(one.id), &one.slug, one.environment.as_deref()));
+        Self {
+            resources: projects.chain(environments).chain(clusters).collect(),
+            access: roster.all_access().clone().into_iter().collect(),
+            bindings: policies.bindings.clone(),
+        }
+    }
+
+    pub fn directory(&self) -> Directory {
+        self.resources.iter().cloned().fold(Directory::default(), add_resource)
+    }
+}
+
+fn add_resource(directory: Directory, fact: ResourceFact) -> Directory {
+    let ResourceFact { name, project, environment, cluster, counts_as, labels } = fact;
+    match (project, environment, cluster) {
+        (Some(project), Some(id), _) => directory
+            .with_environment(Environment { id, project, name, cluster, freeze: None })
+            .with_counts_as(id, counts_as)
+            .with_labels(Place::Environment(id), labels),
+        (Some(id), None, _) => directory.with_project(Project { id, slug: name, name: String::new() }),
+        (None, _, Some(id)) => directory
+            .with_cluster(Cluster { id, slug: name, name: String::new(), environment: counts_as })
+            .with_labels(Place::Cluster(id), labels),
+        (None, _, None) => directory,
+    }
+}

@@ -1,0 +1,26 @@
+//! An environment can count as another name, and a schedule can be limited to such names.
+
+use sea_orm_migration::prelude::*;
+use sea_orm_migration::schema::*;
+
+const COLUMNS: [(&str, &str); 2] = [("environments", "counts_as"), ("schedule_versions", "environments")];
+
+#[derive(DeriveMigrationName)]
+pub struct Migration;
+
+#[async_trait::async_trait]
+impl MigrationTrait for Migration {
+    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+        for (table, column) in COLUMNS {
+            manager.alter_table(Table::alter().table(table).add_column(text_null(column)).to_owned()).await?;
+        }
+        Ok(())
+    }
+
+    async fn down(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+        for (table, column) in COLUMNS {
+            manager.alter_table(Table::alter().table(table).drop_column(column).to_owned()).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,113 @@
+//! Checks and stores additions, with the permissions, guards and events of the single operations.
+
+use super::{AddedProject, Additions};
+use crate::directory::name_reuse;
+use crate::store::events::EventSubject;
+use crate::store::resources::MAX_ROWS_PER_INSERT;
+use crate::store::{self, Tx, events, resources};
+use crate::{Caller, Error, service_accounts};
+use governance::event::Happening;
+use governance::ids::ProjectId;
+use governance::resources::Directory;
+use governance::wire::directory::TokenScope;
+use governance::wire::grants::AccessBody;
+use governance::{Permission, Place, names};
+use std::collections::BTreeSet;
+
+/// A project that would take a former name past a protected policy.
+pub(in crate::directory) struct ReusedName {
+    pub project: ProjectId,
+    pub message: String,
+}
+
+impl Additions<'_> {
+    /// Returns the directory with the additions. The caller has `resources.manage`.
+    pub async fn check(&self, tx: &Tx, caller: &Caller) -> Result<Result<Directory, ReusedName>, Error> {
+        if !self.new_teams.is_empty() {
+            tx.authorize(caller, Permission::MembersManage).await?;
+        }
+        if !self.new_accounts.is_empty() {
+            service_accounts::authorize(tx, caller).await?;
+            service_accounts::check_can_grant_scopes(caller, &TokenScope::PIPELINE_DEFAULTS, &self.facts.roster)?;
+        }
+        let after = self.directory();
+        let former = resources::former_projects(tx, caller.organization).await?;
+        let former_names = former.iter().flat_map(|one| &one.names).map(|name| names::key(name)).collect();
+        for (project, place) in self.possible_reuses(&former_names, &after) {
+            match name_reuse::check_policies_preserved(tx, caller, place, &self.facts.directory, &after).await {
+                Err(Error::Conflict(message)) => return Ok(Err(ReusedName { project, message })),
+                other => other?,
+            }
+        }
+        Ok(Ok(after))
+    }
+
+    fn directory(&self) -> Directory {
+        let mut directory = self.facts.directory.clone();
+        for AddedProject { project, aliases, .. } in &self.projects {
+            directory =
+                directory.with_project(project.clone()).with_aliases(Place::Project(project.id), aliases.clone());
+        }
+        for (environment, counts_as) in &self.environments {
+            directory =
+                directory.with_environment(environment.clone()).with_counts_as(environment.id, counts_as.clone());
+        }
+        directory
+    }
+
+    /// The check of a new project includes its environments, and finds nothing if no project had its names.
+    fn possible_reuses(&self, former_names: &BTreeSet<String>, after: &Directory) -> Vec<(ProjectId, Place)> {
+        let projects = self.projects.iter().map(|added| (added.project.id, Place::Project(added.project.id)));
+        let projects =
+            projects.filter(|(_, place)| after.names(*place).any(|name| former_names.contains(&names::key(name))));
+        let environments = self.environments.iter().map(|(one, _)| (one.project, Place::Environment(one.id)));
+        projects.chain(environments.filter(|(project, _)| self.facts.directory.project(*project).is_some())).collect()
+    }
+
+    /// `after` is the result of [`Self::check`].
+    pub async fn save(&self, tx: &Tx, caller: &Caller, after: &Directory) -> Result<(), Error> {
+        let organization = caller.organization;
+        let mut new_events = Vec::new();
+        let mut evidence = Vec::new();
+        let mut log = |about: EventSubject, happening| {
+            new_events.push(about.into_event(caller.actor(), happening, self.system.now()));
+            evidence.push(std::mem::take(&mut *tx.evidence()));
+        };
+        for team in &self.new_teams {
+            store::teams::insert(tx, organization, team).await?;
+            log(t!(subjects.team, name = team.name).into(), Happening::TeamCreated);
+        }
+        for account in &self.new_accounts {
+            store::service_accounts::insert(tx, organization, account).await?;
+            let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
+            log(t!(subjects.service_account, name = account.name).into(), Happening::ServiceAccountCreated { scopes });
+        }
+
+        let rows = Vec::from_iter(
+            self.projects.iter().map(|one| (&one.project, one.access.as_ref().map(|(access, _)| access))),
+        );
+        resources::insert_projects(tx, organization, &rows).await?;
+        for AddedProject { project, aliases, access } in &self.projects {
+            if !aliases.is_empty() {
+                resources::set_aliases(tx, Place::Project(project.id), aliases).await?;
+            }
+            log(EventSubject::for_project(project), Happening::ProjectCreated);
+            if let Some((access, named)) = access {
+                tx.evidence().set_access(project.id.into(), access);
+                let change = AccessBody::default().describe_change_to(named);
+                log(EventSubject::for_project(project), Happening::OrganizationChanged { change });
+            }
+        }
+
+        let environments = Vec::from_iter(self.environments.iter().map(|(environment, _)| environment));
+        resources::insert_environments(tx, organization, &environments, after).await?;
+        for environment in environments {
+            log(EventSubject::for_environment(environment, after), Happening::EnvironmentCreated);
+        }
+
+        for (chunk, evidence) in new_events.chunks(MAX_ROWS_PER_INSERT).zip(evidence.chunks(MAX_ROWS_PER_INSERT)) {
+            events::append_with_evidence(tx, organization, chunk, evidence.to_vec()).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,61 @@
+//! Operations on what counts as production.
+
+use super::{begin_read, policy_guards};
+use crate::store::events::EventSubject;
+use crate::store::{events, facts, resources};
+use crate::{Caller, Error, System};
+use governance::event::Happening;
+use governance::ids::EnvironmentId;
+use governance::policy::production::{PRODUCTION, not_covering_any};
+use governance::wire::environments::EnvironmentDetails;
+use governance::{Permission, Place};
+use std::collections::BTreeSet;
+
+/// Returns the environment names that a policy or a schedule for all production lists.
+#[operation]
+pub async fn names(system: &System, caller: &Caller) -> Result<Vec<String>, Error> {
+    let tx = begin_read(system, caller).await?;
+    Ok(facts::directory(&tx, caller.organization).await?.production_names())
+}
+
+/// Lets environments count as production, with the permissions of changing each. Those that count as something already
+/// stay as they are, so none loses a policy.
+#[operation]
+pub async fn include(system: &System, caller: &Caller, ids: &BTreeSet<EnvironmentId>) -> Result<(), Error> {
+    let tx = system.store.write_as(caller).await?;
+    tx.authorize(caller, Permission::ResourcesManage).await?;
+    let directory = facts::directory(&tx, caller.organization).await?;
+    let mut changed = directory.clone();
+    let mut environments = Vec::new();
+    for id in ids {
+        let environment = directory.environment(*id).ok_or(Error::NotFound(t!(errors.environment)))?;
+        policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
+        if directory.counts_as(*id).is_none() {
+            changed = changed.with_counts_as(*id, Some(PRODUCTION.to_owned()));
+            environments.push(environment);
+        }
+    }
+    // Checks and events read the facts, which are loaded again after each write. So the writes stand together.
+    for environment in &environments {
+        resources::update_environment(&tx, environment, Some(PRODUCTION)).await?;
+    }
+    for environment in environments {
+        tx.evidence().set_attributes(Place::Environment(environment.id), &changed);
+        let about = EventSubject::for_environment(environment, &directory);
+        events::record(&tx, system, caller, about, Happening::EnvironmentChanged).await?;
+    }
+    tx.commit().await
+}
+
+/// Returns the names of the organization's policies for production that miss an environment, although it's production.
+#[operation]
+pub async fn policies_missing(
+    system: &System,
+    caller: &Caller,
+    environment: &EnvironmentDetails,
+) -> Result<Vec<String>, Error> {
+    let tx = begin_read(system, caller).await?;
+    let set = facts::policy_set(&tx, caller.organization).await?;
+    let names = Vec::from_iter(environment.counts_as.iter().chain([&environment.view.name]).map(String::as_str));
+    Ok(not_covering_any(&set, &names).into_iter().map(str::to_owned).collect())
+}

@@ -79,6 +79,7 @@ mod m0060_webhook_targets;
 mod m0061_releases;
 mod m0062_job_starters;
 mod m0063_environment_names;
+mod m0064_bulk_inserts;
 mod postgres_options;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
@@ -153,6 +154,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0061_releases::Migration),
             Box::new(m0062_job_starters::Migration),
             Box::new(m0063_environment_names::Migration),
+            Box::new(m0064_bulk_inserts::Migration),
         ]
     }
 }

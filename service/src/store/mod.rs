@@ -116,7 +116,7 @@ use sea_orm::{DbErr, RuntimeErr, SqlErr};
 use std::borrow::Cow;
 
 /// Databases limit the number of parameters in a statement.
-const MAX_ROWS_PER_STATEMENT: usize = 1000;
+pub(crate) const MAX_ROWS_PER_STATEMENT: usize = 1000;
 
 impl From<DbErr> for Error {
     #[track_caller]

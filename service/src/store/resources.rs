@@ -1,7 +1,7 @@
 //! Stores projects, environments and clusters. Deleted resources keep their rows, because the history refers to them.
 
 use super::entities::{clusters, environments, projects};
-use super::{Tx, executors, json};
+use super::{MAX_ROWS_PER_STATEMENT, Tx, executors, json};
 use crate::Error;
 use governance::grants::ResourceAccess;
 use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
@@ -12,16 +12,13 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set};
 use uuid::Uuid;
 
-/// Stays below each database's limit on parameters.
-pub const MAX_ROWS_PER_INSERT: usize = 500;
-
 /// Fails with [`Error::Conflict`] if a slug is taken. An event must record each access as its evidence.
 pub async fn insert_projects(
     tx: &Tx,
     organization: OrganizationId,
     new: &[(&Project, Option<&ResourceAccess>)],
 ) -> Result<(), Error> {
-    for chunk in new.chunks(MAX_ROWS_PER_INSERT) {
+    for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
         let mut rows = Vec::new();
         for (project, access) in chunk {
             rows.push(projects::ActiveModel {
@@ -254,7 +251,7 @@ pub async fn insert_environments(
     new: &[&Environment],
     directory: &Directory,
 ) -> Result<(), Error> {
-    for chunk in new.chunks(MAX_ROWS_PER_INSERT) {
+    for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
         let rows =
             Vec::from_iter(chunk.iter().map(|one| environment_row(organization, one, directory.counts_as(one.id))));
         environments::Entity::insert_many(rows).exec_without_returning(&**tx).await?;

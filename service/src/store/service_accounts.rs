@@ -1,7 +1,7 @@
 //! Stores service accounts. Each has a row in `members` without a login, and a row in `service_accounts`.
 
 use super::entities::{members, service_accounts, tokens};
-use super::{Tx, json};
+use super::{MAX_ROWS_PER_STATEMENT, Tx, json};
 use crate::Error;
 use governance::ids::{MemberId, OrganizationId, TeamId};
 use governance::names::sort_key;
@@ -9,7 +9,7 @@ use governance::people::ServiceAccount;
 use governance::wire::directory::TokenScope;
 use governance::{Permission, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, JoinType, QueryFilter, QuerySelect, SelectTwo, Set};
+use sea_orm::{ColumnTrait, EntityTrait, JoinType, QueryFilter, QuerySelect, SelectTwo, Set};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
@@ -25,28 +25,44 @@ pub struct ServiceAccountRecord {
 }
 
 pub async fn insert(tx: &Tx, organization: OrganizationId, account: &ServiceAccountRecord) -> Result<(), Error> {
-    let row = members::ActiveModel {
-        id: Set(account.id.0),
-        organization_id: Set(organization.0),
-        login_id: Set(None),
-        name: Set(account.name.clone()),
-        // The email column must be unique, and an id can't collide with a real address.
-        email: Set(account.id.to_string()),
-        active: Set(account.active),
-        joined_at: Set(account.created_at),
-        github_name: Set(None),
-        gitlab_name: Set(None),
-        duplicate_of: Set(None),
-    };
-    row.insert(&**tx).await?;
+    insert_many(tx, organization, std::slice::from_ref(account)).await?;
     tx.evidence().save_member(account.id, &account.name, account.active);
-    let row = service_accounts::ActiveModel {
-        member_id: Set(account.id.0),
-        organization_id: Set(organization.0),
-        team_id: Set(account.team.map(|team| team.0)),
-        scopes: Set(json::serialize(&account.scopes)?),
-    };
-    row.insert(&**tx).await?;
+    Ok(())
+}
+
+/// An event must record each account as its evidence.
+pub(crate) async fn insert_many(
+    tx: &Tx,
+    organization: OrganizationId,
+    new: &[ServiceAccountRecord],
+) -> Result<(), Error> {
+    for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
+        let mut member_rows = Vec::new();
+        let mut account_rows = Vec::new();
+        for account in chunk {
+            member_rows.push(members::ActiveModel {
+                id: Set(account.id.0),
+                organization_id: Set(organization.0),
+                login_id: Set(None),
+                name: Set(account.name.clone()),
+                // The email column must be unique, and an id can't collide with a real address.
+                email: Set(account.id.to_string()),
+                active: Set(account.active),
+                joined_at: Set(account.created_at),
+                github_name: Set(None),
+                gitlab_name: Set(None),
+                duplicate_of: Set(None),
+            });
+            account_rows.push(service_accounts::ActiveModel {
+                member_id: Set(account.id.0),
+                organization_id: Set(organization.0),
+                team_id: Set(account.team.map(|team| team.0)),
+                scopes: Set(json::serialize(&account.scopes)?),
+            });
+        }
+        members::Entity::insert_many(member_rows).exec_without_returning(&**tx).await?;
+        service_accounts::Entity::insert_many(account_rows).exec_without_returning(&**tx).await?;
+    }
     Ok(())
 }
 

@@ -1,8 +1,8 @@
 //! Stores teams and org roles. [`super::members`] stores their assignment to members.
 
-use super::Tx;
 use super::entities::{org_roles, teams};
 use super::json;
+use super::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::Error;
 use governance::ids::{OrgRoleId, OrganizationId, TeamId};
 use governance::people::{OrgRole, Team};
@@ -11,10 +11,21 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 
 /// Fails with [`Error::Conflict`] if the name is taken.
 pub async fn insert(tx: &Tx, organization: OrganizationId, team: &Team) -> Result<(), Error> {
-    let row =
-        teams::ActiveModel { id: Set(team.id.0), organization_id: Set(organization.0), name: Set(team.name.clone()) };
-    row.insert(&**tx).await?;
+    insert_many(tx, organization, std::slice::from_ref(team)).await?;
     tx.evidence().save_team(team.id, &team.name);
+    Ok(())
+}
+
+/// An event must record each team as its evidence.
+pub(crate) async fn insert_many(tx: &Tx, organization: OrganizationId, new: &[Team]) -> Result<(), Error> {
+    let row = |team: &Team| teams::ActiveModel {
+        id: Set(team.id.0),
+        organization_id: Set(organization.0),
+        name: Set(team.name.clone()),
+    };
+    for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
+        teams::Entity::insert_many(chunk.iter().map(row)).exec_without_returning(&**tx).await?;
+    }
     Ok(())
 }
 

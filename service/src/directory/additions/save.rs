@@ -3,8 +3,7 @@
 use super::{AddedProject, Additions};
 use crate::directory::name_reuse;
 use crate::store::events::EventSubject;
-use crate::store::resources::MAX_ROWS_PER_INSERT;
-use crate::store::{self, Tx, events, resources};
+use crate::store::{self, MAX_ROWS_PER_STATEMENT, Tx, events, resources};
 use crate::{Caller, Error, service_accounts};
 use governance::event::Happening;
 use governance::ids::ProjectId;
@@ -73,12 +72,14 @@ impl Additions<'_> {
             new_events.push(about.into_event(caller.actor(), happening, self.system.now()));
             evidence.push(std::mem::take(&mut *tx.evidence()));
         };
+        store::teams::insert_many(tx, organization, &self.new_teams).await?;
         for team in &self.new_teams {
-            store::teams::insert(tx, organization, team).await?;
+            tx.evidence().save_team(team.id, &team.name);
             log(t!(subjects.team, name = team.name).into(), Happening::TeamCreated);
         }
+        store::service_accounts::insert_many(tx, organization, &self.new_accounts).await?;
         for account in &self.new_accounts {
-            store::service_accounts::insert(tx, organization, account).await?;
+            tx.evidence().save_member(account.id, &account.name, account.active);
             let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
             log(t!(subjects.service_account, name = account.name).into(), Happening::ServiceAccountCreated { scopes });
         }
@@ -105,7 +106,8 @@ impl Additions<'_> {
             log(EventSubject::for_environment(environment, after), Happening::EnvironmentCreated);
         }
 
-        for (chunk, evidence) in new_events.chunks(MAX_ROWS_PER_INSERT).zip(evidence.chunks(MAX_ROWS_PER_INSERT)) {
+        for (chunk, evidence) in new_events.chunks(MAX_ROWS_PER_STATEMENT).zip(evidence.chunks(MAX_ROWS_PER_STATEMENT))
+        {
             events::append_with_evidence(tx, organization, chunk, evidence.to_vec()).await?;
         }
         Ok(())

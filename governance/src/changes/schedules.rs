@@ -116,15 +116,13 @@ pub(crate) fn is_same(current: &BoundSchedule, next: &BoundSchedule, directory: 
 pub(super) fn affected_places(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Vec<Place> {
     let directory = &facts.directory;
     let mut places = bound_places_that_change(id, next, facts);
-    // The organization stands for its environments, but a limit also names clusters, which can have their own policies.
+    // The organization stands for its environments. The schedule also covers clusters, which can have their own policies.
     if places.contains(&Place::Organization) {
-        let limits = Vec::from_iter(
-            directory.schedule(id).into_iter().chain(next).flat_map(|bound| bound.environments(directory)),
-        );
-        let clusters = directory.clusters().map(|cluster| Place::Cluster(cluster.id));
-        places.extend(
-            clusters.filter(|place| directory.environment_names(&place.target(directory)).find_in(&limits).is_some()),
-        );
+        let is_covered = |place: &Place| {
+            let mut versions = directory.schedule(id).into_iter().chain(next);
+            versions.any(|bound| bound.mode_at(&[place.target(directory)], directory).is_some())
+        };
+        places.extend(directory.clusters().map(|cluster| Place::Cluster(cluster.id)).filter(is_covered));
     }
     places
 }

@@ -125,7 +125,7 @@ impl PolicyDocument {
         })?;
         let base = PolicyFile::from_facts(facts).digest();
         let mut warnings = set.warnings(facts, now);
-        warnings.extend(self.schedules.iter().flatten().filter_map(|entry| unstated_limit(entry, facts)));
+        warnings.extend(self.schedules.iter().flatten().filter_map(|entry| unstated_limit(entry, &set, facts)));
         Ok(Plan { base, changes: set.planned(facts, now), warnings })
     }
 }
@@ -391,8 +391,13 @@ fn new_entry(change: Verb, name: &str, level: Scope) -> Planned {
 }
 
 /// Warns of a schedule that covers less than its file seems to say.
-fn unstated_limit(entry: &ScheduleEntry, facts: &Facts) -> Option<PolicyWarning> {
-    let limit = facts.directory.schedule_named(&entry.name)?.environments(&facts.directory);
+fn unstated_limit(entry: &ScheduleEntry, set: &ChangeSet, facts: &Facts) -> Option<PolicyWarning> {
+    let current = facts.directory.schedule_named(&entry.name)?;
+    let saved = set.changes.iter().find_map(|change| match change {
+        Change::SaveSchedule { next } if next.id == current.id => Some(next),
+        _ => None,
+    });
+    let limit = saved.unwrap_or(current).environments(&facts.directory);
     (entry.environments.is_none() && !limit.is_empty()).then(|| PolicyWarning {
         code: "keeps-limit".to_owned(),
         policy: entry.name.clone(),

@@ -194,7 +194,11 @@ async fn lifting_a_freeze_of_production_asks_the_policy_of_a_production_cluster(
     create_shop(&acme, None).await;
     acme.create("/clusters", json!({ "slug": "eu-1", "name": "Europe", "environment": "production" })).await;
     let path = format!("/schedules/{}", acme.create("/schedules", freeze()).await);
+    let mut everywhere = merged(freeze(), json!({ "environments": [] }));
+    everywhere["schedule"]["name"] = "Everywhere".into();
+    let unlimited = format!("/schedules/{}", acme.create("/schedules", everywhere).await);
     let guard = merged(one_approval(), json!({ "scope": "cluster", "actions": ["environment.policy_update"] }));
     acme.bind(guard, json!({ "cluster": "eu-1" })).await;
     assert_eq!(acme.rest.call(Method::DELETE, &path, None).await.0, 202);
+    assert_eq!(acme.rest.call(Method::DELETE, &unlimited, None).await.0, 202);
 }

@@ -120,7 +120,7 @@ fn link_card(secret: String, mail: bool) -> AnyView {
     let links = secret.lines().filter_map(|line| line.rsplit_once(' ')).map(|(email, link)| {
         view! {
             <li class="grid gap-2">
-                <div class="actions"><strong>{email.to_owned()}</strong> <CopyButton text=link.to_owned() label=t!(invitations.copy_link).to_owned() /></div>
+                <div class="actions"><strong class="min-w-0 wrap-anywhere">{email.to_owned()}</strong> <CopyButton text=link.to_owned() label=t!(invitations.copy_link).to_owned() /></div>
                 <code class="secret">{link.to_owned()}</code>
             </li>
         }

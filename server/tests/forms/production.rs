@@ -132,7 +132,7 @@ async fn unprotected_promotion_and_a_clusters_weakest_critical_action_are_gaps()
     owner.open("/").await;
     owner.assert_contains("1 production environment can deploy without approval");
     owner.follow("View environments").await;
-    owner.find("tbody").assert_contains("For Promot");
+    owner.find("tbody").assert_contains("For Promotion Execute");
     owner.card("Clusters").assert_contains("Unprotected");
     owner.card("Clusters").assert_contains("For Token Issue");
     owner.follow("prod").await;

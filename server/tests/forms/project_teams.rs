@@ -46,7 +46,7 @@ async fn one_list_and_one_policy_let_each_team_approve_its_own_services_and_late
     owner.select("Team", "Payments");
     owner.press("Filter").await;
     assert_eq!(owner.find("tbody tr").count(), 7);
-    assert_eq!(owner.find("tbody tr").containing("From Payments").count(), 7);
+    assert_eq!(owner.find("tbody tr").containing("Approvers: Payments").count(), 7);
 
     let (_, request) = deploy(&ana, "app-0", "prod-eu").await;
     let eligible = request["policies"][0]["eligible"].as_array().unwrap();

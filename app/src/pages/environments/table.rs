@@ -235,7 +235,7 @@ fn cell(item: &CoverageItem, name: &str, is_in_heading: bool, context: CellConte
     let approvers = match &item.protection.approvers {
         _ if item.protection.approvals == 0 => None,
         Some(approvers) => Some(t!(coverage.approvers, approvers)),
-        None => Some(t!(coverage.any_approver).to_owned()),
+        None => (!item.has_gap()).then(|| t!(coverage.any_approver).to_owned()),
     };
     let notes = [
         item.weaker_action.map(|action| t!(coverage.weakest, action = actions::name(action))),

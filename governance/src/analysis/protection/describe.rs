@@ -50,7 +50,7 @@ impl ProtectionAnalysis<'_> {
             needs_approval: need,
             label,
             approvals,
-            approvers: name_approvers(&self.asking(&Vec::from_iter(profile.enforced())), roster),
+            approvers: name_approvers(&self.asking(&Vec::from_iter(profile.enforced())), approvals, roster),
             requires: requires
                 .map(|approvals| if can_count_own { t!(coverage.own_can_count, approvals) } else { approvals }),
             gap: first.map(|(at, _)| Gap { says, example_at: to_instant(at), self_approver }),
@@ -177,19 +177,26 @@ fn combined_need(policies: &[&Policy], count: usize, roster: &Roster) -> NeededA
     all
 }
 
-fn name_approvers(policies: &[&Policy], roster: &Roster) -> Option<String> {
+/// `count` is the number of people that the policies need together.
+fn name_approvers(policies: &[&Policy], count: usize, roster: &Roster) -> Option<String> {
+    let mut is_open = false;
     let mut names = BTreeSet::new();
     for Policy { template, .. } in policies {
         let needed = template.quorum.needed(roster);
         let required = [needed.required_teams, needed.required_roles, needed.required_people].concat();
         // "1 approval, including 1 from SRE" leaves no place for anyone else.
         if required.len() < needed.count.max(1) {
-            let anyone = (!required.is_empty()).then(|| t!(coverage.any_reviewer).to_owned());
-            names.extend(template.describe_approvers(roster).or(anyone));
+            let named = template.describe_approvers(roster);
+            is_open |= named.is_none() && !required.is_empty();
+            names.extend(named);
         }
         names.extend(required);
     }
-    (!names.is_empty()).then(|| join_with_conjunction(&Vec::from_iter(names), t!(policy.and)))
+    let mut names = Vec::from_iter(names);
+    if is_open && names.len() < count {
+        names.push(t!(coverage.any_reviewer).to_owned());
+    }
+    (!names.is_empty()).then(|| join_with_conjunction(&names, t!(policy.and)))
 }
 
 /// Keeps only what both need, because a request can meet either.

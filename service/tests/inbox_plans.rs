@@ -45,6 +45,10 @@ async fn create_many_requests() -> (World, (SampleOrganization, Policy)) {
     .await;
     let tx = world.system.store.write().await.unwrap();
     if tx.get_database_backend() == DatabaseBackend::Postgres {
+        // PostgreSQL scans an empty table, whatever its indexes are.
+        let reruns = "INSERT INTO co_requesters (request_id, organization_id, member_id) \
+            SELECT id, organization_id, requester_id FROM requests WHERE number % 5 = 0";
+        tx.execute_unprepared(reruns).await.unwrap();
         tx.execute_unprepared("ANALYZE").await.unwrap();
     }
     tx.commit().await.unwrap();

@@ -8,7 +8,7 @@ HTTP_TESTS_ON_POSTGRES=(
   released copy upgrades operation outages outbox executors mails webhooks_http live sessions double_submit
   rest::{idempotency,lists,long_poll,payloads,scim,statements,strictness}
   # These send statements that no test of `service` does. RUST_LOG=sql=trace shows a server's statements.
-  base_path demo pipelines private_requests rest::{audit,break_glass,coverage,protection,targets}
+  base_path demo pipelines private_requests rest::{audit,break_glass,coverage,protection,targets} forms::{production,project_teams}
 )
 
 # build_tests: builds all test programs and the server in one cargo run, once.

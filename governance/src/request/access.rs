@@ -145,6 +145,12 @@ impl Request {
         self.admission.is_some() && Definition::for_built_in(self.action).is_some_and(|own| *own != *self.definition)
     }
 
+    /// Whether someone other than its requester has ended this access. [`State::Failed`] is released, so only the
+    /// stored text tells that from a failed command.
+    pub(crate) fn is_stopped_access(&self) -> bool {
+        self.is_access() && matches!(&self.state, State::Failed { detail, .. } if detail == t!(access.stopped))
+    }
+
     /// Returns the target's name for the audit log. That of access also says what it allows.
     pub(crate) fn logged_target(&self) -> String {
         match self.is_access() {

@@ -222,5 +222,7 @@ async fn a_member_requests_access_and_an_approver_watches_and_ends_it() {
     ana.save_for_axe();
     ana.press("End access").await;
     ana.assert_notice("Access ended.");
+    ana.main().assert_shows("Ended");
+    ana.main().assert_lacks("Failed");
     assert_eq!(cluster.scale(OWNER_EMAIL).await["allowed"], false);
 }

@@ -3,6 +3,7 @@
 use super::helm::{create, deployment, password, write};
 use super::{CLUSTER_ACTIONS, GateFixture, captures, edited, open_gate, sent_by};
 use crate::support::{error_text, field_error};
+use governance::StateName;
 use governance::ids::RequestId;
 use governance::request::{ACCESS_MEDIA_TYPE, Verdict};
 use governance::wire::requests::{ClaimBody, RequestView};
@@ -115,6 +116,26 @@ async fn freeze_new_policy_and_approver_each_stop_access() {
     let log = log.iter().find(|line| line.starts_with("Ana requested approval")).unwrap();
     assert!(log.contains("api / production on eu-1 (access for 30 minutes: cluster.scale, manifest.apply)"), "{log}");
     assert!(requests::end_access(system, &cast.bo, id).await.is_err());
+}
+
+#[tokio::test]
+async fn stopped_access_is_told_from_access_whose_command_failed() {
+    let gate = production_gate().await;
+    let (system, cast) = (gate.system(), &gate.cast);
+    let show = async |id| requests::show_with_context(system, &cast.bo, id).await.unwrap();
+
+    let stopped = gate.start_access(&["cluster.scale"]).await;
+    requests::end_access(system, &cast.bo, stopped).await.unwrap();
+
+    let request = gate.request_access(production(), &["cluster.scale"], 30).await.unwrap();
+    gate.decide(&cast.bo, request.id, Verdict::Approve).await.unwrap();
+    let claim = requests::claim(system, &cast.ana, request.id, ClaimBody::new(request.payload.digest), None).await;
+    let failure = json!({ "claimId": claim.unwrap().claim_id, "status": "failed", "detail": "Exit status 1" });
+    requests::report(system, &cast.ana, request.id, serde_json::from_value(failure).unwrap()).await.unwrap();
+
+    let (stopped, failed) = (show(stopped).await, show(request.id).await);
+    assert_eq!((stopped.state, stopped.context.access_stopped), (StateName::Failed, true));
+    assert_eq!((failed.state, failed.context.access_stopped), (StateName::Failed, false));
 }
 
 #[tokio::test]

@@ -89,12 +89,12 @@ pub fn StateBadge(
     /// Omits the border, for use in lists.
     #[prop(optional)]
     plain: bool,
-    /// Marks a request for access. That's `failed` if an approver ends it, although nothing went wrong.
+    /// Marks access that an approver has ended. Its state is `failed`, although nothing went wrong.
     #[prop(optional)]
-    access: bool,
+    stopped: bool,
 ) -> impl IntoView {
     let (tone, icon, text) = match state {
-        StateName::Failed if access => (Tone::Neutral, Glyph::Ban, t!(request.state_ended)),
+        StateName::Failed if stopped => (Tone::Neutral, Glyph::Ban, t!(request.state_ended)),
         _ => state_appearance(state),
     };
     view! { <Badge tone icon large plain>{text}</Badge> }

@@ -212,13 +212,13 @@ fn eligibility_badge(request: &RequestWithContext, me: MemberId) -> AnyView {
 }
 
 /// Shows a decided request's state and the time at which it entered that state.
-fn decided_status(request: &RequestView, moment: Moment) -> AnyView {
+fn decided_status(request: &RequestWithContext, moment: Moment) -> AnyView {
     if request.blocked_by.iter().any(Violation::is_restored) {
         return view! { <Badge plain=true tone=Tone::Warn icon=Glyph::Lock>{t!(restore.held_badge)}</Badge> }
             .into_any();
     }
     view! {
-        <StateBadge state=request.state plain=true access=super::access::is_access(request) />
+        <StateBadge state=request.state plain=true stopped=request.context.access_stopped />
         <span>{moment.ago(request.since)}</span>
     }
     .into_any()

@@ -121,7 +121,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let title = requested_session_title(&request, requested_payload.as_ref()).unwrap_or_else(|| headline(&request));
     let badges = view! {
         <span class="text-xl text-muted">{format!("#{}", request.number)}</span>
-        {(!pending).then(|| view! { <StateBadge state=request.state large=true access=is_access(&request) /> })}
+        {(!pending).then(|| view! { <StateBadge state=request.state large=true stopped=context.access_stopped /> })}
         {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=request.risk large=true /> })}
         {request.bypass.is_some().then(|| view! { <BypassBadge large=true /> })}
         {basis_badge(context.approval_basis, true)}

@@ -62,6 +62,9 @@ pub struct RequestContext {
     /// Whether a policy applies only because a danger can't be ruled out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unclear: bool,
+    /// Whether the request is for access, and is `failed` only because an approver or a manager ended it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub access_stopped: bool,
     /// Present with `payload.doubt`: the dangers that were found or can't be ruled out. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<Vec<crate::danger::Danger>>))]
@@ -114,6 +117,7 @@ impl RequestContext {
         Self {
             overtaken_by: overtaken_by.map(|(id, number)| RequestRef { id, number }),
             unclear: request.enforced().any(is_by_doubt),
+            access_stopped: request.is_stopped_access(),
             ..Self::default()
         }
     }

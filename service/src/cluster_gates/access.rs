@@ -1,5 +1,6 @@
 //! Approved access. Its claim starts a permit that lists no change, and passes any of the named actions.
 
+use super::denials::Hint;
 use super::enforce::Enforcement;
 use super::manifests;
 use super::review::ask_policies;
@@ -115,5 +116,5 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
             t!(cluster_gate.access_full, number, max = MAX_RECORDS)
         });
     }
-    Ok(RunVerdict::Denied { hint })
+    Ok(RunVerdict::Denied { hint: hint.map(Hint::Reason) })
 }

@@ -13,6 +13,23 @@ use governance::visible::one_line;
 use governance::wire::requests::request_url;
 use governance::{Facts, Request, Violation};
 
+/// Says why an approved request doesn't cover a change.
+pub(super) enum Hint {
+    /// Running the command again helps, once the change is approved.
+    Reason(String),
+    /// Also says what to do instead of running the command again. If it ends with a command, it ends its line.
+    Advice(String),
+    /// Like `Advice`, for a cause that is only possible. With any other, running the command again helps.
+    PossibleCause(String),
+}
+
+impl Hint {
+    pub fn text(&self) -> &str {
+        let (Self::Reason(text) | Self::Advice(text) | Self::PossibleCause(text)) = self;
+        text
+    }
+}
+
 fn link(system: &System, id: RequestId) -> String {
     request_url(system.base_url(), id)
 }
@@ -50,6 +67,21 @@ pub(super) fn draft(decision: &GateDecision, facts: &Facts, is_blocked: bool) ->
     } else {
         t!(cluster_gate.needs_approval, needs)
     }
+}
+
+/// Says what a change needs that has just joined a draft, after the hint.
+pub(super) fn new_draft(hint: &Hint, decision: &GateDecision, facts: &Facts) -> String {
+    let needs = needs(decision, facts);
+    let ending = match (hint, needs_reason(decision)) {
+        (Hint::Reason(_), _) => draft(decision, facts, false),
+        (Hint::Advice(_), true) => t!(cluster_gate.alone_needs_reason, needs),
+        (Hint::Advice(_), false) => t!(cluster_gate.alone_needs_approval, needs),
+        (Hint::PossibleCause(_), true) => t!(cluster_gate.otherwise_needs_reason, needs),
+        (Hint::PossibleCause(_), false) => t!(cluster_gate.otherwise_needs_approval, needs),
+    };
+    let hint = hint.text();
+    let separator = if hint.is_empty() || hint.ends_with('\n') { "" } else { " " };
+    format!("{hint}{separator}{ending}")
 }
 
 pub(super) fn pending(system: &System, request: &Request, facts: &Facts) -> Answer {

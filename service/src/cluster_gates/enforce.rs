@@ -1,10 +1,11 @@
 //! Lets a protected change pass if an approval or break-glass covers it, and otherwise adds it to a draft. All of it is
 //! one transaction under the organization's lock, so two calls can't use one approval.
 
+use super::denials::{self, Hint};
 use super::manifests::{self, ListedRelease};
 use super::review::{allow, ask_policies};
 use super::runs::{self, RunVerdict};
-use super::{GateCaller, access, denials, draft, permit, syncs, way_back};
+use super::{GateCaller, access, draft, permit, syncs, way_back};
 use crate::memory::Reservation;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{Permit, Stage};
@@ -127,7 +128,7 @@ impl Enforcement<'_> {
         };
 
         let hint = manifests::release_hint(self, releases).await?.or(run_hint).or(access_hint);
-        if let Some(denial) = self.refuse_request(hint.as_deref()) {
+        if let Some(denial) = self.refuse_request(hint.as_ref().map(Hint::text)) {
             // A release that needs no approval only goes without its permit.
             return Ok(if self.decision.gate == Gate::Allowed { allow() } else { denial });
         }
@@ -247,7 +248,7 @@ impl Enforcement<'_> {
         &self,
         requested: Vec<LoadedRequest>,
         releases: &[ListedRelease],
-        mut hint: Option<String>,
+        mut hint: Option<Hint>,
     ) -> Result<Answer, Error> {
         let in_state = |state| requested.iter().find(|loaded| loaded.request.state_at(self.now) == state);
         if let Some(LoadedRequest { request, .. }) = in_state(StateName::Pending) {
@@ -284,7 +285,7 @@ impl Enforcement<'_> {
                     return Ok(denials::pending(self.system, &refused.request, self.facts));
                 }
                 let violations = denials::join_violations(&violations);
-                hint = Some(t!(cluster_gate.cannot_claim, number = approved.request.number, violations));
+                hint = Some(Hint::Reason(t!(cluster_gate.cannot_claim, number = approved.request.number, violations)));
             }
         }
         if let Some(message) = draft::refuse_addition(self, gathering.as_ref()).await? {
@@ -295,14 +296,11 @@ impl Enforcement<'_> {
         }
         // A command's first denial is enough for this one.
         if hint.is_none() && gathering.is_none() {
-            hint = access::idle_hint(self).await?;
+            hint = access::idle_hint(self).await?.map(Hint::Reason);
         }
-        let hint = hint.unwrap_or_else(|| syncs::refresh_hint(&self.asked.change).to_owned());
+        let hint = hint.unwrap_or_else(|| Hint::Reason(syncs::refresh_hint(&self.asked.change).to_owned()));
         syncs::discard_drafts(self, &waiting_syncs).await?;
         let (permit, _) = draft::add(self, gathering.unwrap_or_else(|| self.blank.clone())).await?;
-        // A hint that ends with a command also ends its line.
-        let separator = if hint.ends_with('\n') { "" } else { " " };
-        let message = format!("{hint}{separator}{}", denials::draft(&self.decision, self.facts, false));
-        Ok(denials::with_link(self.system, permit.id, message.trim_start()))
+        Ok(denials::with_link(self.system, permit.id, &denials::new_draft(&hint, &self.decision, self.facts)))
     }
 }

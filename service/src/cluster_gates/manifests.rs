@@ -3,9 +3,10 @@
 //! A manifest covers a change only if its request has every policy that the change would need. Otherwise an
 //! unprotected action would open the door.
 
+use super::denials::{self, Hint};
 use super::enforce::Enforcement;
 use super::review::ask_policies;
-use super::{access, denials, draft, way_back};
+use super::{access, draft, way_back};
 use crate::blocking::blocking;
 use crate::memory::MAX_UNCOUNTED_BYTES;
 use crate::store::cluster_gates::changes::{self, ListedChange};
@@ -112,30 +113,31 @@ pub(super) async fn start_tool(
 }
 
 /// Says why a release that Helm is deploying doesn't cover the change, and what helps.
-pub(super) async fn release_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<Option<String>, Error> {
+pub(super) async fn release_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<Option<Hint>, Error> {
     let change = &step.asked.change;
     let object = one_line(&format!("{} {}", change.kind, change.object.name), 200);
     for ListedRelease { permit, release, .. } in releases.iter().filter(|found| found.is_running) {
         if release.deletes_unseen(change) {
-            return Ok(Some(t!(cluster_gate.release_deletes_unseen, object)));
+            return Ok(Some(Hint::Advice(t!(cluster_gate.release_deletes_unseen, object))));
         }
         let Some(path) = release.difference(change, &step.gate.settings.free_paths) else { continue };
-        if path.ends_with(".image") {
-            return Ok(Some(t!(cluster_gate.release_image_differs, object, path = one_line(&path, 200))));
+        let (is_image, path) = (path.ends_with(".image"), one_line(&path, 200));
+        if is_image {
+            return Ok(Some(Hint::Advice(t!(cluster_gate.release_image_differs, object, path))));
         }
         let request = requests::read(step.tx, Reader::system(permit.organization), permit.id, step.now).await?;
         let actions = [terms(release, &request).actions, step.asked.proposal.actions.clone()].concat();
         let command = access::command_for(step, release, &actions);
-        return Ok(Some(t!(cluster_gate.release_differs, object, path = one_line(&path, 200), command)));
+        return Ok(Some(Hint::Advice(t!(cluster_gate.release_differs, object, path, command))));
     }
     Ok(None)
 }
 
 /// Says what helps if a chart renders something else at each try.
-pub(super) fn with_access_command(step: &Enforcement<'_>, hint: String) -> String {
-    let Some(release) = step.asked.change.release() else { return hint };
+pub(super) fn with_access_command(step: &Enforcement<'_>, hint: String) -> Hint {
+    let Some(release) = step.asked.change.release() else { return Hint::Reason(hint) };
     let command = access::command_for(step, release, &step.asked.proposal.actions);
-    t!(cluster_gate.release_is_generated, hint, command)
+    Hint::PossibleCause(t!(cluster_gate.release_is_generated, hint, command))
 }
 
 /// Returns the actions and dangers for which the release was approved.
@@ -144,7 +146,7 @@ pub(super) fn terms(release: &Release, request: &Request) -> Terms {
 }
 
 /// Says where the change differs from an approved request of its user for the same release or object.
-pub(super) async fn approval_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<Option<String>, Error> {
+pub(super) async fn approval_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<Option<Hint>, Error> {
     for (id, number) in permits::find_approved(step.tx, &step.blank, MAX_APPROVED).await? {
         let difference = if let Some(tried) = step.asked.change.release() {
             let mut approved = releases.iter().filter(|found| found.permit.id == id);
@@ -164,7 +166,7 @@ pub(super) async fn approval_hint(step: &Enforcement<'_>, releases: &[ListedRele
         if let Some(difference) = difference {
             let can_be_generated = difference.path.is_some();
             let hint = denials::differs(number, difference);
-            return Ok(Some(if can_be_generated { with_access_command(step, hint) } else { hint }));
+            return Ok(Some(if can_be_generated { with_access_command(step, hint) } else { Hint::Reason(hint) }));
         }
     }
     Ok(None)
@@ -198,12 +200,14 @@ pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[Listed
         let paths =
             one_line(&Vec::from_iter(BTreeSet::from_iter(tolerated.iter().map(String::as_str))).join(", "), 1000);
         let is_listed = !paths.is_empty() || (permit.is_access() && !release.retires_record(change));
-        let mut passed = step.asked.passed();
-        if !paths.is_empty() {
-            passed.text = t!(cluster_gate.passed_with_additions, change = passed.text, paths);
-        }
-        if is_listed && !records::append(step.tx, permit.id, passed, step.now).await? {
-            continue;
+        if is_listed {
+            let mut passed = step.asked.passed();
+            if !paths.is_empty() {
+                passed.text = t!(cluster_gate.passed_with_additions, change = passed.text, paths);
+            }
+            if !records::append(step.tx, permit.id, passed, step.now).await? {
+                continue;
+            }
         }
         return Ok(true);
     }

@@ -1,5 +1,6 @@
 //! Lets a change pass under a request that its member is running with `countersign run`, if the payload has its objects.
 
+use super::denials::Hint;
 use super::enforce::Enforcement;
 use super::manifests::{self, missing_policy, use_object};
 use super::review::ask_policies;
@@ -25,7 +26,7 @@ pub(super) enum RunVerdict {
     Passes,
     /// `hint` says why one that came close doesn't cover the change.
     Denied {
-        hint: Option<String>,
+        hint: Option<Hint>,
     },
 }
 
@@ -33,7 +34,7 @@ impl RunVerdict {
     const UNRELATED: Self = Self::Denied { hint: None };
 
     const fn denied(hint: String) -> Self {
-        Self::Denied { hint: Some(hint) }
+        Self::Denied { hint: Some(Hint::Reason(hint)) }
     }
 }
 
@@ -107,7 +108,7 @@ impl Run<'_> {
                     Some(path) => t!(cluster_gate.run_release_differs, object, number, path),
                     None => t!(cluster_gate.run_lacks_object, object, number),
                 };
-                return Ok(RunVerdict::denied(manifests::with_access_command(step, hint)));
+                return Ok(RunVerdict::Denied { hint: Some(manifests::with_access_command(step, hint)) });
             }
         };
         // The caller chooses `before`, so the dangers are those that the gate has found itself.

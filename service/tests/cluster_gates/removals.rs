@@ -4,6 +4,7 @@ use super::helm::{create, deployment, object, password, release, write};
 use super::{CLUSTER_ACTIONS, GateFixture, open_gate, protected_gate};
 use governance::Action;
 use governance::danger::Danger;
+use governance::request::Verdict;
 use governance::resources::{GATE_TOLERANCES, RELEASE_TOLERANCES};
 use serde_json::{Value, json};
 use service::{cluster_gates, requests};
@@ -51,7 +52,9 @@ async fn first_enforced_upgrade_shows_what_it_deletes_of_a_release_from_test_mod
     assert_eq!(summary.headline, "Destroys 1");
     assert!(summary.lines[0].text.contains("PersistentVolumeClaim data"), "{summary:?}");
     let orphan = object("ConfigMap", "orphan", json!({}));
-    gate.send(&delete(&orphan)).await.expect_denied("didn't show that it deletes ConfigMap orphan");
+    let denial = gate.send(&delete(&orphan)).await;
+    denial.expect_denied("didn't show that it deletes ConfigMap orphan").expect_denied("delete it with kubectl");
+    assert!(!denial.text.contains("it again"), "{denial:?}");
     gate.send(&delete(&claim())).await.expect_allowed();
 }
 
@@ -61,7 +64,9 @@ async fn deletion_from_an_unknown_release_needs_its_own_approval() {
     let request = gate.start(&release(7, &[deployment("2", 1)])).await;
     assert!(request.payload.summary.unwrap().notes[0].contains("needs its own approval"));
     gate.send(&write(&deployment("1", 1), &deployment("2", 1))).await.expect_allowed();
-    let deletion = gate.get_approved(&delete(&claim())).await;
+    let id = gate.send(&delete(&claim())).await.expect_denied("On its own, this change needs 1 approval:").link();
+    gate.wait(3).await;
+    let deletion = gate.decide(&gate.cast.bo, id, Verdict::Approve).await.unwrap();
     assert_eq!(deletion.action, Action::ResourceDelete);
     assert!(deletion.payload.dangers.contains(Danger::Destroy));
     gate.send(&delete(&claim())).await.expect_allowed();
@@ -152,14 +157,19 @@ async fn denial_that_repeating_cannot_help_names_the_way_on() {
     let generated =
         |value: &str| release(1, &[object("ConfigMap", "shop", json!({ "data": { "id": value } }))]).start();
     gate.get_approved(&generated("a")).await;
-    gate.send(&generated("b")).await.expect_denied(&format!("{COMMAND} --cluster eu-1 -- helm …\nThis change needs"));
+    let changed = gate.send(&generated("b")).await;
+    changed.expect_denied(&format!("{COMMAND} --cluster eu-1 -- helm …\nOtherwise, this change needs"));
     gate.wait(3).await;
 
     gate.change(json!({ "namespaces": { "default": "api/production" } })).await.unwrap();
     gate.start(&release(2, &[deployment("1", 1)])).await;
     let mut injected = deployment("1", 1);
     injected["spec"]["template"]["spec"]["hostPID"] = true.into();
-    gate.send(&create(&injected)).await.expect_denied(&format!("{COMMAND} --environment api/production -- helm …\n"));
+    let injected = gate.send(&create(&injected)).await;
+    injected.expect_denied(&format!("{COMMAND} --environment api/production -- helm …\n"));
     let mirrored = gate.send(&create(&deployment("mirror.example.com/1", 1))).await;
     assert!(!mirrored.expect_denied("name the mirror in the chart's values").text.contains("--access"));
+    for denial in [injected, mirrored] {
+        assert!(!denial.text.contains("it again"), "{denial:?}");
+    }
 }

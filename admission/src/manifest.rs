@@ -122,11 +122,13 @@ impl Manifest {
 
     /// Pairs the objects of this manifest with their versions in `newer`, in its order. Dropped objects come last.
     pub(crate) fn pair_with<'a>(&'a self, newer: &'a Self) -> Vec<(Option<&'a Value>, Option<&'a Value>)> {
-        let identity = |object: &'a Value| {
-            (text(object, &["kind"]), text(object, &["metadata", "namespace"]), text(object, &["metadata", "name"]))
-        };
         let mut old: BTreeMap<_, &Value> = self.0.iter().map(|object| (identity(object), object)).collect();
         let kept: Vec<_> = newer.0.iter().map(|new| (old.remove(&identity(new)), Some(new))).collect();
         kept.into_iter().chain(old.into_values().map(|dropped| (Some(dropped), None))).collect()
     }
+}
+
+/// Returns an object's kind, namespace and name, as its manifest states them.
+pub(crate) fn identity(object: &Value) -> (&str, &str, &str) {
+    (text(object, &["kind"]), text(object, &["metadata", "namespace"]), text(object, &["metadata", "name"]))
 }

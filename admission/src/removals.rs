@@ -55,9 +55,13 @@ impl Release {
         Some(object)
     }
 
+    /// Returns the objects that approvers saw removed.
+    pub(crate) const fn deleted(&self) -> &Manifest {
+        if self.is_uninstall { &self.objects } else { &self.dropped }
+    }
+
     /// Whether the release deletes a CRD, and with it the custom resources in every namespace.
     pub(crate) fn deletes_definition(&self) -> bool {
-        let deleted = if self.is_uninstall { &self.objects } else { &self.dropped };
-        deleted.objects().iter().any(|object| object["kind"] == DEFINITION_KIND)
+        self.deleted().objects().iter().any(|object| object["kind"] == DEFINITION_KIND)
     }
 }

@@ -43,8 +43,9 @@ impl Release {
         let run = |wanted: &Value| Comparison::new(change, free_paths).tolerating().run(wanted);
         let compare = |(position, wanted): (usize, &Value)| {
             // The number stays if another manager, such as an autoscaler, has set it.
-            let with_default = self.with_default_replicas(position).filter(|_| std::ptr::eq(manifest, &self.objects));
-            run(wanted).or_else(|path| with_default.as_ref().map_or(Err(path), run))
+            let with_default =
+                || self.with_default_replicas(position).filter(|_| std::ptr::eq(manifest, &self.objects));
+            run(wanted).or_else(|path| with_default().as_ref().map_or(Err(path), run))
         };
         listed.map(compare).reduce(Result::or)
     }
@@ -105,8 +106,7 @@ impl Release {
             let mut usable = manifests.into_iter().filter(|(is_usable, _)| *is_usable);
             return usable.find_map(|(_, manifest)| self.compare(manifest, change, free_paths)?.ok());
         }
-        let deleted = if self.is_uninstall { &self.objects } else { &self.dropped };
-        let is_removed = self.can_delete(change) && deleted.lists(change, &self.namespace);
+        let is_removed = self.can_delete(change) && self.deleted().lists(change, &self.namespace);
         (self.is_stored_hook(change) || is_removed).then(Vec::new)
     }
 

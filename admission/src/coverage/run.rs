@@ -1,7 +1,7 @@
 //! The Helm releases that the payload of a pipeline covers.
 
 use crate::json::{differing_paths, text};
-use crate::manifest::{Difference, Manifest, label};
+use crate::manifest::{Difference, Manifest, identity, label};
 use crate::release::{Release, Terms};
 use governance::Action;
 use serde_json::Value;
@@ -73,9 +73,4 @@ impl Release {
         let is_named = |object| self.namespace_of(object) != self.namespace || !identity(object).1.is_empty();
         self.namespace == "default" || self.all_objects().all(is_named)
     }
-}
-
-fn identity(object: &Value) -> (String, String, String) {
-    let field = |path: &[&str]| text(object, path).to_owned();
-    (field(&["kind"]), field(&["metadata", "namespace"]), field(&["metadata", "name"]))
 }

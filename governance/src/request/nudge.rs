@@ -46,8 +46,12 @@ impl Request {
             };
             return Err(Refusal::NobodyToNudge(message));
         }
-        recipients.sort_by_cached_key(|id| (sort_key(roster.member_name(*id)), *id));
-        Ok(recipients)
+        // Each view of a pending request asks, and most requests wait for the same people.
+        Ok(roster.caches().recent.get_or_compute(recipients, |recipients| {
+            let mut sorted = recipients.clone();
+            sorted.sort_by_cached_key(|id| (sort_key(roster.member_name(*id)), *id));
+            sorted
+        }))
     }
 
     /// Checks that the request is stale and that the last nudge was long enough ago.

@@ -12,7 +12,7 @@ use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::letters::capital;
 use crate::people::{Roster, summarize_names};
-use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility};
+use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility, eligible};
 use crate::policy::{Approval, Policy, PolicyMatch, Scope};
 use crate::refusal::Violation;
 use crate::request::{BulkReviewKey, Request, Review, State, StateName, Verdict};
@@ -22,6 +22,7 @@ use crate::wire::Ref;
 use crate::wire::break_glass::BypassView;
 use crate::wire::delegations::Absence;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 impl RequestView {
     /// Builds the view that `viewer` sees at `now`. `base_url` has no trailing slash.
@@ -36,7 +37,7 @@ impl RequestView {
         let pool = request.approver_pool(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
-            progress.eligible = outstanding_approvers(policy, request, &pool).collect();
+            progress.eligible = list_outstanding_approvers(policy, request, &pool);
             progress.away = Absence::for_policy(policy, pool.requesters(), &request.reviews, pool.roster());
         })
     }
@@ -334,16 +335,36 @@ pub(super) fn outstanding_approvers<'a>(
         .map(|(member, _)| Ref::new(member.id.0, &member.name))
 }
 
+/// Lists [`outstanding_approvers`]. Every answer about a request names them, so the roster caches who is eligible.
+#[expect(clippy::disallowed_methods, reason = "the roster is a pool's")]
+fn list_outstanding_approvers(policy: &Policy, request: &Request, pool: &ApproverPool) -> Vec<Ref> {
+    let roster = pool.roster();
+    if policy.template.quorum.asks_for_nothing() {
+        return Vec::new();
+    }
+    let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
+    let all: Arc<[Ref]> = roster.caches().recent.get_or_compute(question, |_| {
+        eligible(policy, None, roster).map(|(member, _)| Ref::new(member.id.0, &member.name)).collect()
+    });
+    let left_out = reviewers_and_barred(policy, request, pool);
+    all.iter().filter(|member| !left_out.contains(&MemberId(member.id))).cloned().collect()
+}
+
 /// Counts [`outstanding_approvers`] without iterating over them.
 pub(super) fn count_outstanding_approvers(policy: &Policy, request: &Request, pool: &ApproverPool) -> usize {
     let roster = pool.roster();
     if policy.template.quorum.asks_for_nothing() {
         return 0;
     }
-    let barred = roster.counted_requesters(pool.requesters()).iter().filter(|_| !policy.template.requester_can_approve);
-    let left_out: BTreeSet<MemberId> = reviewers(policy, request).chain(barred).collect();
     let is_counted = |id: &&MemberId| eligibility(policy, **id, None, roster).is_eligible();
-    count_eligible(policy, roster) - left_out.iter().filter(is_counted).count()
+    count_eligible(policy, roster) - reviewers_and_barred(policy, request, pool).iter().filter(is_counted).count()
+}
+
+/// Returns the members who aren't outstanding on this request, even if they are eligible for others.
+fn reviewers_and_barred(policy: &Policy, request: &Request, pool: &ApproverPool) -> BTreeSet<MemberId> {
+    let requesters = pool.roster().counted_requesters(pool.requesters());
+    let barred = requesters.iter().filter(|_| !policy.template.requester_can_approve);
+    reviewers(policy, request).chain(barred).collect()
 }
 
 /// Returns the members who reviewed, in person or through a delegate that the policy accepts. Can contain duplicates.

@@ -39,9 +39,9 @@ async fn signed_in_user_gets_503_while_the_database_is_unavailable() {
     browser.get("/readyz").await.assert_text("the database does not answer\n");
 }
 
-/// Makes the database read-only. SQLite's `query_only` applies per connection, so it's set on every pooled one.
+/// Makes the database read-only. SQLite's `query_only` applies per connection, so it's set on every one.
 async fn make_read_only(site: &Site) {
-    let mut all = Vec::new();
+    let mut all = vec![site.system.store.write().await.unwrap()];
     for _ in 0..16 {
         all.push(site.system.store.read().await.unwrap());
     }

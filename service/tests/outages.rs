@@ -21,7 +21,7 @@ async fn add_team(world: &World, cast: &SampleOrganization, name: &str) -> Resul
     directory::teams::create(&world.system, &cast.di, body, None).await.map(drop)
 }
 
-/// Limits the SQLite database to `pages` pages. The limit is per connection, so this sets it on the whole pool.
+/// Limits the SQLite database to `pages` pages. The limit is per connection, so this sets it on all of them.
 async fn set_page_limit(store: &Store, pages: u32) {
     let mut all = Vec::new();
     for _ in 0..16 {
@@ -30,6 +30,7 @@ async fn set_page_limit(store: &Store, pages: u32) {
     for connection in &all {
         connection.execute_unprepared(&format!("PRAGMA max_page_count = {pages}")).await.unwrap();
     }
+    store.write().await.unwrap().execute_unprepared(&format!("PRAGMA max_page_count = {pages}")).await.unwrap();
 }
 
 const UNLIMITED_PAGES: u32 = 1 << 30;

@@ -1,7 +1,9 @@
 //! Limits on the number of SQL statements per call, a cost that doesn't depend on the machine.
 
+use serde_json::{Value, json};
+
 use crate::rest::api::{TestAuth, api, id};
-use crate::rest::examples::simple_policy;
+use crate::rest::examples::{deployment, simple_policy};
 
 #[tokio::test]
 async fn common_reads_run_few_sql_statements() {
@@ -48,5 +50,44 @@ async fn inbox_runs_few_sql_statements_right_after_a_change() {
         api.server.get("/approvals").add_header("cookie", cookie).await.assert_text_contains("Fix checkout");
         let inbox = store.statement_count() - before;
         assert!((1..=15).contains(&inbox), "the inbox of {name} takes {inbox} statements");
+    }
+}
+
+#[tokio::test]
+async fn each_write_of_a_request_and_its_page_run_few_sql_statements() {
+    /// The most statements of each call. A debug build adds one whenever a write uses its cached facts, to check them.
+    const LIMITS: [(&str, u64); 6] =
+        [("open", 21), ("page", 30), ("first review", 15), ("last review", 22), ("claim", 16), ("result", 17)];
+    let api = api().await;
+    let (di, ana, bo) = (api.person("di").await, api.person("ana").await, api.person("bo").await);
+    let mut policy = simple_policy("Two");
+    policy["quorum"]["minApprovals"] = 2.into();
+    api.bind_policy(&di, policy).await;
+    let (pipeline, store) = (api.pipeline().await, &api.world.system.store);
+    let TestAuth::Person(cookie) = &ana else { panic!("Ana is a person") };
+    let post = async |auth: &TestAuth, path: &str, body: Value, status: u16| {
+        let before = store.statement_count();
+        let answer = api.post(auth, path, body).await.expect(status);
+        (answer, store.statement_count() - before)
+    };
+    let run_request = async || {
+        let (request, open) = post(&pipeline, "/requests", deployment(), 201).await;
+        let path = |step: &str| format!("/requests/{}/{step}", id(&request));
+        let before = store.statement_count();
+        api.server.get(&format!("/approvals/{}", id(&request))).add_header("cookie", cookie).await.assert_status_ok();
+        let page = store.statement_count() - before;
+        let (_, first) = post(&ana, &path("reviews"), json!({ "verdict": "approve" }), 201).await;
+        let (_, last) = post(&bo, &path("reviews"), json!({ "verdict": "approve" }), 201).await;
+        let digest = json!({ "payloadDigest": request["payload"]["digest"] });
+        let (claimed, claim) = post(&pipeline, &path("claim"), digest, 200).await;
+        let success = json!({ "claimId": claimed["claimId"], "status": "succeeded" });
+        let (_, result) = post(&pipeline, &path("result"), success, 200).await;
+        [open, page, first, last, claim, result]
+    };
+    // The first request warms the caches, and is the last deployment of the second.
+    run_request().await;
+    let counts = run_request().await;
+    for ((call, limit), count) in LIMITS.into_iter().zip(counts) {
+        assert!((1..=limit).contains(&count), "{call} takes {count} statements. All: {counts:?}");
     }
 }

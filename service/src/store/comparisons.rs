@@ -104,8 +104,7 @@ pub(crate) async fn save(
     comparison: Option<&Comparison>,
 ) -> Result<(), Error> {
     let comparison = comparison.map(json::serialize).transpose()?;
-    update(Some(base), None, comparison).filter(C::RequestId.eq(id.0)).exec(&**tx).await?;
-    Ok(())
+    Ok(tx.write_later(update(Some(base), None, comparison).filter(C::RequestId.eq(id.0))).await?)
 }
 
 /// Removes the comparisons of these requests, and all that have one of them as their base. Returns whose they were.

@@ -4,11 +4,13 @@ use super::cache::Caches;
 use super::cancellation::run_to_completion;
 use super::group_commit::{EarlierWrites, GroupCommit};
 use super::postgres::{PostgresPool, TimeLimits};
+use super::sqlite_batch::{self, BatchingTransaction};
 use super::tx::TxMode;
 use super::{ChangeNotifier, OpaqueArc, Outage, SecretKeys, Tx, TxConnection, outage};
 use crate::{Error, OrInternal};
 use governance::ids::OrganizationId;
 use sea_orm::sqlx::Connection;
+use sea_orm::sqlx::sqlite::SqliteConnectOptions;
 use sea_orm::{
     ConnectOptions, ConnectionTrait, Database, DatabaseConnection, DatabaseTransaction, DbErr, SqliteTransactionMode,
     TransactionOptions, TransactionTrait,
@@ -26,6 +28,9 @@ pub struct Store {
     pub(super) database: OpaqueArc<DatabaseConnection>,
     /// The same pool if it's PostgreSQL's. All its statements go through this one, which limits their time.
     pub(super) postgres: Option<OpaqueArc<PostgresPool>>,
+    /// The one connection that writes to a SQLite file. Its cache stays valid, while a reader's is dropped after each
+    /// commit. `None` on PostgreSQL and in memory.
+    sqlite_writer: Option<OpaqueArc<DatabaseConnection>>,
     /// Queues writers fairly. SQLite allows one writer at a time, and its own lock isn't fair.
     pub(super) group_commit: OpaqueArc<GroupCommit>,
     pub(super) changes: ChangeNotifier,
@@ -57,17 +62,23 @@ impl Store {
         let connections = if url.starts_with("sqlite:") { DEFAULT_CONNECTIONS } else { connections.max(4) };
         let (statements, in_memory) = (Arc::new(AtomicU64::new(0)), url.contains(":memory:"));
         let (database, postgres) = if url.starts_with("sqlite:") {
-            (connect_to_sqlite(url, in_memory, statements.clone()).await.or_internal()?, None)
+            (connect_to_sqlite(&sqlite_options(url, in_memory), statements.clone()).await.or_internal()?, None)
         } else {
             // One connection listens to other processes.
             let postgres = PostgresPool::connect(url, connections - 1, statements.clone()).await.or_internal()?;
             (postgres.pool.clone().into(), Some(OpaqueArc::new(postgres)))
         };
+        let mut sqlite_writer = None;
+        if postgres.is_none() && !in_memory {
+            let writer = connect_to_sqlite(&sqlite_writer_options(url), statements.clone()).await.or_internal()?;
+            sqlite_writer = Some(OpaqueArc::new(writer));
+        }
         Ok(Self {
             statement_count: statements,
             queued_writers: watch::Sender::default(),
             database: OpaqueArc::new(database),
             postgres,
+            sqlite_writer,
             group_commit: OpaqueArc::default(),
             changes: ChangeNotifier::default(),
             mail_enabled: false,
@@ -156,7 +167,7 @@ impl Store {
         }
         let begin = self.begin(Some(SqliteTransactionMode::Immediate));
         let (transaction, turn) = self.group_commit.wait_for_turn(earlier, &self.changes, begin).await?;
-        Ok(Tx::new(TxConnection::Sqlite(transaction), TxMode::Write(Some(turn)), self))
+        Ok(Tx::new(sqlite_connection(transaction), TxMode::Write(Some(turn)), self))
     }
 
     /// Begins a read transaction with a consistent snapshot.
@@ -190,7 +201,7 @@ impl Store {
     async fn begin_reading(&self) -> Result<Tx, Error> {
         let connection = match &self.postgres {
             Some(postgres) => TxConnection::Postgres(OpaqueArc::new(postgres.begin_reading().await?)),
-            None => TxConnection::Sqlite(OpaqueArc::new(self.begin(None).await?)),
+            None => sqlite_connection(OpaqueArc::new(self.begin(None).await?)),
         };
         Ok(Tx::new(connection, TxMode::Read, self))
     }
@@ -207,7 +218,8 @@ impl Store {
     /// is answered. Cancelling earlier would return the connection to the pool inside a transaction that no one rolls
     /// back.
     async fn begin(&self, mode: Option<SqliteTransactionMode>) -> Result<DatabaseTransaction, DbErr> {
-        let database = self.database.clone();
+        let writer = self.sqlite_writer.as_ref().filter(|_| mode.is_some());
+        let database = writer.unwrap_or(&self.database).clone();
         let options = TransactionOptions { sqlite_transaction_mode: mode, ..TransactionOptions::default() };
         run_to_completion(async move { outage::retry_if_disconnected(|| database.begin_with_options(options)).await })
             .await
@@ -237,7 +249,7 @@ impl Store {
         self.queued_writers.receiver_count()
     }
 
-    /// Returns the number of open SQLite connections, or `None` on PostgreSQL.
+    /// Returns the number of open SQLite connections for reading, or `None` on PostgreSQL.
     pub fn sqlite_connections(&self) -> Option<u32> {
         self.is_sqlite().then(|| self.database.get_sqlite_connection_pool().size())
     }
@@ -260,6 +272,9 @@ impl Store {
     }
 
     pub async fn close(self) -> Result<(), Error> {
+        if let Some(writer) = &self.sqlite_writer {
+            writer.close_by_ref().await?;
+        }
         if self.is_sqlite() {
             // Wait until all connections are idle. Only the last one to close removes the write-ahead log, and if two
             // close at the same time, neither counts as the last.
@@ -289,25 +304,44 @@ const MAX_IDLE_SQLITE_CONNECTIONS: usize = 4;
 /// The time to wait for a connection. SQLite is never unreachable, so a call only waits for its turn.
 const SQLITE_ACQUIRE_TIMEOUT: Duration = Duration::from_secs(30);
 
-async fn connect_to_sqlite(url: &str, in_memory: bool, count: Arc<AtomicU64>) -> Result<DatabaseConnection, DbErr> {
+fn sqlite_connection(transaction: OpaqueArc<DatabaseTransaction>) -> TxConnection {
+    TxConnection::Sqlite(OpaqueArc::new(BatchingTransaction::new(transaction)))
+}
+
+fn with_sqlite_settings(sqlite: SqliteConnectOptions) -> SqliteConnectOptions {
+    sqlite
+        .create_if_missing(true)
+        .foreign_keys(true)
+        .busy_timeout(Duration::from_secs(15))
+        .pragma("journal_mode", "WAL")
+        .pragma("synchronous", "FULL")
+        // Overwrites deleted content, such as payloads that retention removes.
+        .pragma("secure_delete", "ON")
+        // Keeps each writer's savepoint in memory instead of a temporary file.
+        .pragma("temp_store", "MEMORY")
+        // 1024 KiB is enough: each connection has its own cache, and drops it whenever another one writes.
+        .pragma("cache_size", "-1024")
+}
+
+fn sqlite_writer_options(url: &str) -> ConnectOptions {
+    let mut options = sqlite_options(url, false);
+    options.max_connections(1).connect_lazy(true).map_sqlx_sqlite_opts(|sqlite| {
+        with_sqlite_settings(sqlite)
+            .pragma("cache_size", "-8192")
+            // Most commits change the same pages, and a checkpoint copies each only once. The log reaches 16 MB.
+            .pragma("wal_autocheckpoint", "4000")
+            // Each combination of statements in a batch has its own entry.
+            .statement_cache_capacity(300)
+    });
+    options
+}
+
+fn sqlite_options(url: &str, in_memory: bool) -> ConnectOptions {
     let mut options = ConnectOptions::new(url);
     options.sqlx_logging(false).acquire_timeout(SQLITE_ACQUIRE_TIMEOUT).max_connections(DEFAULT_CONNECTIONS);
     // Skip the liveness check, because a connection to a file doesn't break while it's idle.
     options.test_before_acquire(false);
-    options.map_sqlx_sqlite_opts(|sqlite| {
-        sqlite
-            .create_if_missing(true)
-            .foreign_keys(true)
-            .busy_timeout(Duration::from_secs(15))
-            .pragma("journal_mode", "WAL")
-            .pragma("synchronous", "FULL")
-            // Overwrites deleted content, such as payloads that retention removes.
-            .pragma("secure_delete", "ON")
-            // Keeps each writer's savepoint in memory instead of a temporary file.
-            .pragma("temp_store", "MEMORY")
-            // 1024 KiB is enough: each connection has its own cache, and drops it whenever another one writes.
-            .pragma("cache_size", "-1024")
-    });
+    options.map_sqlx_sqlite_opts(with_sqlite_settings);
     // A failed commit or statement, such as on a full or failing disk, can end a transaction without the driver
     // noticing. The driver then treats the connection as inside a transaction forever, and none of its writes
     // persist. Replace such a connection.
@@ -316,9 +350,13 @@ async fn connect_to_sqlite(url: &str, in_memory: bool, count: Arc<AtomicU64>) ->
         // Use one connection, because each in-memory connection would get a separate database.
         options.max_connections(1).min_connections(1);
     }
-    let mut database = open_with_retry(&options).await?;
+    options
+}
+
+async fn connect_to_sqlite(options: &ConnectOptions, count: Arc<AtomicU64>) -> Result<DatabaseConnection, DbErr> {
+    let mut database = open_with_retry(options).await?;
     database.set_metric_callback(move |sent| {
-        count.fetch_add(1, Ordering::Relaxed);
+        count.fetch_add(sent.statement.sql.split(sqlite_batch::SEPARATOR).count() as u64, Ordering::Relaxed);
         tracing::trace!(target: "sql", took = ?sent.elapsed, "{}", sent.statement.sql);
     });
     Ok(database)

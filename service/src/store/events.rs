@@ -74,7 +74,7 @@ pub async fn append_with_evidence(
     }
     audit::hash_new_rows(tx, organization, newest, &mut rows).await?;
     let rows = rows.into_iter().map(|row| row.into_active_model().reset_all());
-    events::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    tx.write_later(events::Entity::insert_many(rows)).await?;
     if let (TxConnection::Postgres(connection), Some(at)) = (&**tx, at) {
         connection.note_event((ids[0].0, at)).await;
     }

@@ -92,6 +92,7 @@ pub mod sessions;
 pub mod setup_links;
 pub mod signing;
 pub mod slack;
+mod sqlite_batch;
 mod statements;
 pub mod superseding;
 pub mod teams;

@@ -2,7 +2,7 @@
 //! joins.
 
 use super::entities::{change_summaries, executions, payloads, request_origins, requests, reviews};
-use super::prepared::{PreparedQuery, parameter};
+use super::prepared::parameter;
 use super::{Tx, json, superseding};
 use crate::Error;
 use governance::Timestamp;
@@ -12,7 +12,7 @@ use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Review;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
-use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, QueryResult};
+use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, FromQueryResult, Iterable, QueryResult};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -79,29 +79,31 @@ pub(super) async fn load_many(
     group_by_request(&tx.query_all(&select(ids, Expr::value(now))).await?)
 }
 
-/// Loads the relations of one request, and hints about its other rows.
-pub(super) async fn load_one(
-    tx: &Tx,
-    row: &requests::Model,
-    now: Timestamp,
-) -> Result<(RequestRelations, RelatedRowHints), Error> {
-    static QUERY: PreparedQuery = PreparedQuery::new(|| {
-        select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
-            .column((payloads::Entity, payloads::Column::MediaType))
-            .column((change_summaries::Entity, change_summaries::Column::Summary))
-            .column((change_summaries::Entity, change_summaries::Column::IsRelease))
-            .column((change_summaries::Entity, change_summaries::Column::Comparison))
-            .column((change_summaries::Entity, change_summaries::Column::CompareAt))
-            .column((request_origins::Entity, request_origins::Column::Origin))
-            .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
-            .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
-            .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
-            .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
-            .left_join(executions::Entity, joins_request(executions::Column::RequestId))
-            .take()
-    });
-    let found = QUERY.rows(tx, [row.id.into(), now.into()]).await?;
+/// Builds the query for one request with its relations and hints. Its parameters are the request, the organization and
+/// the time.
+pub(super) fn select_one() -> SelectStatement {
+    use requests::Column as C;
+    let is_wanted = C::Id.into_expr().eq(parameter(1)).and(C::OrganizationId.into_expr().eq(parameter(2)));
+    select(is_wanted, parameter(3))
+        .columns(C::iter().filter(|column| !matches!(column, C::Id)).map(|column| (requests::Entity, column)))
+        .column((payloads::Entity, payloads::Column::MediaType))
+        .column((change_summaries::Entity, change_summaries::Column::Summary))
+        .column((change_summaries::Entity, change_summaries::Column::IsRelease))
+        .column((change_summaries::Entity, change_summaries::Column::Comparison))
+        .column((change_summaries::Entity, change_summaries::Column::CompareAt))
+        .column((request_origins::Entity, request_origins::Column::Origin))
+        .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
+        .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
+        .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
+        .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
+        .left_join(executions::Entity, joins_request(executions::Column::RequestId))
+        .take()
+}
+
+/// Reads the result of [`select_one`].
+pub(super) fn parse_one(found: &[QueryResult]) -> Result<(requests::Model, RequestRelations, RelatedRowHints), Error> {
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
+    let row = requests::Model::from_query_result(first, "")?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
     let hints = RelatedRowHints {
         media_type: first.try_get_by("media_type")?,
@@ -115,7 +117,8 @@ pub(super) async fn load_one(
         awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
         skipped_turn_at: row.skipped_turn_at,
     };
-    Ok((group_by_request(&found)?.remove(&row.id).unwrap_or_default(), hints))
+    let related = group_by_request(found)?.remove(&row.id).unwrap_or_default();
+    Ok((row, related, hints))
 }
 
 /// Builds a query with one row per review of the matching requests, and one row for a request without reviews.

@@ -3,7 +3,7 @@
 
 use super::entities::{change_summaries, claims, events as log, payloads, request_origins, requests, reviews};
 use super::notifications::OutcomeActors;
-use super::prepared::{PreparedQuery, parameter};
+use super::prepared::PreparedQuery;
 use super::related::{self, RelatedRowHints, RequestRelations};
 use super::request_with_facts::with_newer_run;
 use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
@@ -21,8 +21,8 @@ use governance::payload::{Digest, Payload};
 use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
-use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
+use sea_orm::sea_query::{Expr, LockType};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
@@ -51,9 +51,9 @@ impl LoadedRequest {
 ///
 /// Fails with [`governance::Refusal::RequestNotFound`] if the reader can't see such a request.
 pub async fn load_for_update(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<LoadedRequest, Error> {
-    static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().lock_exclusive().into_query());
-    let row = QUERY.first_model(tx, [id.0.into(), reader.organization.0.into()]).await?;
-    from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
+    static QUERY: PreparedQuery =
+        PreparedQuery::new(|| related::select_one().lock_with_tables(LockType::Update, [requests::Entity]).take());
+    load(tx, &QUERY, reader, id, now).await
 }
 
 /// Reads a request without locking it.
@@ -69,9 +69,8 @@ pub(crate) async fn read_loaded(
     id: RequestId,
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
-    static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
-    let row = QUERY.first_model(tx, [id.0.into(), reader.organization.0.into()]).await?;
-    with_newer_run(tx, from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?).await
+    static QUERY: PreparedQuery = PreparedQuery::new(related::select_one);
+    with_newer_run(tx, load(tx, &QUERY, reader, id, now).await?).await
 }
 
 /// Reads the requests with these IDs that the reader can read, the newest first.
@@ -85,23 +84,18 @@ pub(crate) async fn read_many(tx: &Tx, reader: Reader, ids: Vec<Uuid>, now: Time
     from_rows(tx, reader, rows, now).await
 }
 
-/// Selects a request by its id (parameter 1) and organization (parameter 2).
-fn select_one() -> Select<requests::Entity> {
-    requests::Entity::find()
-        .filter(requests::Column::Id.into_expr().eq(parameter(1)))
-        .filter(requests::Column::OrganizationId.into_expr().eq(parameter(2)))
-}
-
-/// Builds a request from its row. To record an outcome for the request, the row must be locked.
+/// Loads a request with a query from [`related::select_one`].
 #[boxed]
-pub(super) async fn from_row(
+async fn load(
     tx: &Tx,
+    query: &PreparedQuery,
     reader: Reader,
-    row: requests::Model,
+    id: RequestId,
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
-    let (organization, version) = (OrganizationId(row.organization_id), row.version);
-    let (related, hints) = related::load_one(tx, &row, now).await?;
+    let found = query.rows(tx, [id.0.into(), reader.organization.0.into(), now.into()]).await?;
+    let (row, related, hints) = related::parse_one(&found)?;
+    let (organization, version) = (reader.organization, row.version);
     let related = BTreeMap::from([(row.id, related)]);
     let limit = reader.limit_at(tx, now).await?;
     let mut request = build_requests(tx, limit.as_ref(), vec![row], related)
@@ -321,14 +315,14 @@ pub async fn insert(
         awaited_session_id: Set(awaited_session.map(|id| id.0)),
         run: Set(outcome.origin().and_then(|origin| origin.run_url.clone())),
     };
-    requests::Entity::insert(row).exec_without_returning(&**tx).await?;
+    tx.write_later(requests::Entity::insert(row)).await?;
     if let Some(payload) = payload {
         let row = payloads::ActiveModel {
             request_id: Set(request.id.0),
             media_type: Set(payload.media_type().to_owned()),
             payload: Set(json::serialize(payload)?),
         };
-        payloads::Entity::insert(row).exec_without_returning(&**tx).await?;
+        tx.write_later(payloads::Entity::insert(row)).await?;
     }
     let is_release = request.is_release() && summary.is_some_and(|summary| summary.format.describes_state());
     let summary = summary.map(json::serialize).transpose()?;
@@ -339,12 +333,12 @@ pub async fn insert(
             is_release: Set(is_release),
             ..Default::default()
         };
-        change_summaries::Entity::insert(row).exec_without_returning(&**tx).await?;
+        tx.write_later(change_summaries::Entity::insert(row)).await?;
     }
     let origin = outcome.origin().map(json::serialize).transpose()?;
     if let Some(origin) = origin.clone() {
         let row = request_origins::ActiveModel { request_id: Set(request.id.0), origin: Set(origin) };
-        request_origins::Entity::insert(row).exec_without_returning(&**tx).await?;
+        tx.write_later(request_origins::Entity::insert(row)).await?;
     }
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events =
@@ -423,7 +417,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
             token_id: Set(by.token_id().map(|id| id.0)),
             claimed_at: Set(*at),
         };
-        claims::Entity::insert(row).exec_without_returning(&**tx).await?;
+        tx.write_later(claims::Entity::insert(row)).await?;
     }
     let organization = loaded.organization;
     let mut evidence = super::given_rights::evidence_for(tx, outcome, facts).await?;
@@ -460,7 +454,7 @@ async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<()
             on_behalf_of: Set(review.on_behalf_of.map(|id| id.0)),
             via: Set(review.via.map(|channel| channel.word().to_owned())),
         };
-        reviews::Entity::insert(row).exec_without_returning(&**tx).await?;
+        tx.write_later(reviews::Entity::insert(row)).await?;
     }
     for removed in old_reviewers.difference(&new_reviewers) {
         reviews::Entity::delete_by_id((after.id.0, removed.0)).exec(&**tx).await?;

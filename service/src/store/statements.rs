@@ -3,17 +3,17 @@
 use super::OpaqueArc;
 use super::outage::retry_if_disconnected;
 use super::postgres::{PostgresConnection, PostgresPool};
+use super::sqlite_batch::BatchingTransaction;
 use async_trait::async_trait;
 use sea_orm::{
-    ConnectionTrait, DatabaseBackend, DatabaseConnection, DatabaseTransaction, DbErr, ExecResult, QueryResult,
-    Statement,
+    ConnectionTrait, DatabaseBackend, DatabaseConnection, DbErr, ExecResult, QueryResult, QueryTrait, Statement,
 };
 
 /// The connection on which a `Tx` runs its statements.
 #[derive(Debug)]
 pub enum TxConnection {
     /// An open transaction, which several writers can share.
-    Sqlite(OpaqueArc<DatabaseTransaction>),
+    Sqlite(OpaqueArc<BatchingTransaction>),
     /// An open transaction.
     Postgres(OpaqueArc<PostgresConnection>),
     /// On a pool, each statement runs without a transaction, and writes are rejected.
@@ -24,6 +24,20 @@ pub enum TxConnection {
 impl TxConnection {
     pub(super) const fn is_transaction(&self) -> bool {
         matches!(self, Self::Sqlite(_) | Self::Postgres(_))
+    }
+
+    /// Runs a write whose result isn't needed. On SQLite, it goes with the next statement or the commit, which then
+    /// reports its error.
+    pub(super) async fn write_later(&self, query: impl QueryTrait + Send) -> Result<(), DbErr> {
+        let statement = query.build(self.get_database_backend());
+        self.write_statement_later(statement).await
+    }
+
+    pub(super) async fn write_statement_later(&self, statement: Statement) -> Result<(), DbErr> {
+        match self {
+            Self::Sqlite(transaction) => transaction.hold(statement).await,
+            _ => self.execute_raw(statement).await.map(drop),
+        }
     }
 
     /// Refuses a write outside a transaction. Writes with `RETURNING` arrive as queries.
@@ -44,7 +58,7 @@ impl ConnectionTrait for TxConnection {
 
     async fn execute_raw(&self, statement: Statement) -> Result<ExecResult, DbErr> {
         match self {
-            Self::Sqlite(transaction) => transaction.execute_raw(make_plan_reusable(statement)).await,
+            Self::Sqlite(transaction) => transaction.flush().await?.execute_raw(make_plan_reusable(statement)).await,
             Self::Postgres(connection) => connection.execute(statement).await,
             Self::SqlitePool(_) | Self::PostgresPool(_) => Err(no_transaction_error()),
         }
@@ -52,7 +66,7 @@ impl ConnectionTrait for TxConnection {
 
     async fn execute_unprepared(&self, sql: &str) -> Result<ExecResult, DbErr> {
         match self {
-            Self::Sqlite(transaction) => transaction.execute_unprepared(sql).await,
+            Self::Sqlite(transaction) => transaction.flush().await?.execute_unprepared(sql).await,
             Self::Postgres(connection) => connection.execute_unprepared(sql).await,
             Self::SqlitePool(_) | Self::PostgresPool(_) => Err(no_transaction_error()),
         }
@@ -61,7 +75,7 @@ impl ConnectionTrait for TxConnection {
     async fn query_one_raw(&self, statement: Statement) -> Result<Option<QueryResult>, DbErr> {
         let statement = self.check_query(statement)?;
         match self {
-            Self::Sqlite(transaction) => transaction.query_one_raw(statement).await,
+            Self::Sqlite(transaction) => transaction.query(statement, ConnectionTrait::query_one_raw).await,
             Self::Postgres(connection) => connection.query_one(statement).await,
             Self::SqlitePool(pool) => pool.query_one_raw(statement).await,
             Self::PostgresPool(pool) => {
@@ -73,7 +87,7 @@ impl ConnectionTrait for TxConnection {
     async fn query_all_raw(&self, statement: Statement) -> Result<Vec<QueryResult>, DbErr> {
         let statement = self.check_query(statement)?;
         match self {
-            Self::Sqlite(transaction) => transaction.query_all_raw(statement).await,
+            Self::Sqlite(transaction) => transaction.query(statement, ConnectionTrait::query_all_raw).await,
             Self::Postgres(connection) => connection.query_all(statement).await,
             Self::SqlitePool(pool) => pool.query_all_raw(statement).await,
             Self::PostgresPool(pool) => {

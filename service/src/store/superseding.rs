@@ -2,7 +2,7 @@
 //! in [`governance::Request`].
 
 use super::entities::{claims, requests};
-use super::requests::{LoadedRequest, from_row};
+use super::requests::{LoadedRequest, fetch_ids, load_for_update};
 use super::search::likely;
 use super::{Reader, Tx, same_run};
 use crate::{Error, OrInternal};
@@ -35,11 +35,11 @@ pub async fn load_superseded(
         Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
         Superseding::Cancel => waiting.order_by_asc(requests::Column::Number),
     };
-    let rows = rows.all(&**tx).await?;
+    let rows = fetch_ids(tx, rows).await?;
     // One query per request is cheap compared with the writes that follow.
     let mut loaded = Vec::with_capacity(rows.len());
-    for row in rows {
-        loaded.push(from_row(tx, Reader::system(organization), row, now).await?);
+    for (_, id) in rows {
+        loaded.push(load_for_update(tx, Reader::system(organization), id, now).await?);
     }
     Ok(loaded)
 }

@@ -175,6 +175,9 @@ impl Tx {
         if !self.evidence().is_empty() {
             return Err(Error::internal("failed to commit: no event records a change of members, teams or roles"));
         }
+        if let TxConnection::Sqlite(transaction) = &*self {
+            transaction.flush().await?;
+        }
         // Only read transactions can have other handles, and they have nothing to commit.
         let Some(TxState { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0.into_arc()) else {
             return Ok(());
@@ -187,6 +190,7 @@ impl Tx {
                 turn.commit(changed).await?;
             }
             (TxConnection::Sqlite(transaction), None) => {
+                let transaction = Arc::into_inner(transaction.into_arc()).ok_or_else(in_use)?.into_inner();
                 run_to_completion(Arc::into_inner(transaction.into_arc()).ok_or_else(in_use)?.commit()).await?;
             }
             (TxConnection::Postgres(connection), _) => {

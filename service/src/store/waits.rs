@@ -69,8 +69,7 @@ pub(super) async fn wake_affected(
 }
 
 async fn update(tx: &Tx, requests: Condition, at: Option<Timestamp>) -> Result<(), Error> {
-    rows::Entity::update_many().col_expr(C::WakeAt, Expr::value(at)).filter(requests).exec(&**tx).await?;
-    Ok(())
+    Ok(tx.write_later(rows::Entity::update_many().col_expr(C::WakeAt, Expr::value(at)).filter(requests)).await?)
 }
 
 /// Returns an environment's open requests that wait or have options, the newest first.

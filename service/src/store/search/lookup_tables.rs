@@ -43,7 +43,7 @@ pub async fn insert_places(
     });
     let places: Vec<_> = places.collect();
     if !places.is_empty() {
-        request_places::Entity::insert_many(places).on_conflict_do_nothing().exec_without_returning(&**tx).await?;
+        tx.write_later(request_places::Entity::insert_many(places).on_conflict_do_nothing()).await?;
     }
     Ok(())
 }
@@ -58,12 +58,12 @@ pub async fn has_environment_name(tx: &Tx, organization: OrganizationId, name: &
 pub async fn update(tx: &Tx, organization: OrganizationId, before: &Request, after: &Request) -> Result<(), Error> {
     if matched_policy_ids(before) != matched_policy_ids(after) {
         let old = request_policies::Entity::delete_many();
-        old.filter(request_policies::Column::RequestId.eq(after.id.0)).exec(&**tx).await?;
+        tx.write_later(old.filter(request_policies::Column::RequestId.eq(after.id.0))).await?;
         insert_matched(tx, after).await?;
     }
     if pending_policy_versions(before)? != pending_policy_versions(after)? {
         let old = pending_policies::Entity::delete_many();
-        old.filter(pending_policies::Column::RequestId.eq(after.id.0)).exec(&**tx).await?;
+        tx.write_later(old.filter(pending_policies::Column::RequestId.eq(after.id.0))).await?;
         insert_pending(tx, organization, after).await?;
     }
     Ok(())
@@ -99,7 +99,7 @@ async fn insert_matched(tx: &Tx, request: &Request) -> Result<(), Error> {
     });
     let rows: Vec<_> = rows.collect();
     if !rows.is_empty() {
-        request_policies::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+        tx.write_later(request_policies::Entity::insert_many(rows)).await?;
     }
     Ok(())
 }
@@ -113,7 +113,7 @@ async fn insert_pending(tx: &Tx, organization: OrganizationId, request: &Request
     });
     let rows: Vec<_> = rows.collect();
     if !rows.is_empty() {
-        pending_policies::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+        tx.write_later(pending_policies::Entity::insert_many(rows)).await?;
     }
     Ok(())
 }

@@ -20,7 +20,7 @@ use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, R
 use messages::mail::{MAX_ATTEMPTS, SmtpOutcome};
 use sea_orm::ConnectionTrait;
 use service::directory::message_settings;
-use service::notifications::{mark_request_read, preferences, set_preferences};
+use service::notifications::{late, mark_request_read, preferences, set_preferences};
 use service::outbox::{Mails, Outbox, OutgoingMail, Webhooks};
 use service::store::{Store, mails};
 use service::{Caller, Error, System, actions, bindings, break_glass, mail, policies, requests};
@@ -512,6 +512,38 @@ async fn approvers_who_are_no_longer_needed_are_mailed_the_outcome_once() {
     let parcels = lease_due_mails(&world).await;
     assert!(parcels.iter().all(|parcel| parcel.letter.text.contains("\n> Not today\n")));
     assert_eq!(mail_summaries(&parcels), says(&["Ana", "Bo"], "was cancelled"), "those who reviewed it");
+}
+
+#[tokio::test]
+async fn many_approvers_get_no_outdated_mail_and_none_twice() {
+    let (world, cast) = world_with_mail().await;
+    for number in 0..100 {
+        world.join(&cast.di, &format!("m{number}@example.com"), &["member"]).await;
+    }
+    let send_all = async || {
+        let mut all = Vec::new();
+        while let sent @ [_, ..] = &send_due_mails(&world).await[..] {
+            all.extend_from_slice(sent);
+        }
+        all
+    };
+    send_all().await;
+    let id = open_deployment(&world, &cast.el).await;
+    late::run(&world.system).await.unwrap();
+    approve(&world, &cast.bo, id).await;
+    assert_eq!(send_all().await, ["El: #2 was approved"], "the worker hasn't seen the decision yet");
+    late::run(&world.system).await.unwrap();
+
+    let id = open_deployment(&world, &cast.el).await;
+    late::run(&world.system).await.unwrap();
+    assert_eq!(send_all().await.len(), 104);
+    approve(&world, &cast.bo, id).await;
+    execute_sql(&world, "CREATE TABLE before_restart AS SELECT * FROM late_notifications").await;
+    late::run(&world.system).await.unwrap();
+    assert_eq!(send_all().await.len(), 104, "El, and all approvers but Bo");
+    execute_sql(&world, "INSERT INTO late_notifications SELECT * FROM before_restart").await;
+    assert_eq!(late::run(&world.system).await.unwrap(), 1);
+    assert_eq!(send_all().await, Vec::<String>::new());
 }
 
 #[tokio::test]

@@ -143,6 +143,79 @@ async fn large_approver_groups_are_notified_in_the_background() {
     assert_eq!(notification_summaries(&world, &last).await, [read_entry(Waiting, "Approved by Bo. No action needed")]);
 }
 
+/// Counts the rows of a table that meet an SQL condition.
+async fn count_rows(world: &World, table: &str, condition: &str) -> i64 {
+    let tx = world.system.store.read().await.unwrap();
+    let sql = format!("SELECT COUNT(*) FROM {table} WHERE {condition}");
+    let row = tx.query_one_raw(Statement::from_string(tx.get_database_backend(), sql)).await.unwrap();
+    row.unwrap().try_get_by_index(0).unwrap()
+}
+
+#[tokio::test]
+async fn batches_reach_every_approver_and_follow_a_decision_between_them() {
+    const APPROVERS: i64 = 204;
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    let system = &world.system;
+    for number in 4..APPROVERS {
+        world.join(&cast.di, &format!("m{number}@example.com"), &["member"]).await;
+    }
+    let waiting =
+        async |condition| count_rows(&world, "notifications", &format!("kind = 'waiting' AND {condition}")).await;
+    let id = open_deployment(&world, &cast.el).await;
+    // Two processes can work on the same request.
+    let (first, second) = tokio::join!(late::run(system), late::run(system));
+    assert!(first.unwrap() + second.unwrap() > 0);
+    assert_eq!(waiting("read_at IS NULL").await, APPROVERS);
+
+    world.clock.advance(TimeDelta::days(2));
+    mark_request_read(system, &cast.ana, id).await.unwrap();
+    requests::nudge(system, &cast.el, id).await.unwrap();
+    late::run(system).await.unwrap();
+    assert_eq!(waiting("read_at IS NULL AND at > (SELECT MAX(opened_at) FROM requests)").await, APPROVERS);
+
+    approve(&world, &cast.bo, id).await;
+    late::run(system).await.unwrap();
+    assert_eq!(waiting("handled_at IS NOT NULL").await, APPROVERS);
+
+    let id = open_deployment(&world, &cast.el).await;
+    let decide_after_a_batch = async {
+        while waiting("handled_at IS NULL").await == 0 {}
+        approve(&world, &cast.bo, id).await;
+    };
+    tokio::join!(late::run(system), decide_after_a_batch).0.unwrap();
+    late::run(system).await.unwrap();
+    assert_eq!(waiting("handled_at IS NULL").await, 0);
+    assert_eq!(count_rows(&world, "late_notifications", "TRUE").await, 0);
+}
+
+#[tokio::test]
+async fn review_during_a_reminder_does_not_repeat_it() {
+    let quorum = QuorumBody { min_approvals: 2, ..QuorumBody::default() };
+    let (world, cast) = world_with_policy(PolicyBody { quorum, ..one_approval_policy() }).await;
+    for number in 0..100 {
+        world.join(&cast.di, &format!("m{number}@example.com"), &["member"]).await;
+    }
+    let id = open_deployment(&world, &cast.el).await;
+    world.clock.advance(TimeDelta::days(2));
+    requests::nudge(&world.system, &cast.el, id).await.unwrap();
+    // The worker reaches Ana, and stops before it removes the update.
+    execute_sql(&world, "CREATE TABLE unfinished AS SELECT * FROM late_notifications").await;
+    late::run(&world.system).await.unwrap();
+    execute_sql(&world, "INSERT INTO late_notifications SELECT * FROM unfinished").await;
+    mark_request_read(&world.system, &cast.ana, id).await.unwrap();
+
+    world.clock.advance(TimeDelta::seconds(1));
+    approve(&world, &cast.bo, id).await;
+    assert_eq!(late::run(&world.system).await.unwrap(), 1);
+    assert_eq!(unread(&world.system, &cast.ana).await.unwrap(), 0);
+}
+
+async fn execute_sql(world: &World, statement: &str) {
+    let tx = world.system.store.write().await.unwrap();
+    tx.execute_unprepared(statement).await.unwrap();
+    tx.commit().await.unwrap();
+}
+
 #[tokio::test]
 async fn background_job_resolves_notifications_after_an_immediate_claim() {
     let (world, cast) = world_with_policy(one_approval_policy()).await;

@@ -7,6 +7,7 @@ pub(crate) mod rounds;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use futures::FutureExt;
 use service::accounts::sessions;
 use service::directory::erasure;
 use service::outbox::{AccountMails, Executions, Mails, Outbox, SlackMessages, Webhooks};
@@ -66,7 +67,12 @@ fn start_timers(system: &System, shutdown: &CancellationToken) -> WorkerSet {
     let mut workers = WorkerSet { tasks: JoinSet::new(), system: system.clone(), shutdown: shutdown.clone() };
 
     workers.spawn_timer("upkeep", 5 * SECOND, async |system| requests::upkeep::run(&system).await);
-    workers.spawn_timer("notifications", SECOND, async |system| notifications::late::run(&system).await);
+    let stop = shutdown.clone();
+    // A round can take long, because it pauses for other writers. The next start goes on with what is left.
+    workers.spawn_timer("notifications", SECOND, move |system| {
+        let round = async move { notifications::late::run(&system).await };
+        stop.clone().run_until_cancelled_owned(round).map(Option::transpose)
+    });
     workers.spawn_timer("permits", SECOND, async |system| cluster_gates::upkeep::run(&system).await);
     workers.spawn_timer("gate users", HOUR, async |system| cluster_gates::upkeep::purge_users(&system).await);
     workers.spawn_timer("audit", MINUTE, async |system| audit::upkeep::run(&system).await);

@@ -27,6 +27,8 @@ pub(crate) struct RecipientContext {
     disabled_kinds: BTreeSet<NotificationKind>,
     /// The member's notifications for the requests that the due mails are about.
     notifications: Vec<NotificationRow>,
+    /// The decided requests with so many approvers that the member's notifications might not be handled yet.
+    just_decided: BTreeSet<RequestId>,
 }
 
 impl RecipientContext {
@@ -44,6 +46,7 @@ impl RecipientContext {
         Ok(Self {
             organization: organizations::reference(tx, organization).await?,
             quiet: notifications::load_quiet_hours(tx, member).await?,
+            just_decided: notifications::with_deferred_end(tx, &requests).await?,
             notifications: notifications::for_requests(tx, &caller, requests).await?,
             member,
             disabled_kinds,
@@ -61,8 +64,12 @@ impl RecipientContext {
     pub(crate) fn check_staleness(&self, mail: Mail) -> DueMail<Mail> {
         let occasion = mail.occasion;
         let notification = self.find_notification(&mail);
+        let is_just_decided = mail.request.is_some_and(|request| self.just_decided.contains(&request));
         let stale = match occasion {
             MailPurpose::Alert | MailPurpose::Test => false,
+            MailPurpose::Notification(kind) if is_just_decided && notifications::ACTIONABLE_KINDS.contains(&kind) => {
+                true
+            }
             MailPurpose::Notification(_) => notification
                 .is_none_or(|notification| notification.read_at.is_some() || notification.handled_at.is_some()),
             MailPurpose::Handled => notification.is_none_or(|notification| notification.handled_at.is_none()),

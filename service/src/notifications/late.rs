@@ -7,11 +7,14 @@ use crate::store::notifications::{
 use crate::store::{Reader, facts, requests};
 use crate::{Error, System};
 use governance::StateName;
+use std::time::{Duration, Instant};
 
 const MAX_REQUESTS_PER_ROUND: u64 = 50;
 
-/// The number of members notified in one transaction. Other writers wait for that transaction.
-const MEMBER_BATCH_SIZE: usize = 500;
+/// After a batch, the worker pauses this many times as long as the batch took. So most other writes find the database
+/// free, however many notifications are due.
+const PAUSE_FACTOR: u32 = 4;
+const MAX_PAUSE: Duration = Duration::from_millis(200);
 
 /// Runs one round, and returns the number of requests whose notifications were sent. A failure with one request is
 /// logged and doesn't affect the others.
@@ -29,20 +32,25 @@ pub async fn run(system: &System) -> Result<usize, Error> {
 }
 
 async fn notify_approvers(system: &System, about: RequestKey) -> Result<(), Error> {
+    // The update that the last batch was a part of, and that batch's last member.
+    let mut progress = None;
     loop {
-        let tx = system.store.write().await?;
-        let roster = facts::load_for_change(&tx, about.organization).await?.roster;
+        let tx = system.store.write_in(about.organization).await?;
+        let roster = facts::load_and_pin_for_change(&tx, about.organization).await?.roster;
+        let started = Instant::now();
         let request = requests::load_for_update(&tx, Reader::system(about.organization), about.request, system.now())
             .await?
             .request;
         let Some(late) = find_deferred(&tx, about.request).await? else { return Ok(()) };
         // Correct `ended` if the request has returned to pending since its notifications were deferred.
         let late = DeferredNotifications { ended: late.ended && request.state.name() != StateName::Pending, ..late };
-        let approvers = blocking(move || request.awaited_approvers(&roster)).await?;
-        let is_complete = write_deferred_batch(&tx, about, &late, approvers, MEMBER_BATCH_SIZE).await?;
+        let update = (late, blocking(move || request.awaited_approvers(&roster)).await?);
+        // A change since the last batch can concern members who were already passed.
+        let after = progress.filter(|(earlier, _)| *earlier == update).map(|(_, last)| last);
+        let last = write_deferred_batch(&tx, about, &update.0, &update.1, after).await?;
         tx.commit().await?;
-        if is_complete {
-            return Ok(());
-        }
+        tokio::time::sleep(MAX_PAUSE.min(started.elapsed() * PAUSE_FACTOR)).await;
+        let Some(last) = last else { return Ok(()) };
+        progress = Some((update, last));
     }
 }

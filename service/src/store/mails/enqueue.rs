@@ -4,13 +4,15 @@ use super::{C, SENT, WAITING, rows};
 use crate::Error;
 use crate::store::entities::unmailed_notifications as unmailed;
 use crate::store::facts::{OptOuts, group_opt_outs, snapshot};
-use crate::store::notifications::{NotificationCause, RequestKey};
+use crate::store::notifications::{MemberRange, NotificationCause, RequestKey};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::Timestamp;
 use governance::event::NotificationKind;
 use governance::ids::{EventId, MemberId, OrganizationId};
 use messages::mail::{DEBOUNCE_DELAY, MailPurpose};
-use sea_orm::{ActiveModelTrait, ColumnTrait, Condition, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect};
+use sea_orm::{
+    ActiveModelTrait, ColumnTrait, Condition, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect, QueryTrait,
+};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -62,11 +64,12 @@ pub(in crate::store) async fn enqueue_notification(
     enqueue_unless_opted_out(tx, request_key, MailPurpose::Notification(kind), recipients, cause).await
 }
 
-/// Queues a "handled" email, which says that no review is needed any more. It goes to the members who were emailed that
-/// the request is waiting or escalated, except `excluded`. An email that is being sent counts as sent.
+/// Queues a "handled" email, which says that no review is needed any more. It goes to the `members` who were emailed
+/// that the request is waiting or escalated, except `excluded`. An email that is being sent counts as sent.
 pub(in crate::store) async fn enqueue_handled(
     tx: &Tx,
     request_key: RequestKey,
+    members: MemberRange,
     excluded: &BTreeSet<MemberId>,
     cause: NotificationCause,
 ) -> Result<(), Error> {
@@ -75,11 +78,17 @@ pub(in crate::store) async fn enqueue_handled(
     }
     let approval_kinds = [NotificationKind::Waiting, NotificationKind::Escalated];
     let in_flight = Condition::all().add(C::State.eq(WAITING)).add(C::Attempts.gt(0));
-    let emailed: Vec<Uuid> = rows::Entity::find()
+    let recipients = rows::Entity::find()
         .select_only()
         .column(C::MemberId)
-        .distinct()
         .filter(C::RequestId.eq(request_key.request.0))
+        .filter(members.condition(C::MemberId));
+    // After a restart, the worker begins a deferred update again.
+    let told = recipients.clone().filter(C::Occasion.eq(MailPurpose::Handled.key()));
+    let told = told.filter(C::EventId.eq(cause.event.map(|id| id.0)));
+    let emailed: Vec<Uuid> = recipients
+        .distinct()
+        .filter(C::MemberId.not_in_subquery(told.into_query()))
         .filter(C::Occasion.is_in(approval_kinds.map(|kind| MailPurpose::Notification(kind).key())))
         .filter(Condition::any().add(C::State.eq(SENT)).add(in_flight))
         .into_tuple()

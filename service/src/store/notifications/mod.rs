@@ -8,7 +8,9 @@ mod maintenance;
 mod read;
 mod settings;
 
-pub use deferred::{DeferredNotifications, find_deferred, list_deferred, write_deferred_batch};
+pub use deferred::{
+    DeferredNotifications, MemberRange, find_deferred, list_deferred, with_deferred_end, write_deferred_batch,
+};
 pub use maintenance::{
     OrganizationTtl, SweepProgress, delete, due_for_warning, has_purgeable, last_membership_change, load_sweep,
     lock_purgeable, notified_approvers, organization_ttls, pending_requests, record_expiry_warning, save_sweep,
@@ -32,16 +34,16 @@ use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
 use governance::request::{Outcome, Request, StateName};
 use governance::{Facts, Timestamp};
 use sea_orm::sea_query::{Expr, Func, OnConflict};
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect, Set};
+use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Set};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// The maximum number of members whose "waiting" notifications are updated in the request's transaction. With more
-/// members, a worker updates them shortly afterwards.
+/// The maximum number of members whose "waiting" notifications are updated in one transaction, because other writers
+/// wait for it. With more members, a worker updates them in batches shortly afterwards.
 const MAX_INLINE_RECIPIENTS: usize = 100;
 
 /// The kinds that ask a member to act. They become handled when the request is no longer pending.
-const ACTIONABLE_KINDS: [NotificationKind; 3] =
+pub(crate) const ACTIONABLE_KINDS: [NotificationKind; 3] =
     [NotificationKind::Waiting, NotificationKind::Escalated, NotificationKind::Expiring];
 
 /// Writes the notifications for an outcome that is being recorded. `event_ids` are the ids of the outcome's events, in
@@ -88,7 +90,17 @@ pub async fn notify(
             actors.in_person.clone()
         };
         if before.is_none() && waiting.on.len() <= MAX_INLINE_RECIPIENTS {
-            sync_waiting_now(tx, request_key, &waiting, BTreeSet::new(), &already_aware, cause, ended, None).await?;
+            sync_waiting_now(
+                tx,
+                request_key,
+                &waiting,
+                BTreeSet::new(),
+                &already_aware,
+                cause,
+                ended,
+                MemberRange::ALL,
+            )
+            .await?;
         } else {
             sync_waiting(tx, request_key, &waiting, &already_aware, cause, ended).await?;
         }
@@ -135,7 +147,7 @@ pub struct RequestKey {
 }
 
 /// The event that caused a notification, and its time.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotificationCause {
     /// `None` if the cause is a timer or a membership change.
     pub event: Option<EventId>,
@@ -158,16 +170,16 @@ pub async fn sync_waiting(
     if cause.event.is_none() {
         slack::queue::updates_of_request(tx, request_key, cause.at).await?;
     }
-    let limit = u64::try_from(MAX_INLINE_RECIPIENTS + 1).or_internal()?;
     let open = match waiting.on.len() {
-        ..=MAX_INLINE_RECIPIENTS => members_with_open_notification(tx, request_key.request, None, limit).await?,
+        ..=MAX_INLINE_RECIPIENTS => {
+            first_with_open_notification(tx, request_key.request, MemberRange::ALL, None).await?
+        }
         _ => BTreeSet::new(),
     };
     if waiting.on.len().max(open.len()) > MAX_INLINE_RECIPIENTS {
         // Don't defer the notifications of the members who acted, so that they see the change immediately.
-        let done: Vec<MemberId> = already_aware.difference(&waiting.on).copied().collect();
         let kinds: &[NotificationKind] = if ended { &ACTIONABLE_KINDS } else { &[NotificationKind::Waiting] };
-        mark_handled(tx, request_key.request, kinds, Some(&done), cause).await?;
+        mark_handled_for(tx, request_key.request, kinds, already_aware - &waiting.on, cause).await?;
         return deferred::defer(
             tx,
             request_key,
@@ -175,11 +187,11 @@ pub async fn sync_waiting(
         )
         .await;
     }
-    sync_waiting_now(tx, request_key, waiting, open, already_aware, cause, ended, None).await.map(drop)
+    sync_waiting_now(tx, request_key, waiting, open, already_aware, cause, ended, MemberRange::ALL).await
 }
 
-/// Does the work of [`sync_waiting`] without deferring it. `open` holds the members who already have an unhandled
-/// "waiting" notification. Notifies at most `limit` members, and returns `false` if more remain.
+/// Does the work of [`sync_waiting`] for a range of members, without deferring it. `waiting` holds only members in that
+/// range, and `open` those who already have an unhandled "waiting" notification.
 async fn sync_waiting_now(
     tx: &Tx,
     request_key: RequestKey,
@@ -188,35 +200,26 @@ async fn sync_waiting_now(
     already_aware: &BTreeSet<MemberId>,
     cause: NotificationCause,
     ended: bool,
-    limit: Option<usize>,
-) -> Result<bool, Error> {
+    members: MemberRange,
+) -> Result<(), Error> {
     let muted = members_who_muted(tx, request_key.organization, NotificationKind::Waiting).await?;
-    // When notifying everyone again, skip the members that an earlier batch has reached.
-    let already_notified = match (waiting.again, limit) {
-        (false, _) => open.clone(),
-        (true, None) => BTreeSet::new(),
-        (true, Some(_)) => members_with_open_notification(tx, request_key.request, Some(cause.at), u64::MAX).await?,
-    };
-    let to_notify = waiting.on.difference(&muted).filter(|member| !already_notified.contains(member));
-    let mut fresh: Vec<(MemberId, bool)> = to_notify.map(|member| (*member, already_aware.contains(member))).collect();
-    let is_complete = limit.is_none_or(|limit| fresh.len() <= limit);
-    fresh.truncate(limit.unwrap_or(usize::MAX));
+    let to_notify = waiting.on.difference(&muted).filter(|member| waiting.again || !open.contains(member));
+    let fresh: Vec<(MemberId, bool)> = to_notify.map(|member| (*member, already_aware.contains(member))).collect();
     upsert(tx, request_key, NotificationKind::Waiting, fresh, cause).await?;
     if ended {
         // Everyone who got a "waiting" email gets the result by email, even if their approval was no longer needed.
-        mails::enqueue_handled(tx, request_key, already_aware, cause).await?;
-        mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, None, cause).await?;
-        return Ok(is_complete);
+        mails::enqueue_handled(tx, request_key, members, already_aware, cause).await?;
+        let members = members.condition(notifications::Column::MemberId);
+        return mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, members, cause).await;
     }
-    let former_approvers: Vec<MemberId> = open.difference(&waiting.on).copied().collect();
-    mark_handled(tx, request_key.request, &[NotificationKind::Waiting], Some(&former_approvers), cause).await?;
-    Ok(is_complete)
+    mark_handled_for(tx, request_key.request, &[NotificationKind::Waiting], &open - &waiting.on, cause).await
 }
 
 /// Marks everyone's notifications that ask for a decision as handled, although the request is still pending.
 pub(super) async fn withdraw(tx: &Tx, request_key: RequestKey, at: Timestamp) -> Result<(), Error> {
     slack::queue::updates_of_request(tx, request_key, at).await?;
-    mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, None, NotificationCause { event: None, at }).await
+    mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, Condition::all(), NotificationCause { event: None, at })
+        .await
 }
 
 /// Inserts or resets a notification for each recipient. If a recipient's flag is `true`, they already know, so the
@@ -245,26 +248,38 @@ pub async fn upsert(
     slack::queue::notification(tx, request_key, kind, &fresh, cause.at).await?;
     mails::enqueue_notification(tx, request_key, kind, fresh, cause).await?;
     let rows: Vec<_> = recipients.into_iter().map(row).collect();
-    tx.mark_changed(request_key.organization);
     for rows in rows.chunks(MAX_ROWS_PER_STATEMENT) {
         use notifications::Column as C;
+        tx.mark_changed(request_key.organization);
         let reset_existing = OnConflict::columns([C::RequestId, C::MemberId, C::Kind])
             .update_columns([C::At, C::EventId, C::ReadAt, C::HandledAt, C::HandledBy])
             .to_owned();
-        notifications::Entity::insert_many(rows.to_vec())
-            .on_conflict(reset_existing)
-            .exec_without_returning(&**tx)
-            .await?;
+        tx.write_later(notifications::Entity::insert_many(rows.to_vec()).on_conflict(reset_existing)).await?;
     }
     Ok(())
 }
 
-/// Marks a request's notifications of these kinds as handled and read, for `members` or, if `None`, for everyone.
+/// Like [`mark_handled`], for a few members.
+async fn mark_handled_for(
+    tx: &Tx,
+    request: RequestId,
+    kinds: &[NotificationKind],
+    members: BTreeSet<MemberId>,
+    cause: NotificationCause,
+) -> Result<(), Error> {
+    if members.is_empty() {
+        return Ok(());
+    }
+    let members = notifications::Column::MemberId.is_in(members.iter().map(|id| id.0));
+    mark_handled(tx, request, kinds, members.into(), cause).await
+}
+
+/// Marks a request's notifications of these kinds as handled and read.
 async fn mark_handled(
     tx: &Tx,
     request: RequestId,
     kinds: &[NotificationKind],
-    members: Option<&[MemberId]>,
+    members: Condition,
     cause: NotificationCause,
 ) -> Result<(), Error> {
     use notifications::Column as C;
@@ -275,38 +290,30 @@ async fn mark_handled(
         .col_expr(C::ReadAt, Expr::expr(read))
         .filter(C::RequestId.eq(request.0))
         .filter(C::Kind.is_in(kinds.iter().map(|kind| kind.key())))
-        .filter(C::HandledAt.is_null());
-    let Some(members) = members else {
-        update.exec(&**tx).await?;
-        return Ok(());
-    };
-    for members in members.chunks(MAX_ROWS_PER_STATEMENT) {
-        update.clone().filter(C::MemberId.is_in(members.iter().map(|id| id.0))).exec(&**tx).await?;
-    }
-    Ok(())
+        .filter(C::HandledAt.is_null())
+        .filter(members);
+    Ok(tx.write_later(update).await?)
 }
 
-/// Returns up to `limit` members with an unhandled "waiting" notification for the request, optionally only those
-/// notified since `since`.
-async fn members_with_open_notification(
+/// Returns the first members of a range with an unhandled "waiting" notification for the request, optionally only those
+/// notified since `since`. Stops at one more than [`MAX_INLINE_RECIPIENTS`].
+async fn first_with_open_notification(
     tx: &Tx,
     request: RequestId,
+    members: MemberRange,
     since: Option<Timestamp>,
-    limit: u64,
 ) -> Result<BTreeSet<MemberId>, Error> {
     use notifications::Column as C;
-    let mut open = notifications::Entity::find()
+    let open = notifications::Entity::find()
         .select_only()
         .column(C::MemberId)
         .filter(C::RequestId.eq(request.0))
+        .filter(members.condition(C::MemberId))
         .filter(C::Kind.eq(NotificationKind::Waiting.key()))
-        .filter(C::HandledAt.is_null());
-    if let Some(since) = since {
-        open = open.filter(C::At.gte(since));
-    }
-    if limit < u64::MAX {
-        open = open.limit(limit);
-    }
+        .filter(C::HandledAt.is_null())
+        .apply_if(since, |open, since| open.filter(C::At.gte(since)))
+        .order_by_asc(C::MemberId)
+        .limit(u64::try_from(MAX_INLINE_RECIPIENTS + 1).or_internal()?);
     let rows: Vec<Uuid> = open.into_tuple().all(&**tx).await?;
     Ok(rows.into_iter().map(MemberId).collect())
 }

@@ -1,6 +1,7 @@
 //! The benchmark runner, which `script/bench` builds and starts. README.md has the method. Everything
 //! runs locally, and each result is compared with a baseline from the same run.
 
+mod approvers;
 mod client;
 mod coverage;
 mod decisions;
@@ -30,10 +31,10 @@ struct Options {
     /// The server program
     #[arg(long)]
     server: PathBuf,
-    /// The server program of an earlier release, to compare throughput, reads, decisions and coverage with
+    /// The server program of an earlier release, to compare throughput, approvers, reads, decisions and coverage with
     #[arg(long)]
     previous: Option<PathBuf>,
-    /// The URL of a temporary PostgreSQL server, without a database name, to also run growth, waiting and releases there
+    /// The URL of a temporary PostgreSQL server, without a database name, to also run growth, approvers, waiting and releases there
     #[arg(long)]
     postgres: Option<String>,
     /// The program of the Open Policy Agent, for decisions
@@ -47,6 +48,7 @@ struct Options {
 #[derive(Clone, Copy, ValueEnum)]
 enum Group {
     Growth,
+    Approvers,
     Memory,
     Throughput,
     Waiting,
@@ -71,6 +73,12 @@ async fn main() -> Result<()> {
     for group in groups {
         match group {
             Group::Growth => growth::measure(&demo, folder, options.postgres.as_deref()).await?,
+            Group::Approvers => {
+                approvers::measure(&demo, "current", folder, options.postgres.as_deref()).await?;
+                if let Some(previous) = &previous {
+                    approvers::measure(previous, "previous", folder, options.postgres.as_deref()).await?;
+                }
+            }
             Group::Memory => growth::memory(&demo, folder).await?,
             Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
             Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,

@@ -1,11 +1,14 @@
 // Test fixtures: a server (usually one per test), and pages that fail the test on any script error or CSP violation.
 import { appendFileSync } from "node:fs";
 import { test as base, expect, type BrowserContext, type BrowserContextOptions, type Page } from "@playwright/test";
+import { fileURLToPath } from "node:url";
 import { expectAccessible } from "./support/axe";
 import { Rest } from "./support/rest";
 import { DEMO, BOOTSTRAPPED, OWNER, OWNER_TOKEN, startServer, type Server, type ServerOptions } from "./support/server";
 
 export { expect };
+
+const ISSUER_KEY = fileURLToPath(new URL("../service/tests/credentials/first.pem", import.meta.url));
 
 /** A member to invite. By default, they have no teams and the org role `member`. */
 export interface Invitee {
@@ -45,7 +48,8 @@ export const test = base.extend<Fixtures, WorkerFixtures>({
   demo: [
     async ({}, use) => {
       // Allow webhooks to loopback addresses, where nothing listens.
-      const server = await startServer({ ...DEMO, env: { ...DEMO.env, COUNTERSIGN_WEBHOOK_NETWORKS: "127.0.0.0/8" } });
+      const env = { ...DEMO.env, COUNTERSIGN_WEBHOOK_NETWORKS: "127.0.0.0/8", COUNTERSIGN_ISSUER_KEY_FILE: ISSUER_KEY };
+      const server = await startServer({ ...DEMO, env });
       await use(server);
       await server.stop();
       expect(server.output()).not.toContain("panicked");

@@ -4,7 +4,6 @@ import { copyFile, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 /** The server's arguments (subcommand first) and extra environment variables. */
@@ -35,10 +34,7 @@ export const BOOTSTRAPPED: ServerOptions = {
 export const EMPTY: ServerOptions = { args: ["serve"], env: {} };
 
 /** The demo organization. The `demo` command accepts only this database. */
-export const DEMO: ServerOptions = {
-  args: ["demo"],
-  env: { DATABASE_URL: "sqlite://data/demo.db", COUNTERSIGN_ISSUER_KEY_FILE: fileURLToPath(new URL("../../service/tests/credentials/first.pem", import.meta.url)) },
-};
+export const DEMO: ServerOptions = { args: ["demo"], env: { DATABASE_URL: "sqlite://data/demo.db" } };
 
 /** A running server. */
 export interface Server {

@@ -17,8 +17,19 @@ part_lint() {
   fi
   npm_packages end2end ci
   check "Types of the scripts and the browser tests" npm --prefix end2end run types
+  check "The scripts for pictures and benchmarks parse" parse_browser_scripts
   check "At most $MAX_BROWSER_RUNS runs in the browser" limit_browser_runs
   check "The script that copies the sources" node --test script/lib/test/copy-sources.test.mjs
+}
+
+# These scripts run as CommonJS, unlike the tests that share their files, so they can't use import.meta.
+parse_browser_scripts() {
+  local folder status=0
+  folder="$(mktemp -d)"
+  compile_script end2end/pictures.ts "$folder" end2end/{admission,reacting}.ts
+  find "$folder" -name '*.js' -print0 | xargs -0 -n 1 node --check || status=$?
+  rm -rf "$folder"
+  return "$status"
 }
 
 part_clippy() {

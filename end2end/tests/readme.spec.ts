@@ -32,5 +32,15 @@ test("the README's example runs from start to end", async ({ server, page, visit
   await expectExit(running, 0, "kind: Deployment");
   const request = await new Rest(server.url, token).get(path.replace("approvals", "requests"));
   expect(request.state).toBe("succeeded");
+
+  // On a phone, the row's changes, state and approvers each have a line of their own.
+  await page.setViewportSize({ width: 390, height: 844 });
+  await visit(page, "/approvals?view=decided");
+  let bottom = 0;
+  for (const line of [".row-changes", ".row-end", ".row-approvers"]) {
+    const box = await page.locator(`#request-${request.id} ${line}`).boundingBox();
+    expect(box?.y, line).toBeGreaterThanOrEqual(bottom - 1);
+    bottom = (box?.y ?? 0) + (box?.height ?? 0);
+  }
   await pipeline.close();
 });

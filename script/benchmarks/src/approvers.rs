@@ -23,7 +23,7 @@ const MEASURED_ENVIRONMENT: usize = 2;
 const PAUSE: Duration = Duration::from_millis(50);
 /// Writes are measured for at least this long, because the server looks for due notifications once a second.
 const MIN_DURATION: Duration = Duration::from_secs(2);
-const NOTIFICATION_TIMEOUT: Duration = Duration::from_mins(5);
+const NOTIFICATION_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// Times in milliseconds.
 #[derive(Default)]
@@ -92,7 +92,8 @@ async fn run_round(demo: &Arc<Demo>, server: &Server, samples: &mut Samples) -> 
     while !unnotified.is_empty() || start.elapsed() < MIN_DURATION {
         if !unnotified.is_empty() {
             ensure!(start.elapsed() < NOTIFICATION_TIMEOUT, "{} notifications are missing", unnotified.len());
-            let listed = json_of(&client.get("/api/v1/notifications?limit=200", demo.person("priya")).await?)?;
+            // Priya's list would fill up with the results of the requests that she approves.
+            let listed = json_of(&client.get("/api/v1/notifications?limit=200", demo.person("sofia")).await?)?;
             for notification in listed["items"].as_array().into_iter().flatten() {
                 unnotified.remove(notification["request"]["id"].as_str().unwrap_or_default());
             }

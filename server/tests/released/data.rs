@@ -22,7 +22,7 @@ pub(super) struct ReleaseFixture {
 pub(super) struct DatabaseContents {
     /// An owner's email and password.
     owner: (&'static str, &'static str),
-    requests: usize,
+    pub(super) requests: usize,
     events: usize,
     /// A member to erase: a search term, their name, and their name after erasure.
     member_to_erase: [&'static str; 3],
@@ -48,8 +48,9 @@ const DEMO_2: DatabaseContents = DatabaseContents {
 };
 const DEMO_3: DatabaseContents = DatabaseContents { requests: 57, events: 332, ..DEMO_2 };
 const DEMO_4: DatabaseContents = DatabaseContents { requests: 58, events: 340, has_evidence: true, ..DEMO_3 };
+const DEMO_5: DatabaseContents = DatabaseContents { requests: 60, events: 355, ..DEMO_4 };
 
-pub(super) const RELEASES: [ReleaseFixture; 4] = [
+pub(super) const RELEASES: [ReleaseFixture; 5] = [
     ReleaseFixture {
         folder: "1",
         clock_offset: TimeDelta::days(345),
@@ -72,6 +73,7 @@ pub(super) const RELEASES: [ReleaseFixture; 4] = [
         postgres: DEMO_3,
     },
     ReleaseFixture { folder: "4", clock_offset: TimeDelta::days(358), sqlite: DEMO_4, postgres: DEMO_4 },
+    ReleaseFixture { folder: "5", clock_offset: TimeDelta::days(359), sqlite: DEMO_5, postgres: DEMO_5 },
 ];
 
 impl ReleaseFixture {

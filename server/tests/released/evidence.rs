@@ -1,8 +1,8 @@
-//! The evidence that release 4 recorded in its events, and the report that it made from them.
+//! The evidence that releases record in their events since 0.4.0, and the reports that they made from them.
 
 use serde_json::Value;
 
-use super::data::{RELEASES, get, open_release};
+use super::data::{RELEASES, ReleaseFixture, get, open_release};
 
 /// Asserts that `current` has every value of `released`. Objects can have new fields.
 fn assert_includes(current: &Value, released: &Value, path: &str) {
@@ -23,29 +23,32 @@ fn assert_includes(current: &Value, released: &Value, path: &str) {
     }
 }
 
-fn released_report() -> Value {
-    serde_json::from_str(&RELEASES[3].read_file("report.json")).unwrap()
+fn released_report(release: &ReleaseFixture) -> Value {
+    serde_json::from_str(&release.read_file("report.json")).unwrap()
 }
 
 #[test]
 fn the_report_on_the_export_keeps_its_results_fields_and_columns() {
-    let (release, csv, mut out) = (&RELEASES[3], tempfile::NamedTempFile::new().unwrap(), Vec::new());
-    let (export, key) = (release.file_path("export.jsonl"), release.file_path("key.pem"));
-    let command = ["countersign", "audit", "report", &export, "--public-key", &key];
-    let flags = ["--output", "json", "--csv", csv.path().to_str().unwrap()];
-    let status = cli::run(command.iter().chain(&flags), &mut out, &mut Vec::new());
-    assert_eq!(status, 0, "{}", String::from_utf8_lossy(&out));
+    for release in &RELEASES[3..] {
+        let csv = tempfile::NamedTempFile::new().unwrap();
+        let mut out = Vec::new();
+        let (export, key) = (release.file_path("export.jsonl"), release.file_path("key.pem"));
+        let command = ["countersign", "audit", "report", &export, "--public-key", &key];
+        let flags = ["--output", "json", "--csv", csv.path().to_str().unwrap()];
+        let status = cli::run(command.iter().chain(&flags), &mut out, &mut Vec::new());
+        assert_eq!(status, 0, "{}", String::from_utf8_lossy(&out));
 
-    let (report, mut released) = (serde_json::from_slice::<Value>(&out).unwrap(), released_report());
-    // These are sentences for people, so their wording can change.
-    released.as_object_mut().unwrap().retain(|name, _| name != "verdict" && name != "limits");
-    assert!(report["verdict"].is_string() && report["limits"][0].is_string(), "{report}");
-    assert_includes(&report, &released, "report");
+        let (report, mut released) = (serde_json::from_slice::<Value>(&out).unwrap(), released_report(release));
+        // These are sentences for people, so their wording can change.
+        released.as_object_mut().unwrap().retain(|name, _| name != "verdict" && name != "limits");
+        assert!(report["verdict"].is_string() && report["limits"][0].is_string(), "{report}");
+        assert_includes(&report, &released, "report");
 
-    let (rows, released_rows) = (std::fs::read_to_string(&csv).unwrap(), release.read_file("report.csv"));
-    assert_eq!(rows.lines().count(), released_rows.lines().count());
-    for (row, released) in rows.lines().zip(released_rows.lines()) {
-        assert!(row == released || row.starts_with(&format!("{released},")), "{row}\nwas\n{released}");
+        let (rows, released_rows) = (std::fs::read_to_string(&csv).unwrap(), release.read_file("report.csv"));
+        assert_eq!(rows.lines().count(), released_rows.lines().count());
+        for (row, released) in rows.lines().zip(released_rows.lines()) {
+            assert!(row == released || row.starts_with(&format!("{released},")), "{row}\nwas\n{released}");
+        }
     }
 }
 
@@ -66,9 +69,11 @@ fn exceptions_come_first_and_fail_the_command_only_with_the_flag() {
 
 #[tokio::test]
 async fn every_stored_approval_still_passes() {
-    let (_site, owner, _) = open_release(&RELEASES[3]).await;
-    let (report, released) = (get(&owner, "/audit-events/report").await, released_report());
-    for field in ["ok", "counts", "evidenceSince", "requests"] {
-        assert_includes(&report[field], &released[field], field);
+    for release in &RELEASES[3..] {
+        let (_site, owner, _) = open_release(release).await;
+        let (report, released) = (get(&owner, "/audit-events/report").await, released_report(release));
+        for field in ["ok", "counts", "evidenceSince", "requests"] {
+            assert_includes(&report[field], &released[field], field);
+        }
     }
 }

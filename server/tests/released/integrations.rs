@@ -1,4 +1,4 @@
-//! The cluster gate, Slack app, executor and authenticator app that release 3 stored, and the gate of release 4.
+//! The cluster gate, Slack app, executor and authenticator app that release 3 stored, and the gates of later ones.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,13 +17,13 @@ use tokio::net::TcpListener;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio_util::sync::CancellationToken;
 
+use super::access::DEMOS;
 use super::data::{RELEASES, ReleaseFixture, get, open_release, open_release_with};
 use crate::site::codes::totp_code;
 use crate::site::{Site, sign_in, value};
 
 const ORGANIZATION: &str = "01a2bbba-a66e-7279-9022-01a483668bdf";
 const GATE_REQUEST: &str = "01a2bbba-cf4c-71bf-8291-1207f90b2ba4";
-pub(super) const RELEASE_4_GATE_REQUEST: &str = "01a2cb3c-21fb-73c1-9c84-e20f4c698024";
 const SLACK_REQUEST: &str = "01a2bc91-3bab-72ff-a68d-c434528335df";
 const SLACK_MESSAGE_TS: &str = "1798459964.920986";
 const SLACK_SIGNING_SECRET: &[u8] = b"0123456789abcdef0123456789abcdef";
@@ -79,7 +79,8 @@ pub(super) async fn post_admission_review(site: &Site, release: &ReleaseFixture)
 
 #[tokio::test]
 async fn gate_denies_a_pending_change_with_a_link_to_its_request() {
-    for (release, request) in [(&RELEASES[2], GATE_REQUEST), (&RELEASES[3], RELEASE_4_GATE_REQUEST)] {
+    let later = DEMOS.map(|demo| (demo.release, demo.gate_request));
+    for (release, request) in [(&RELEASES[2], GATE_REQUEST)].into_iter().chain(later) {
         let (site, ..) = open_release(release).await;
         assert_gate_denies(&site, release, request).await;
     }

@@ -8,5 +8,6 @@ mod data;
 mod encrypted;
 mod evidence;
 mod integrations;
+mod releases;
 mod replay;
 mod rest_api;

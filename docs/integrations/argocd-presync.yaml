@@ -30,7 +30,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: gate
-          image: registry.example.com/countersign-cli:0.5.0
+          image: registry.example.com/countersign-cli:0.6.0
           resources:
             requests: { cpu: 10m, memory: 32Mi }
           securityContext:

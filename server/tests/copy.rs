@@ -11,7 +11,7 @@ use sea_orm::prelude::Uuid;
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseBackend, Statement};
 use server::commands::{self, CommandError, database};
 use server::config::Cli;
-use service::store::copy::tables;
+use service::store::database::copy::tables;
 
 fn sqlite_url(folder: &Path, name: &str) -> String {
     format!("sqlite://{}", folder.join(name).display())

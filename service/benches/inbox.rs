@@ -22,7 +22,7 @@ use service::page::PageRequest;
 use service::requests::{self, RequestListFilter, StatusFilter};
 use service::search::search;
 use service::store::entities::{logins, member_roles, members, org_roles, organizations, team_members};
-use service::store::facts;
+use service::store::organization::facts;
 use service::{Caller, policies};
 use std::time::{Duration, Instant};
 use support::{SampleOrganization, World, world_with_cast};

@@ -35,7 +35,7 @@ async fn main() {
     let bind = BindBody { policy: policy.to_string(), environment, ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
     let tx = world.system.store.read().await.unwrap();
-    let facts = service::store::facts::load(&tx, cast.organization).await.unwrap();
+    let facts = service::store::organization::facts::load(&tx, cast.organization).await.unwrap();
     drop(tx);
     let bindings = facts.policies.bindings.clone();
     let frozen = facts.policies.policy(policy).unwrap().clone();

@@ -1,6 +1,6 @@
 //! The caller's permissions, for navigation only. Each operation checks permissions in its own transaction.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use std::collections::BTreeSet;

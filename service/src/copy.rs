@@ -1,7 +1,9 @@
 //! Copies an installation to another database in a single transaction.
 
 use crate::Error;
-use crate::store::{Store, audit, copy, organizations};
+use crate::store::database::copy;
+use crate::store::organization::organizations;
+use crate::store::{Store, audit};
 
 /// Copies all data to a migrated, empty database, and verifies the copied audit log before committing. Returns the
 /// number of rows. Neither database can be in use meanwhile, because concurrent writes to the source aren't copied.

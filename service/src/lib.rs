@@ -93,5 +93,5 @@ pub use caller::{Caller, TokenCaller};
 pub use clock::Clock;
 pub use error::{Error, OrInternal};
 pub use log_throttle::LogThrottle;
-pub use store::idempotency::Idempotency;
+pub use store::database::idempotency::Idempotency;
 pub use system::System;

@@ -4,7 +4,10 @@
 //! gets the events of the requests that they can read, and learns that a break-glass session changed. Other events need
 //! permission to read the audit log. Their content isn't sent here: those members only learn that the log has grown.
 
-use crate::store::{ChangeSubscription, facts, log, notifications, organizations};
+use crate::store::ChangeSubscription;
+use crate::store::audit::log;
+use crate::store::organization::{facts, organizations};
+use crate::store::outgoing::notifications;
 use crate::{Caller, Error, OrInternal, System, requests};
 use governance::Permission;
 use governance::event::EventKind;

@@ -3,7 +3,9 @@
 //! The replay uses the current members and resources. See [`governance::replay`].
 
 use crate::bindings::resolve_place;
-use crate::store::{Tx, facts, policies, replay};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::policies::{self, replay};
 use crate::{Caller, Error, OrInternal, System};
 use chrono::TimeDelta;
 use governance::ids::{MemberId, TemplateId};

@@ -3,7 +3,9 @@
 //! A worker fetches a batch of expired payloads, exports it if the server is configured to, and then removes it.
 
 use crate::audit::signing_key;
-use crate::store::{events, organizations, retention as store};
+use crate::store::audit::events;
+use crate::store::organization::organizations;
+use crate::store::requests::retention as store;
 use crate::{Caller, Error, OrInternal, System};
 use chrono::Months;
 use governance::audit::{Hash, SignedPayloads};

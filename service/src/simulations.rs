@@ -2,7 +2,9 @@
 
 use crate::blocking::{blocking, blocking_if_many_members};
 use crate::requests::summarize::summarize;
-use crate::store::{Tx, artifacts, facts, requests};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::requests::{self, artifacts};
 use crate::{Caller, Error, System};
 use governance::break_glass::Sessions;
 use governance::danger::Assessment;

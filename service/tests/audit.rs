@@ -15,9 +15,9 @@ use sea_orm::{EntityTrait, Set};
 use service::audit::export::{self, Format};
 use service::audit::{self, AuditFilter};
 use service::page::PageRequest;
+use service::store::audit::events;
+use service::store::audit::log::search::MAX_SCANNED_EVENTS;
 use service::store::entities::break_glass_sessions;
-use service::store::events;
-use service::store::log::search::MAX_SCANNED_EVENTS;
 use service::{Caller, bindings, directory, policies, requests};
 
 /// Returns one page of matching events, and the cursor of the next page.

@@ -11,9 +11,9 @@ use governance::samples::noon;
 use sea_orm::sea_query::SelectStatement;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
 use service::store::Tx;
-use service::store::first_approval;
-use service::store::log::Cursor;
-use service::store::log::search::{EventCriteria, ScanBounds, select, select_within};
+use service::store::audit::log::Cursor;
+use service::store::audit::log::search::{EventCriteria, ScanBounds, select, select_within};
+use service::store::organization::first_approval;
 
 async fn world_with_large_log() -> (World, SampleOrganization) {
     static TEMPLATE: WorldTemplate<SampleOrganization> = WorldTemplate::new();

@@ -196,7 +196,7 @@ async fn payload_is_validated_again_if_the_schema_changes_concurrently() {
     let payload = PayloadBody { json: Some(r#"{ "plan": 3 }"#.parse().unwrap()), ..PayloadBody::default() };
     let body = OpenBody { payload: Some(payload), ..open_body("staging", "terraform.apply") };
     let tx = world.system.store.write().await.unwrap();
-    store::organizations::lock(&tx, cast.organization).await.unwrap();
+    store::organization::organizations::lock(&tx, cast.organization).await.unwrap();
     let statements = world.system.store.statement_count();
     let change = async {
         // From its first statement on, the request's read transaction sees the old schema.
@@ -204,7 +204,7 @@ async fn payload_is_validated_again_if_the_schema_changes_concurrently() {
             tokio::task::yield_now().await;
         }
         let other = requiring("workspace").check().unwrap();
-        store::actions::update(&tx, cast.organization, &other).await.unwrap();
+        store::organization::actions::update(&tx, cast.organization, &other).await.unwrap();
         tx.commit().await.unwrap();
     };
     let (refused, ()) = tokio::join!(try_to_open(&world, &cast.el, body), change);

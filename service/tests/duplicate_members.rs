@@ -16,9 +16,11 @@ use service::accounts::providers::scim::{self, Client, users};
 use service::accounts::providers::{self, Identity, Provider, rules};
 use service::accounts::{email, invitations};
 use service::directory::{duplicates, members};
-use service::store::account_links::{self, AccountLink, LinkPurpose};
-use service::store::scim::{Lookup, connections};
-use service::store::{self, Tx, facts, logins};
+use service::store::identity::account_links::{self, AccountLink, LinkPurpose};
+use service::store::identity::logins;
+use service::store::identity::scim::{Lookup, connections};
+use service::store::organization::facts;
+use service::store::{self, Tx};
 use service::{Error, System};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
@@ -146,7 +148,9 @@ impl SimulatedUser<'_> {
     async fn log_in(&mut self, invitation: Option<String>) -> Result<(), Error> {
         // For a known account, the provider's address is recorded even if the login is refused.
         let is_known =
-            store::providers::by_subject(&self.system.store.read().await?, OKTA_ISSUER, &self.subject).await?.is_some();
+            store::identity::providers::by_subject(&self.system.store.read().await?, OKTA_ISSUER, &self.subject)
+                .await?
+                .is_some();
         if is_known && invitation.is_none() {
             self.last_login_address = Some(self.current_address);
         }
@@ -191,11 +195,11 @@ impl SimulatedUser<'_> {
             addresses.iter().filter_map(|at| Some(roster.find_member(&self.addresses[*at])?.id)).collect()
         };
         let (mut of_account, mut of_user) = (with(self.last_login_address.as_slice()), with(&self.pushed_addresses));
-        if let Some(link) = store::providers::by_subject(tx, OKTA_ISSUER, &self.subject).await.unwrap() {
-            of_account.extend(store::providers::find_member(tx, organization, link.login).await.unwrap());
+        if let Some(link) = store::identity::providers::by_subject(tx, OKTA_ISSUER, &self.subject).await.unwrap() {
+            of_account.extend(store::identity::providers::find_member(tx, organization, link.login).await.unwrap());
         }
         let connection = connections::find(tx, organization, OKTA_ISSUER).await.unwrap().unwrap().id;
-        let users = store::scim::users::find(tx, connection, Lookup::Name(&self.subject)).await.unwrap();
+        let users = store::identity::scim::users::find(tx, connection, Lookup::Name(&self.subject)).await.unwrap();
         of_user.extend(users.iter().filter_map(|user| user.member));
         // Countersign can't know that an account and a SCIM user are the same person until they share a member or an
         // address.

@@ -15,7 +15,7 @@ use governance::wire::service_accounts::ServiceAccountBody;
 use governance::{Refusal, Roster};
 use messages::webhooks::WebhookBody;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
-use service::store::facts::{load_uncached, roster, snapshot};
+use service::store::organization::facts::{load_uncached, roster, snapshot};
 use service::store::{Store, Tx};
 use service::{
     Error, System, actions, bindings, break_glass, delegations, directory, executors, notifications, policies,

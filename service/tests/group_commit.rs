@@ -4,7 +4,8 @@ use crate::support::{SampleOrganization, World, world_with_cast};
 use futures::future::join_all;
 use governance::wire::directory::TeamBody;
 use sea_orm::ConnectionTrait;
-use service::store::{facts, wait_until_durable};
+use service::store::organization::facts;
+use service::store::wait_until_durable;
 use service::{Error, directory};
 use std::time::Duration;
 

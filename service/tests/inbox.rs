@@ -14,10 +14,11 @@ use governance::{ActionType, Mode, Risk, StateName};
 use sea_orm::{EntityTrait, QueryOrder};
 use service::page::PageRequest;
 use service::requests::{self, Order, RequestListFilter, StatusFilter};
-use service::store::cache::open_requests::ApprovablePolicies;
+use service::store::Store;
+use service::store::database::cache::open_requests::ApprovablePolicies;
 use service::store::entities::{pending_policies, request_places, request_policies, requests as rows};
-use service::store::search::{self, RequestCriteria, RequestPageSpec, RequestStateFilter};
-use service::store::{Store, facts};
+use service::store::organization::facts;
+use service::store::requests::search::{self, RequestCriteria, RequestPageSpec, RequestStateFilter};
 use service::{Caller, bindings, break_glass, delegations, policies};
 use uuid::Uuid;
 

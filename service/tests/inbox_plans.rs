@@ -10,13 +10,14 @@ use governance::{ActionType, Target};
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryOrder, QueryTrait, Statement};
 use service::directory::members;
 use service::policies;
-use service::store::cache::open_requests::ApprovablePolicies;
-use service::store::cache::search_index;
+use service::store::database::cache::open_requests::ApprovablePolicies;
+use service::store::database::cache::search_index;
 use service::store::entities::requests::Column;
-use service::store::requests::{select_due, select_referring_to, select_with_reviews};
-use service::store::search::{self, Order, RequestCriteria, RequestPageSpec, RequestStateFilter, TextQuery};
-use service::store::superseding::select_superseded;
-use service::store::{Store, Tx, facts, insights};
+use service::store::organization::facts;
+use service::store::requests::search::{self, Order, RequestCriteria, RequestPageSpec, RequestStateFilter, TextQuery};
+use service::store::requests::superseding::select_superseded;
+use service::store::requests::{insights, select_due, select_referring_to, select_with_reviews};
+use service::store::{Store, Tx};
 use uuid::Uuid;
 
 async fn world_with_many_requests() -> (World, SampleOrganization, Policy) {

@@ -17,7 +17,9 @@ use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryF
 use service::insights::{self, NamedSegment, PeriodComparison, RequestFilter, RequestSegment, upkeep};
 use service::page::PageRequest;
 use service::store::entities::insight_requests;
-use service::store::insights::{MetricCursor, MetricRequestFilter, expired_metric_id, pair_metric_id, select_requests};
+use service::store::requests::insights::{
+    MetricCursor, MetricRequestFilter, expired_metric_id, pair_metric_id, select_requests,
+};
 use service::{Caller, bindings, policies, requests};
 use uuid::Uuid;
 

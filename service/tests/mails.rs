@@ -22,7 +22,8 @@ use sea_orm::ConnectionTrait;
 use service::directory::message_settings;
 use service::notifications::{late, mark_request_read, preferences, set_preferences};
 use service::outbox::{Mails, Outbox, OutgoingMail, Webhooks};
-use service::store::{Store, mails};
+use service::store::Store;
+use service::store::outgoing::mails;
 use service::{Caller, Error, System, actions, bindings, break_glass, mail, policies, requests};
 use std::sync::Arc;
 

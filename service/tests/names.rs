@@ -12,7 +12,7 @@ use governance::wire::requests::{OpenBody, TargetBody};
 use service::directory::{clusters, environments, org_roles, projects, teams};
 use service::page::PageRequest;
 use service::requests::{self, RequestListFilter};
-use service::store::resources;
+use service::store::organization::resources;
 use service::{Caller, Error, bindings, policies};
 use uuid::Uuid;
 

@@ -18,7 +18,8 @@ use sea_orm::{ConnectionTrait, DatabaseBackend, QueryTrait, Statement};
 use service::directory::{members, teams};
 use service::notifications::list;
 use service::page::PageRequest;
-use service::store::{Store, reminders};
+use service::store::Store;
+use service::store::requests::reminders;
 use service::{Caller, Error, System, bindings, policies, requests};
 use std::sync::Arc;
 

@@ -15,8 +15,8 @@ use sea_orm::{
 };
 use service::policies;
 use service::store::entities::events;
-use service::store::facts;
-use service::store::replay::{ReplayPeriod, ReplayReader, decision_pace};
+use service::store::organization::facts;
+use service::store::policies::replay::{ReplayPeriod, ReplayReader, decision_pace};
 use uuid::Uuid;
 
 #[tokio::test]

@@ -175,7 +175,7 @@ async fn approvals_of_one_target_count_in_a_restricted_one_only_if_its_people_ga
     for (team, counts) in [("SRE", false), ("platform", true)] {
         set(system, &cast.di, cast.eu_1, restricted_to(&[team])).await;
         let tx = system.store.read().await.unwrap();
-        let facts = service::store::facts::load(&tx, cast.organization).await.unwrap();
+        let facts = service::store::organization::facts::load(&tx, cast.organization).await.unwrap();
         let request =
             service::store::requests::read(&tx, service::store::Reader::system(cast.organization), id, system.now())
                 .await
@@ -277,7 +277,7 @@ async fn coverage_knows_when_the_granted_teams_are_too_small() {
     let (world, cast) = world_with(approvals(2)).await;
     let protection = async || {
         let tx = world.system.store.read().await.unwrap();
-        let facts = service::store::facts::load(&tx, cast.organization).await.unwrap();
+        let facts = service::store::organization::facts::load(&tx, cast.organization).await.unwrap();
         let target = governance::Place::Environment(cast.production).target(&facts.directory);
         governance::analysis::ProtectionAnalysis::new(&facts, world.system.now())
             .protection(governance::Action::ReleaseDeploy, target)

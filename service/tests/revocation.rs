@@ -5,7 +5,7 @@ use governance::action::ActionBody;
 use governance::wire::directory::{MemberBody, ProjectBody, TeamBody, TokenBody};
 use governance::wire::privacy::Retention;
 use serde_json::json;
-use service::store::organizations;
+use service::store::organization::organizations;
 use service::{Error, actions, directory, policies, retention, tokens, webhooks};
 use std::time::Duration;
 

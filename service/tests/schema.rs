@@ -6,8 +6,9 @@ use migration::{Migrator, MigratorTrait};
 use sea_orm::{
     ConnectionTrait, DatabaseBackend, SqliteTransactionMode, Statement, TransactionOptions, TransactionTrait,
 };
-use service::store::demo::is_demo;
-use service::store::{Store, copy};
+use service::store::Store;
+use service::store::database::copy;
+use service::store::database::demo::is_demo;
 use std::collections::BTreeSet;
 use std::time::Duration;
 

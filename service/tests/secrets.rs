@@ -9,7 +9,8 @@ use serde_json::json;
 use service::accounts::sessions;
 use service::outbox::{Executions, Outbox};
 use service::secrets::{self, SecretKeys};
-use service::store::{Store, copy};
+use service::store::Store;
+use service::store::database::copy;
 use service::{System, audit, cluster_gates, executors, webhooks};
 use std::sync::Arc;
 
@@ -127,7 +128,7 @@ async fn reset_after_a_lost_key_disables_what_it_cannot_read() {
 /// A new column needs a case in `reset_unreadable`, and one whose name suggests a secret needs the type.
 #[test]
 fn every_column_with_a_secret_has_the_type_for_it() {
-    let encrypted = service::store::secrets::columns();
+    let encrypted = service::store::database::secrets::columns();
     let tables: std::collections::BTreeSet<_> = encrypted.iter().map(|(table, _)| *table).collect();
     let reset = ["audit_keys", "cluster_gates", "executions", "executors", "factors", "slack_connections", "webhooks"];
     assert_eq!(tables, reset.into());

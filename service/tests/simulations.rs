@@ -212,7 +212,7 @@ async fn replay_reads_each_request_once_across_several_batches() {
     const COUNT: u32 = 5_003;
     let (world, cast, policy) = world_with_policy().await;
     let tx = world.system.store.read().await.unwrap();
-    let facts = service::store::facts::load(&tx, cast.organization).await.unwrap();
+    let facts = service::store::organization::facts::load(&tx, cast.organization).await.unwrap();
     drop(tx);
     let frozen: &Policy = facts.policies.policy(policy).unwrap();
     let bindings = facts.policies.bindings.clone();

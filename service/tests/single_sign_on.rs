@@ -16,7 +16,7 @@ use service::accounts::providers::{self, Identity, Provider, ProviderManagedFiel
 use service::accounts::sessions::Record;
 use service::accounts::{SignedIn, email, invitations, login, recovery, sessions};
 use service::directory::{members, teams};
-use service::store::logins;
+use service::store::identity::logins;
 use service::{Caller, Error, System, bindings, policies};
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::path::Path;
 
 use service::accounts::attempts::LoginLimits;
-use service::store::demo::is_demo;
+use service::store::database::demo::is_demo;
 
 use super::database::{self, DatabaseLockMode};
 use super::{CommandError, serve, to_command_error};

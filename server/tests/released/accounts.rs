@@ -101,7 +101,7 @@ async fn duplicate_members_are_listed_and_count_once() {
     for (subject, counts) in [("aiko", false), ("daniel", false), ("lena", true)] {
         let caller = login::caller(&site.system, log_in_with_provider(&site, subject).await.login, None).await.unwrap();
         let tx = site.system.store.read().await.unwrap();
-        let roster = service::store::facts::roster(&tx, caller.organization).await.unwrap();
+        let roster = service::store::organization::facts::roster(&tx, caller.organization).await.unwrap();
         assert_eq!(roster.duplicate_of(caller.member).is_none(), counts, "{subject}");
     }
 

@@ -24,7 +24,8 @@ use service::accounts::password::Hashing;
 use service::accounts::{invitations, login, setup};
 use service::clock::ManualClock;
 use service::secrets::SecretKeys;
-use service::store::{Store, logins};
+use service::store::Store;
+use service::store::identity::logins;
 use service::{Caller, System};
 use tempfile::TempDir;
 

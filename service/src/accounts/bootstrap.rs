@@ -2,8 +2,10 @@
 
 use super::provisioning::{add_member, create_organization};
 use crate::accounts::{password, setup};
-use crate::store::logins::Login;
-use crate::store::{events, logins, organizations};
+use crate::store::audit::events;
+use crate::store::identity::logins;
+use crate::store::identity::logins::Login;
+use crate::store::organization::organizations;
 use crate::{Error, System, input, tokens};
 use governance::FieldErrors;
 use governance::event::{Actor, Happening};

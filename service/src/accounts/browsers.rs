@@ -1,8 +1,8 @@
 //! Describes the browsers and programs that people log in with, and detects logins from new ones.
 
 use super::attempts::host_prefix;
-use crate::store::account_mails::{self, AccountMailKind};
-use crate::store::{known_browsers, logins};
+use crate::store::identity::{known_browsers, logins};
+use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
 use governance::ids::LoginId;

@@ -1,6 +1,7 @@
 //! Members' GitHub and GitLab usernames. A pipeline uses them to report who started its job.
 
-use crate::store::{events, facts, members};
+use crate::store::audit::events;
+use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::fields::required_line;

@@ -4,15 +4,18 @@
 //! verification link. Logging in with a provider that vouches for the address also verifies it. A verification link
 //! works only for the login that requested it, so no one can take over an account by getting its owner to click.
 
-pub use crate::store::logins::Account;
+pub use crate::store::identity::logins::Account;
 
 use super::factors::Proof;
 use super::password;
 use super::providers::duplicates;
-use crate::store::account_links::{self, AccountLink, LinkPurpose};
-use crate::store::account_mails::{self, AccountMail, AccountMailKind};
-use crate::store::logins::Login;
-use crate::store::{Tx, events, facts, logins, organizations};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::identity::logins;
+use crate::store::identity::logins::Login;
+use crate::store::organization::{facts, organizations};
+use crate::store::outgoing::account_mails::{self, AccountMail, AccountMailKind};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::FieldErrors;

@@ -1,8 +1,8 @@
 //! Invites several people at once.
 
 use super::invitations::{insert, renew_link};
-use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
-use crate::store::invitations;
+use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
+use crate::store::identity::invitations;
 use crate::{Caller, Error, System};
 use governance::people::parse_addresses;
 use governance::wire::directory::{InvitationBody, Invited};

@@ -1,8 +1,9 @@
 //! Password login, password changes, and choosing the current organization.
 
 use super::{SignedIn, password};
-use crate::store::account_mails::{self, AccountMailKind};
-use crate::store::{account_links, factors, logins, members, sessions};
+use crate::store::identity::{account_links, factors, logins, sessions};
+use crate::store::organization::members;
+use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System, input};
 use governance::ids::{LoginId, OrganizationId};
 use governance::wire::accounts::Membership;

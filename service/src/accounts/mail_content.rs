@@ -1,8 +1,9 @@
 //! Composes account emails. Link secrets are generated here, at send time, so that queued mails never contain one.
 
 use super::{email, invitations, recovery};
-use crate::store::account_mails::{AccountMail, AccountMailKind};
-use crate::store::{Tx, logins};
+use crate::store::Tx;
+use crate::store::identity::logins;
+use crate::store::outgoing::account_mails::{AccountMail, AccountMailKind};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use messages::mail::{AccountEmail, RenderedEmail, render_account_email};

@@ -2,7 +2,8 @@
 
 use super::provisioning::{CreatedOrganization, add_member, create_organization};
 use super::{invitations, is_verified};
-use crate::store::{events, logins};
+use crate::store::audit::events;
+use crate::store::identity::logins;
 use crate::{Error, System, input};
 use governance::FieldErrors;
 use governance::event::{Actor, Happening};

@@ -1,7 +1,7 @@
 //! Validates passwords, and hashes them with argon2id on blocking threads, a few at a time.
 
 use crate::blocking::blocking;
-use crate::store::logins::Login;
+use crate::store::identity::logins::Login;
 use crate::{Error, OrInternal, System};
 use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};

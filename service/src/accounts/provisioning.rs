@@ -1,7 +1,9 @@
 //! Creates organizations and adds members. Shared by setup, bootstrap and the server administrator's command.
 
-use crate::store::members::NewMemberRow;
-use crate::store::{Tx, logins::Login, members, organizations, teams};
+use crate::store::Tx;
+use crate::store::identity::logins::Login;
+use crate::store::organization::members::NewMemberRow;
+use crate::store::organization::{members, organizations, teams};
 use crate::{Error, System};
 use governance::Settings;
 use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};

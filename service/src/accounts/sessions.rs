@@ -1,11 +1,11 @@
 //! Stores browser session records. The web layer handles cookies and lifetimes.
 
 use super::browsers::KNOWN_BROWSER_TTL;
-use crate::store::{account_links, known_browsers, sessions};
+use crate::store::identity::{account_links, known_browsers, sessions};
 use crate::{Error, System};
 use governance::ids::LoginId;
 
-pub use crate::store::sessions::{Record, key};
+pub use crate::store::identity::sessions::{Record, key};
 
 /// Inserts a session. Returns `false` if its id is taken, so that the web layer can choose another.
 #[operation]

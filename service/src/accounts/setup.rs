@@ -3,8 +3,10 @@
 use super::SignedIn;
 use super::provisioning::{add_member, create_organization};
 use crate::accounts::password;
-use crate::store::logins::Login;
-use crate::store::{events, logins, organizations, setup_links};
+use crate::store::audit::events;
+use crate::store::identity::logins::Login;
+use crate::store::identity::{logins, setup_links};
+use crate::store::organization::organizations;
 use crate::{Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::FieldErrors;

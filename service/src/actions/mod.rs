@@ -12,7 +12,7 @@ pub use change::change;
 pub use create::create;
 pub use protection::{policy_counts, protecting_policies};
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::action::{Action, ActionBody, Actions, CustomKey};

@@ -1,6 +1,6 @@
 //! Finds the policies that protect an action.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::action::Action;

@@ -1,7 +1,10 @@
 //! Starts the evidence in the audit logs that an earlier release began.
 
-use crate::store::search::lookup_tables;
-use crate::store::{Reader, baselines, events, facts, organizations, request_history, requests, superseding};
+use crate::store::Reader;
+use crate::store::audit::{baselines, events};
+use crate::store::organization::{facts, organizations};
+use crate::store::requests::search::lookup_tables;
+use crate::store::requests::{self, request_history, superseding};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 use governance::evidence::{Evidence, ROLLING_UPGRADE_DURATION};

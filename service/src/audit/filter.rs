@@ -2,8 +2,9 @@
 
 use crate::Error;
 use crate::requests::filter::matching_environments;
-use crate::store::log::{self, EventCriteria};
-use crate::store::{Tx, facts, requests};
+use crate::store::audit::log::{self, EventCriteria};
+use crate::store::organization::facts;
+use crate::store::{Tx, requests};
 use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, OrganizationId, ProjectId, RequestId};

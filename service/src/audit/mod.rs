@@ -15,7 +15,7 @@ pub use report::{AuditReport, report};
 pub use verification::{alarm, verification, verify, verify_up_to};
 
 use crate::page::PageRequest;
-use crate::store::log::{self, Cursor};
+use crate::store::audit::log::{self, Cursor};
 use crate::{Caller, Error, System};
 use filter::AuditContext;
 use governance::Permission;

@@ -3,7 +3,8 @@
 use super::AuditFilter;
 use super::export::{Format, begin_as};
 use crate::blocking::blocking;
-use crate::store::{audit, facts};
+use crate::store::audit;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::audit::{ExportStream, UnreadableExport};

@@ -2,7 +2,7 @@
 
 use super::key::{SigningKeyUnavailable, try_signing_key};
 use super::verification::run_round;
-use crate::store::organizations;
+use crate::store::organization::organizations;
 use crate::{Error, System};
 
 /// Number of old events per log that one round verifies again, as part of a sweep over the whole log.

@@ -8,9 +8,10 @@
 //! reported as unsigned.
 
 use super::key::{SigningKeyUnavailable, try_signing_key};
+use crate::store::Tx;
+use crate::store::audit::events::{record_as, repair_event_counter};
 use crate::store::audit::{self, ChainVerificationError, VerificationProgress, VerificationStop};
-use crate::store::events::{record_as, repair_event_counter};
-use crate::store::{Tx, organizations};
+use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use governance::audit::{Chain, Fault, Hash, SigningKey, TrustedKeys};
 use governance::event::{Actor, Happening};

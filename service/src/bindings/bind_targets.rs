@@ -2,7 +2,7 @@
 
 use crate::policies::ChangeReason;
 use crate::policies::change::{change, find_earlier};
-use crate::store::idempotency::retry_on_conflict;
+use crate::store::database::idempotency::retry_on_conflict;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::TemplateId;
 use governance::policy::{ChangeSet, Place, Policy};

@@ -9,8 +9,9 @@ pub use bind_targets::{bind_named, bind_targets};
 
 use crate::policies::change::change;
 use crate::policies::{ChangeReason, binding_view};
-use crate::store::idempotency::{find_created, retry_on_conflict};
-use crate::store::{Tx, facts, requests};
+use crate::store::database::idempotency::{find_created, retry_on_conflict};
+use crate::store::organization::facts;
+use crate::store::{Tx, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::ids::{BindingId, RequestId, TemplateId};
 use governance::payload::Payload;

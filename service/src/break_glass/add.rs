@@ -3,9 +3,11 @@
 use super::reject_api_token;
 use super::request::{self, ActionResult, add_further_errors, read_grant, read_reason, refuse};
 use super::start::{load_history, start_outcome};
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, break_glass, facts, requests, tokens};
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::tokens;
+use crate::store::organization::facts;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, break_glass, requests};
 use crate::{Caller, Error, Idempotency, System};
 use governance::break_glass::{Grant, NewSession, Session};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId, TokenId};

@@ -1,7 +1,8 @@
 //! Ends break-glass sessions. Unclaimed requests that a session approved expire with it, and running requests can
 //! finish.
 
-use crate::store::{Reader, Tx, break_glass, facts, requests};
+use crate::store::organization::facts;
+use crate::store::{Reader, Tx, break_glass, requests};
 use crate::{Error, System};
 use governance::break_glass::{Session, SessionTransition};
 use governance::event::Actor;

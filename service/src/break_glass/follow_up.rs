@@ -1,7 +1,8 @@
 //! Marks a follow-up from a break-glass review as done.
 
 use super::{reject_api_token, session_view};
-use crate::store::{break_glass, facts};
+use crate::store::break_glass;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::FollowUpId;
 use governance::wire::break_glass::SessionView;

@@ -1,6 +1,8 @@
 //! Reads and updates an organization's break-glass limits.
 
-use crate::store::{break_glass, events, facts, organizations};
+use crate::store::audit::events;
+use crate::store::break_glass;
+use crate::store::organization::{facts, organizations};
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::event::Happening;

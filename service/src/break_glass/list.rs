@@ -3,8 +3,9 @@
 use super::filter::SessionSearch;
 use super::{BreakGlassFilter, SessionFilter, session_views};
 use crate::page::PageRequest;
+use crate::store::Tx;
 use crate::store::break_glass::{self, SessionPosition, StoredSession};
-use crate::store::{Tx, facts};
+use crate::store::organization::facts;
 use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
 use governance::Facts;

@@ -41,7 +41,8 @@ pub use start::start;
 pub use waiting::waiting_requests;
 
 use crate::store::break_glass::StoredSession;
-use crate::store::{Tx, break_glass, requests, tokens};
+use crate::store::identity::tokens;
+use crate::store::{Tx, break_glass, requests};
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::break_glass::Session;

@@ -1,7 +1,8 @@
 //! Checks whether a member can start a break-glass session, and gathers the data for the start form.
 
 use super::start::check_limits;
-use crate::store::{facts, tokens};
+use crate::store::identity::tokens;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::break_glass::Limits;
 use governance::policy::resolve;

@@ -2,8 +2,9 @@
 
 use super::request::{self, ActionResult, add_further_errors, read_grant, read_reason};
 use super::{reject_api_token, session_view};
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{Tx, break_glass, facts};
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::organization::facts;
+use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, NewSession, Session};

@@ -2,7 +2,7 @@
 
 use super::{add, record, start};
 use crate::requests::open::{NewRequest, open_in_transaction};
-use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, requests};
 use crate::{Caller, Error, OrInternal, System, input};
 use governance::break_glass::Grant;

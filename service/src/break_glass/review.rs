@@ -1,7 +1,8 @@
 //! Reviews break-glass sessions that have ended.
 
 use super::{reject_api_token, session_view};
-use crate::store::{Tx, break_glass, facts};
+use crate::store::organization::facts;
+use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::break_glass::{FollowUp, Session, SessionReviewReport};
 use governance::ids::BreakGlassSessionId;

@@ -2,7 +2,8 @@
 
 use super::ending::end_session;
 use super::{reject_api_token, session_view};
-use crate::store::{break_glass, facts};
+use crate::store::break_glass;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::BreakGlassSessionId;
 use governance::wire::break_glass::{RevokeBody, SessionView};

@@ -1,6 +1,6 @@
 //! Lists the active break-glass sessions, for the banner on every page.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::Timestamp;

@@ -1,8 +1,11 @@
 //! Loads a break-glass session's details and related requests.
 
 use super::session_view;
-use crate::store::cache::open_requests::with_open_requests;
-use crate::store::{alerts, break_glass, facts, log, members};
+use crate::store::audit::log;
+use crate::store::break_glass;
+use crate::store::database::cache::open_requests::with_open_requests;
+use crate::store::organization::{facts, members};
+use crate::store::outgoing::alerts;
 use crate::{Caller, Error, System, requests};
 use governance::StateName;
 use governance::ids::{BreakGlassSessionId, RequestId};

@@ -2,10 +2,13 @@
 
 use super::request::{self, ActionResult, add_further_errors, read_grant, read_reason, refuse};
 use super::{reject_api_token, session_view};
+use crate::store::audit::events;
 use crate::store::break_glass::StoredSession;
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, break_glass, events, facts, requests, tokens};
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::tokens;
+use crate::store::organization::facts;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, break_glass, requests};
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Limits, NewSession, SessionHistory};

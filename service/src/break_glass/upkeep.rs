@@ -1,7 +1,8 @@
 //! Periodic break-glass maintenance, run as part of [`crate::requests::upkeep`]. Records expired sessions, sends review
 //! reminders and reports overdue follow-ups. The gate doesn't depend on it, because the gate compares times itself.
 
-use crate::store::{break_glass, facts};
+use crate::store::break_glass;
+use crate::store::organization::facts;
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::break_glass::{OwedReview, ReviewUrgency};

@@ -1,7 +1,8 @@
 //! Lists the requests that the holder of a break-glass session can let through.
 
 use super::reject_api_token;
-use crate::store::{break_glass, facts};
+use crate::store::break_glass;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, requests};
 use governance::wire::requests::RequestView;
 

@@ -1,6 +1,6 @@
 //! Lists the targets to which members can request access.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::ids::{ClusterId, EnvironmentId};

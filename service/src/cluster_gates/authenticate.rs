@@ -1,7 +1,7 @@
 //! Finds the gate that an API server calls, and records that it called.
 
 use crate::store::cluster_gates::{self, GateRow};
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Error, OrInternal, System};
 use admission::SecretKey;
 use chrono::TimeDelta;

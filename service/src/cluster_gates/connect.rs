@@ -1,7 +1,8 @@
 //! Turns a gate on, and writes the configuration that makes its cluster ask.
 
 use super::change::edit;
-use crate::store::{cluster_gates, facts};
+use crate::store::cluster_gates;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use admission::{Configuration, Endpoint};
 use governance::Permission;

@@ -2,7 +2,7 @@
 
 use super::draft;
 use crate::store::cluster_gates::permits;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Refusal;
 use governance::ids::RequestId;

@@ -3,7 +3,7 @@
 use super::draft;
 use crate::directory::begin_read;
 use crate::memory::MAX_WAIT;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 

@@ -3,7 +3,7 @@
 use super::{GateCaller, manifests, permit};
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::releases;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Error, System};
 use admission::{ObjectRef, Release};
 use governance::resources::GateMode;

@@ -1,7 +1,8 @@
 //! Lists the changes that passed under a request whose payload doesn't show them.
 
 use crate::store::cluster_gates::{permits, records};
-use crate::store::{facts, requests};
+use crate::store::organization::facts;
+use crate::store::requests;
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;

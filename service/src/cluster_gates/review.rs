@@ -5,7 +5,7 @@ use super::read::{ReadReview, read_review};
 use super::{GateCaller, denials, finish, hooks, way_back};
 use crate::memory::{MAX_REVIEW_WAIT, Reservation};
 use crate::store::cluster_gates::{releases, users};
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Error, System};
 use admission::{Answer, Change, Classified, Obstacle, Proposal, Review, Tool};
 use chrono::TimeDelta;

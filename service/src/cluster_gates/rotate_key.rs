@@ -1,8 +1,8 @@
 //! Replaces the key of a cluster's gate.
 
+use crate::store::audit::events::{self, EventSubject};
 use crate::store::cluster_gates::{self, GateRow};
-use crate::store::events::{self, EventSubject};
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, secret};
 use governance::Permission;
 use governance::event::Happening;

@@ -2,7 +2,7 @@
 
 use crate::store::cluster_gates::{self, GateRow, users};
 use crate::store::entities::gate_users;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use admission::Configuration;
 use governance::Permission;

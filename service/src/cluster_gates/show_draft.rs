@@ -4,7 +4,7 @@ use super::review::ask_policies;
 use super::{denials, draft};
 use crate::memory::MAX_WAIT;
 use crate::store::cluster_gates::permits::Stage;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
 use governance::event::Actor;

@@ -1,6 +1,7 @@
 //! Says how far each cluster's gate is set up.
 
-use crate::store::{cluster_gates, facts};
+use crate::store::cluster_gates;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use admission::{Configuration, Outdated};
 use governance::ids::ClusterId;

@@ -3,7 +3,7 @@
 use super::draft;
 use crate::memory::MAX_WAIT;
 use crate::store::cluster_gates::permits;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;

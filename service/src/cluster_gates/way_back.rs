@@ -3,9 +3,10 @@
 use super::enforce::Enforcement;
 use super::manifests::{self, ListedRelease};
 use super::{GateCaller, permit};
+use crate::store::Tx;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::records;
-use crate::store::{Tx, facts};
+use crate::store::organization::facts;
 use crate::{Error, System};
 use admission::{Change, PERMIT_TTL, Reuse};
 use governance::ids::RequestId;

@@ -1,6 +1,6 @@
 //! Caches the protection of all targets, because the home page asks for it on every visit.
 
-use crate::store::cache::{OrgCache, lock};
+use crate::store::database::cache::{OrgCache, lock};
 use crate::{Caller, Error, System};
 use governance::analysis::ProtectionAnalysis;
 use governance::wire::coverage::CoverageItem;

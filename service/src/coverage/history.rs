@@ -2,7 +2,7 @@
 
 use super::begin_read;
 use crate::page::PageRequest;
-use crate::store::log;
+use crate::store::audit::log;
 use crate::{Caller, Error, System};
 use governance::Place;
 use governance::wire::Page;

@@ -19,7 +19,9 @@ pub(crate) use production_gaps::protects_policies;
 pub use show::{PlaceBinding, PlaceCoverage, show};
 pub use table::{CoverageTable, TableQuery, filtered_table, table};
 
-use crate::store::{Tx, deployments, facts};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::requests::deployments;
 use crate::{Caller, Error, System};
 use governance::action::{Executor, Risk};
 use governance::request::RELEASE_ACTIONS;

@@ -2,7 +2,8 @@
 
 use super::begin_read;
 use crate::policies::binding_view;
-use crate::store::{deployments, unused_targets};
+use crate::store::organization::unused_targets;
+use crate::store::requests::deployments;
 use crate::{Caller, Error, System};
 use governance::analysis::{Protection, ProtectionAnalysis, protected_actions};
 use governance::grants::Resource;

@@ -1,7 +1,7 @@
 //! Loads one page of the table of projects and environments.
 
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions, with_deployments};
-use crate::store::unused_targets;
+use crate::store::organization::unused_targets;
 use crate::{Caller, Error, System};
 use governance::grants::Resource;
 use governance::ids::TeamId;

@@ -1,6 +1,6 @@
 //! Lists the subjects that another system must trust, for one service account and one target.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, service_accounts};
 use governance::analysis::{ApprovalNeed, Protection, ProtectionAnalysis, targets_of};
 use governance::credentials::{ReviewLevel, target_id};

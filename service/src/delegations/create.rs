@@ -1,8 +1,9 @@
 //! Creates a delegation for the caller.
 
 use super::record_event;
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{Tx, delegations, facts};
+use crate::store::Tx;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::organization::{delegations, facts};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::{DelegationRef, Happening};
 use governance::fields::optional_text;

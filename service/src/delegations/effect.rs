@@ -1,6 +1,6 @@
 //! Finds out whose delegations make a difference.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
 use governance::impact::rosters_at;

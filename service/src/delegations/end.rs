@@ -1,7 +1,8 @@
 //! Ends delegations before their last day.
 
 use super::close;
-use crate::store::{Tx, delegations, facts};
+use crate::store::Tx;
+use crate::store::organization::{delegations, facts};
 use crate::{Caller, Error, System};
 use governance::event::Actor;
 use governance::ids::{DelegationId, MemberId, OrganizationId};

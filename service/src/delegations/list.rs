@@ -1,6 +1,7 @@
 //! Lists delegations that haven't ended.
 
-use crate::store::{Tx, delegations, facts};
+use crate::store::Tx;
+use crate::store::organization::{delegations, facts};
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
 use governance::names::sort_key;

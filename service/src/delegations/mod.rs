@@ -13,7 +13,9 @@ pub use end::end;
 pub(crate) use end::end_all_for_member;
 pub use list::{OwnDelegations, list, list_for_member, list_own};
 
-use crate::store::{Tx, delegations, events};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::organization::delegations;
 use crate::{Error, System};
 use governance::Roster;
 use governance::event::{Actor, DelegationRef, Happening, MemberRef};

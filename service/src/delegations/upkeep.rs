@@ -3,8 +3,8 @@
 
 use super::{close, record_event};
 use crate::break_glass::upkeep::MAX_UTC_OFFSET;
-use crate::store::delegations::StoredDelegation;
-use crate::store::{delegations, facts};
+use crate::store::organization::delegations::StoredDelegation;
+use crate::store::organization::{delegations, facts};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::event::{Actor, Happening};

@@ -193,7 +193,7 @@ pub mod store_audit {
 }
 
 pub mod store_search {
-    #[deprecated = "use `RequestCursor`"] pub use crate::store::search::RequestCursor as Cursor;
+    #[deprecated = "use `RequestCursor`"] pub use crate::store::requests::search::RequestCursor as Cursor;
 }
 
 pub mod webhooks {

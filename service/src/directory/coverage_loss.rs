@@ -2,7 +2,8 @@
 //! [`super::policy_guards`] rejects such changes outright.
 
 use crate::blocking::blocking;
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::evidence::Evidence;
 use governance::impact::{Impact, PolicyImpact};

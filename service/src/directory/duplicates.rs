@@ -3,8 +3,10 @@
 use super::{impact, members::apply_roster_change, views};
 use crate::accounts::providers::ProviderManagedFields;
 use crate::accounts::providers::duplicates::identify_member;
-use crate::store::scim::users;
-use crate::store::{Tx, events, facts, members};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::scim::users;
+use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::event::Happening;

@@ -6,9 +6,11 @@
 use super::coverage_loss::Consent;
 use super::naming::RequestedNames;
 use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
-use crate::store::events::EventSubject;
-use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
-use crate::store::{Tx, events, facts, resources};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
+use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{EnvironmentId, ProjectId};

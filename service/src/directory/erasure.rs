@@ -6,9 +6,11 @@
 
 use super::{grants, members};
 use crate::audit::signing_key;
-use crate::store::erasures::{self, OpenErasure};
-use crate::store::scim::{connections, users};
-use crate::store::{Tx, events, facts};
+use crate::store::Tx;
+use crate::store::audit::erasures::{self, OpenErasure};
+use crate::store::audit::events;
+use crate::store::identity::scim::{connections, users};
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, delegations};
 use governance::audit::SigningKey;
 use governance::event::Happening;

@@ -4,9 +4,10 @@
 //! satisfy. Such a change fails with [`Error::Unconfirmed`], which describes the impact, until the caller confirms the
 //! impact's digest. If the impact has changed by then, the change fails again.
 
-use crate::store::cache::open_requests::with_open_requests_in_any_tx;
-use crate::store::search::{self, Order, RequestCriteria, RequestStateFilter};
-use crate::store::{Reader, Tx, break_glass, facts};
+use crate::store::database::cache::open_requests::with_open_requests_in_any_tx;
+use crate::store::organization::facts;
+use crate::store::requests::search::{self, Order, RequestCriteria, RequestStateFilter};
+use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId};
 use governance::impact::{

@@ -1,7 +1,9 @@
 //! Settings for the content of an organization's emails and chat messages.
 
 use super::begin_read;
-use crate::store::{events, message_settings, organizations};
+use crate::store::audit::events;
+use crate::store::organization::organizations;
+use crate::store::outgoing::message_settings;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::event::Happening;

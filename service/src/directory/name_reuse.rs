@@ -3,8 +3,9 @@
 //! Pipelines identify their targets by name. Where policy changes require approval, reusing a freed name must not
 //! redirect a pipeline to a resource that lacks a policy of the name's previous holder.
 
-use crate::store::resources::FormerResource;
-use crate::store::{Tx, facts, policies, resources};
+use crate::store::organization::resources::FormerResource;
+use crate::store::organization::{facts, resources};
+use crate::store::{Tx, policies};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::resources::{Cluster, Directory, Environment, Project};

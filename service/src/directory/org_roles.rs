@@ -5,8 +5,9 @@
 
 use super::{begin_read, impact, views};
 use crate::break_glass::ending;
-use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
-use crate::store::{events, facts, teams};
+use crate::store::audit::events;
+use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
+use crate::store::organization::{facts, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::OrgRoleId;

@@ -1,7 +1,8 @@
 //! The organization and its settings.
 
 use super::{begin_read, policy_guards};
-use crate::store::{events, organizations};
+use crate::store::audit::events;
+use crate::store::organization::organizations;
 use crate::{Caller, Error, System, input};
 use chrono::TimeDelta;
 use governance::break_glass::Limits;

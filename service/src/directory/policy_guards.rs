@@ -4,7 +4,8 @@
 //! and conditions are ignored: they can change, and the result would depend on the time of day. A target is protected
 //! if changes to its policies require approval. No directory change can remove a protected target from a policy.
 
-use crate::store::{Tx, facts, policies};
+use crate::store::organization::facts;
+use crate::store::{Tx, policies};
 use crate::{Caller, Error};
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::resources::{BoundSchedule, Directory, Environment, GateMode, GateSettings, Target};

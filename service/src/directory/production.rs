@@ -1,8 +1,9 @@
 //! Operations on what counts as production.
 
 use super::{begin_read, policy_guards};
-use crate::store::events::EventSubject;
-use crate::store::{events, facts, resources};
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::EnvironmentId;

@@ -3,9 +3,10 @@
 use super::additions::Additions;
 use super::naming::RequestedNames;
 use super::{begin_read, name_reuse, views};
-use crate::store::events::EventSubject;
-use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
-use crate::store::{events, facts, resources};
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
+use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ProjectId;

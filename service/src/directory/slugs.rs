@@ -1,7 +1,7 @@
 //! Finds the ID of a project or cluster that a path names by its ID or slug. Any token can, because the operation
 //! that follows checks its scope.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Directory;
 use governance::ids::{ClusterId, ProjectId};

@@ -2,8 +2,10 @@
 
 use super::{begin_read, impact, views};
 use crate::accounts::providers::ProviderManagedFields;
-use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
-use crate::store::{Tx, events, facts, members, teams};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
+use crate::store::organization::{facts, members, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, TeamId};

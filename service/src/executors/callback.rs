@@ -1,7 +1,8 @@
 //! Handles the status reports that executors send to their callback URL.
 
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Reader, executions, requests};
+use crate::store::outgoing::executions;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Reader, requests};
 use crate::{Error, System};
 use governance::execution::{ExecutionState, ReportEffect};
 use governance::machine_text::{Truncation, storable};

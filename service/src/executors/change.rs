@@ -1,8 +1,9 @@
 //! Updates an executor.
 
 use super::{begin_write, view};
-use crate::store::events::EventSubject;
-use crate::store::{events, executions, executors as store};
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::outgoing::{executions, executors as store};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::event::Happening;

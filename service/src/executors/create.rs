@@ -1,11 +1,12 @@
 //! Creates an executor.
 
 use super::{begin_write, view};
-use crate::store::events::EventSubject;
-use crate::store::executors::{self as store, Executor};
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::signing::SigningSecrets;
-use crate::store::{Tx, events};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::outgoing::executors::{self as store, Executor};
+use crate::store::outgoing::signing::SigningSecrets;
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
 use governance::wire::executors::{ExecutorBody, ExecutorCreated};

@@ -1,8 +1,9 @@
 //! Deletes an executor.
 
 use super::begin_write;
-use crate::store::events::EventSubject;
-use crate::store::{events, executions, executors as store};
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::outgoing::{executions, executors as store};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::ExecutorId;

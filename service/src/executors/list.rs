@@ -1,7 +1,7 @@
 //! Reads executors and their executions.
 
 use super::{begin_read, execution_view, view};
-use crate::store::{executions as store, executors};
+use crate::store::outgoing::{executions as store, executors};
 use crate::{Caller, Error, System};
 use governance::Place;
 use governance::ids::ExecutorId;

@@ -1,6 +1,6 @@
 //! Executors are webhooks that run approved requests. A project or cluster can have one.
 //!
-//! A request is assigned to its executor in the transaction that approves it (`store/executions/lifecycle.rs`). Workers
+//! A request is assigned to its executor in the transaction that approves it (`store/outgoing/executions/lifecycle.rs`). Workers
 //! then send it through [`crate::outbox::Executions`], and the executor reports back through [`callback`]. Managing
 //! executors needs `resources.manage`.
 
@@ -21,8 +21,9 @@ pub use list::{executions, find_for_place, list, show};
 pub use secret::rotate;
 pub(crate) use views::execution_view;
 
-use crate::store::executors::Executor;
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::outgoing::executors::Executor;
 use crate::{Caller, Error, System};
 use governance::wire::executors::ExecutorView;
 use governance::{Directory, Permission};

@@ -1,8 +1,9 @@
 //! Rotates an executor's signing secret.
 
 use super::begin_write;
-use crate::store::events::EventSubject;
-use crate::store::{events, executors as store};
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::outgoing::executors as store;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::ExecutorId;

@@ -1,7 +1,7 @@
 //! Converts executors and executions to the views that the API and the pages show.
 
-use crate::store::executions::Execution;
-use crate::store::executors::Executor;
+use crate::store::outgoing::executions::Execution;
+use crate::store::outgoing::executors::Executor;
 use governance::execution::ExecutionState;
 use governance::wire::Ref;
 use governance::wire::executors::{ExecutionView, ExecutorView};

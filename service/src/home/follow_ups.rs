@@ -1,6 +1,6 @@
 //! The caller's open follow-up tasks from break-glass reviews.
 
-use crate::store::follow_ups::{self, Row};
+use crate::store::break_glass::follow_ups::{self, Row};
 use crate::{Caller, Error, System};
 use chrono::NaiveDate;
 use governance::ids::{BreakGlassSessionId, FollowUpId};

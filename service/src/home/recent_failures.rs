@@ -1,6 +1,7 @@
 //! Requests that recently failed or expired.
 
-use crate::store::{facts, log};
+use crate::store::audit::log;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, requests};
 use governance::event::EventKind;
 use governance::ids::RequestId;

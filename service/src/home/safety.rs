@@ -2,7 +2,7 @@
 
 use super::setup_progress::SETUP_PERMISSIONS;
 use crate::directory::begin_read;
-use crate::store::{facts, first_approval};
+use crate::store::organization::{facts, first_approval};
 use crate::{Caller, Error, System, coverage};
 use chrono::TimeDelta;
 use governance::Permission;

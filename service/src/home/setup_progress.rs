@@ -1,6 +1,6 @@
 //! A new organization's progress towards its first approval.
 
-use crate::store::{facts, first_approval};
+use crate::store::organization::{facts, first_approval};
 use crate::{Caller, Error, System};
 use governance::evaluation::ApproverPool;
 use governance::gate::BindingPools;

@@ -1,7 +1,7 @@
 //! Exports a period's wait times as CSV, using the same escaping as the audit log export.
 
 use crate::audit::export::csv::encode_rows;
-use crate::store::organizations;
+use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use chrono::NaiveDate;
 use governance::insights::Period;

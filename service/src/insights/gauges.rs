@@ -1,7 +1,7 @@
 //! Insights of all organizations, for a monitoring system to poll.
 
 use super::load_figures;
-use crate::store::organizations;
+use crate::store::organization::organizations;
 use crate::{Error, System};
 use governance::insights::Period;
 use governance::wire::insights::InsightsView;

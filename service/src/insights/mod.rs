@@ -12,9 +12,10 @@ pub use gauges::{Gauges, gauges};
 pub use recent::{PeriodComparison, RecentFigures, recent_figures};
 pub use requests::{NamedSegment, RequestFilter, RequestSegment, requests, resolve_segment_names};
 
-use crate::store::cache::open_requests::with_open_requests;
-use crate::store::insights::{self as stored, counting};
-use crate::store::{Tx, facts, organizations};
+use crate::store::Tx;
+use crate::store::database::cache::open_requests::with_open_requests;
+use crate::store::organization::{facts, organizations};
+use crate::store::requests::insights::{self as stored, counting};
 use crate::{Caller, Error, System};
 use chrono::{Days, NaiveDate, TimeDelta};
 use governance::ids::{MemberId, OrganizationId};

@@ -1,8 +1,10 @@
 //! The home page's figures: the last 7 days, compared with the 7 before. The cost doesn't grow with the length of the
 //! history.
 
-use crate::store::cache::open_requests::with_open_requests;
-use crate::store::{break_glass, facts, insights as stored};
+use crate::store::break_glass;
+use crate::store::database::cache::open_requests::with_open_requests;
+use crate::store::organization::facts;
+use crate::store::requests::insights as stored;
 use crate::{Caller, Error, System};
 use chrono::Days;
 use governance::insights::{Histogram, Period, Span};

@@ -2,8 +2,9 @@
 
 use super::{last_day, segment_id};
 use crate::page::PageRequest;
-use crate::store::insights::{self as stored, MetricCursor, MetricRequestFilter};
-use crate::store::{facts, replay};
+use crate::store::organization::facts;
+use crate::store::policies::replay;
+use crate::store::requests::insights::{self as stored, MetricCursor, MetricRequestFilter};
 use crate::{Caller, Error, System};
 use chrono::NaiveDate;
 use governance::Permission;

@@ -1,8 +1,8 @@
 //! Aggregates decided requests from the audit logs of all organizations. A worker runs it every few seconds. After an
 //! upgrade, it starts from the oldest event.
 
-use crate::store::facts;
-use crate::store::insights::counting::{self, EventRange};
+use crate::store::organization::facts;
+use crate::store::requests::insights::counting::{self, EventRange};
 use crate::{Error, System};
 use governance::ids::RequestId;
 use governance::insights::FinishedWait;

@@ -1,9 +1,12 @@
 //! Composes the emails for one member from their queued mails.
 
 use crate::requests::{load_brief, load_session_brief};
+use crate::store::audit::log;
 use crate::store::entities::notifications::Model as NotificationRow;
-use crate::store::mails::Mail;
-use crate::store::{Reader, Tx, facts, log, notifications, organizations, requests};
+use crate::store::organization::{facts, organizations};
+use crate::store::outgoing::mails::Mail;
+use crate::store::outgoing::notifications;
+use crate::store::{Reader, Tx, requests};
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::audience::why_notified;

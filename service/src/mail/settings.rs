@@ -1,6 +1,8 @@
 //! Operations on an organization's mail: delivery status, test mails and retries.
 
-use crate::store::{Tx, facts, mails};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::outgoing::mails;
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::wire::Ref;

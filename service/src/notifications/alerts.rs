@@ -3,8 +3,8 @@
 use super::read::begin_write;
 use super::reject_tokens;
 use crate::page::PageRequest;
-use crate::store::alerts::{self, AlertSelection};
-use crate::store::notifications;
+use crate::store::outgoing::alerts::{self, AlertSelection};
+use crate::store::outgoing::notifications;
 use crate::{Caller, Error, System};
 use governance::ids::EventId;
 use governance::wire::Page;

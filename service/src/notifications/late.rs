@@ -1,10 +1,11 @@
 //! Sends deferred notifications. A request with very many approvers notifies them in batches, soon after it's stored.
 
 use crate::blocking::blocking;
-use crate::store::notifications::{
+use crate::store::organization::facts;
+use crate::store::outgoing::notifications::{
     DeferredNotifications, RequestKey, find_deferred, list_deferred, write_deferred_batch,
 };
-use crate::store::{Reader, facts, requests};
+use crate::store::{Reader, requests};
 use crate::{Error, System};
 use governance::StateName;
 use std::time::{Duration, Instant};

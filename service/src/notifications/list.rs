@@ -2,8 +2,8 @@
 
 use super::reject_tokens;
 use crate::page::PageRequest;
-use crate::store::alerts;
-use crate::store::notifications::{self as store, NotificationCursor, UnreadCounts};
+use crate::store::outgoing::alerts;
+use crate::store::outgoing::notifications::{self as store, NotificationCursor, UnreadCounts};
 use crate::{Caller, Error, System};
 use governance::ids::NotificationId;
 use governance::wire::Page;

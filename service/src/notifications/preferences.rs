@@ -2,7 +2,7 @@
 
 use super::read::begin_write;
 use super::reject_tokens;
-use crate::store::notifications as store;
+use crate::store::outgoing::notifications as store;
 use crate::{Caller, Error, System};
 use governance::event::NotificationKind;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};

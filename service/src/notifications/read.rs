@@ -1,7 +1,8 @@
 //! Marks the caller's notifications as read.
 
 use super::reject_tokens;
-use crate::store::{Tx, notifications as store};
+use crate::store::Tx;
+use crate::store::outgoing::notifications as store;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::notifications::{ReadBody, Unread};

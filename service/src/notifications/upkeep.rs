@@ -5,8 +5,11 @@
 //! membership change, a sweep visits the pending requests from newest to oldest.
 
 use crate::blocking::blocking;
-use crate::store::notifications::{self as store, NotificationCause, OrganizationTtl, RequestKey, SweepProgress};
-use crate::store::{Reader, facts, requests};
+use crate::store::organization::facts;
+use crate::store::outgoing::notifications::{
+    self as store, NotificationCause, OrganizationTtl, RequestKey, SweepProgress,
+};
+use crate::store::{Reader, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::audience::{AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};

@@ -3,7 +3,8 @@
 use super::mail::{LEASE_DURATION, UNSENT_TTL};
 use super::{Limits, Mails, Outbox, OutgoingMail};
 use crate::accounts::mail_content;
-use crate::store::{Tx, account_mails};
+use crate::store::Tx;
+use crate::store::outgoing::account_mails;
 use crate::{Error, System};
 use governance::Timestamp;
 use messages::mail::SmtpOutcome;

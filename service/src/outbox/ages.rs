@@ -1,7 +1,7 @@
 //! Measures how far each outbox is behind.
 
 use super::{AccountMails, Executions, Mails, Outbox, SlackMessages, Webhooks};
-use crate::store::backlog;
+use crate::store::outgoing::backlog;
 use crate::{Error, System};
 use chrono::TimeDelta;
 use std::collections::BTreeMap;

@@ -3,7 +3,7 @@
 use super::{Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
 use crate::mail::composing::RecipientContext;
 use crate::store::Tx;
-use crate::store::mails::{self, Mail};
+use crate::store::outgoing::mails::{self, Mail};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Timestamp;

@@ -1,7 +1,7 @@
 //! Outgoing work: mails, Slack messages, webhook deliveries and executions.
 //!
-//! Each kind has a table, whose rows are written in the transaction that causes them (`store/reactions.rs`). Workers of
-//! any process lease due rows, send them, and settle the result (`store/lease.rs`). If a process dies, its leases
+//! Each kind has a table, whose rows are written in the transaction that causes them (`store/outgoing/reactions.rs`). Workers of
+//! any process lease due rows, send them, and settle the result (`store/outgoing/lease.rs`). If a process dies, its leases
 //! expire, so everything is sent at least once. One loop drives every [`Outbox`]: `server/src/workers/outbox.rs`.
 
 mod account_mail;
@@ -12,7 +12,7 @@ mod mail;
 mod slack;
 mod webhook;
 
-pub use crate::store::executions::DueExecution;
+pub use crate::store::outgoing::executions::DueExecution;
 pub use account_mail::AccountMails;
 pub use ages::{oldest_message_ages, unsent_message_ages};
 pub use execution::{Executions, OutgoingExecution};

@@ -2,10 +2,12 @@
 
 use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
 use crate::requests::{load_brief, load_session_brief};
-use crate::store::deliveries::{self, Delivery};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::webhooks::{self, Webhook};
-use crate::store::{Attempted, Reader, Tx, events, facts, log, organizations, requests};
+use crate::store::audit::{events, log};
+use crate::store::organization::{facts, organizations};
+use crate::store::outgoing::deliveries::{self, Delivery};
+use crate::store::outgoing::webhooks::{self, Webhook};
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Attempted, Reader, Tx, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Facts;

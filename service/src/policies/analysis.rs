@@ -1,6 +1,6 @@
 //! Finds problems in an organization's policies, analyzed as a whole.
 
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::analysis::{self, PolicyFinding, PolicyFlaw};
 use governance::ids::{OrganizationId, TemplateId};

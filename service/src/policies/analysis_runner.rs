@@ -2,7 +2,7 @@
 
 use crate::blocking::blocking;
 use crate::coverage::CoverageCache;
-use crate::store::cache::{OrgCache, lock};
+use crate::store::database::cache::{OrgCache, lock};
 use crate::{Error, OrInternal};
 use chrono::NaiveDate;
 use governance::analysis::PolicyFinding;

@@ -7,8 +7,11 @@
 use super::ChangeReason;
 use crate::blocking::blocking;
 use crate::requests::open::{NewRequest, open_in_transaction};
-use crate::store::idempotency::{find_created, record_created};
-use crate::store::{Tx, actions, cluster_gates, events, facts, policies, requests, schedules};
+use crate::store::audit::events;
+use crate::store::database::idempotency::{find_created, record_created};
+use crate::store::organization::{actions, facts};
+use crate::store::policies::{self, schedules};
+use crate::store::{Tx, cluster_gates, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::changes::{AppliedChanges, ChangeError, ChangeStep};
 use governance::danger::Dangers;

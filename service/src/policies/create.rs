@@ -3,8 +3,9 @@
 use super::ChangeReason;
 use super::change::change;
 use super::view::policy_view;
-use crate::store::idempotency::{find_created, retry_on_conflict};
-use crate::store::{facts, policies};
+use crate::store::database::idempotency::{find_created, retry_on_conflict};
+use crate::store::organization::facts;
+use crate::store::policies;
 use crate::{Caller, Error, Idempotency, System};
 use governance::Permission;
 use governance::ids::TemplateId;

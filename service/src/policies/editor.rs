@@ -1,7 +1,7 @@
 //! Operations for the policy editor: loading its data, previewing a draft and validating it.
 
 use crate::blocking::blocking_if_many_members;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::policy::PolicyBody;

@@ -3,8 +3,8 @@
 use super::ChangeReason;
 use super::change::{change_with_limits, find_earlier};
 use crate::actions::schema;
-use crate::store::facts;
-use crate::store::idempotency::retry_on_conflict;
+use crate::store::database::idempotency::retry_on_conflict;
+use crate::store::organization::facts;
 use crate::store::policies::{self, PolicyVersionRecord};
 use crate::{Caller, Error, Idempotency, System};
 use governance::names;

@@ -2,7 +2,8 @@
 
 use super::versions::begin_read;
 use crate::page::PageRequest;
-use crate::store::{facts, log};
+use crate::store::audit::log;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::TemplateId;
 use governance::wire::Page;

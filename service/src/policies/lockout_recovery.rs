@@ -2,7 +2,8 @@
 //! records that in the audit log.
 
 use super::change::{ChangeAuthor, write_changes};
-use crate::store::{Tx, facts, organizations};
+use crate::store::Tx;
+use crate::store::organization::{facts, organizations};
 use crate::{Error, System};
 use governance::Facts;
 use governance::event::{Actor, Happening};

@@ -1,7 +1,8 @@
 //! Lists policy and binding changes that are waiting for approval.
 
-use crate::store::cache::open_requests::with_open_requests;
-use crate::store::{facts, policies};
+use crate::store::database::cache::open_requests::with_open_requests;
+use crate::store::organization::facts;
+use crate::store::policies;
 use crate::{Caller, Error, OrInternal, System};
 use governance::Facts;
 use governance::ids::{RequestId, TemplateId};

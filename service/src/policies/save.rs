@@ -3,7 +3,8 @@
 use super::ChangeReason;
 use super::change::change;
 use super::view::policy_view;
-use crate::store::{facts, policies};
+use crate::store::organization::facts;
+use crate::store::policies;
 use crate::{Caller, Error, System, bindings};
 use governance::Permission;
 use governance::ids::TemplateId;

@@ -2,7 +2,8 @@
 
 use super::view::policy_view;
 use crate::page::PageRequest;
-use crate::store::{facts, policies};
+use crate::store::organization::facts;
+use crate::store::policies;
 use crate::{Caller, Error, System};
 use governance::ids::TemplateId;
 use governance::policy::production;

@@ -3,8 +3,9 @@
 use super::analysis::analyze_cached;
 use super::view::version_view;
 use crate::page::PageRequest;
+use crate::store::organization::facts;
 use crate::store::policies::PolicyRecord;
-use crate::store::{Tx, facts, policies};
+use crate::store::{Tx, policies};
 use crate::{Caller, Error, System};
 use governance::analysis;
 use governance::ids::TemplateId;

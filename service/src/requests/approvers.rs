@@ -1,6 +1,7 @@
 //! Reads whose approvals counted when a request was claimed or ended.
 
-use crate::store::{facts, request_history, requests};
+use crate::store::organization::facts;
+use crate::store::requests::{self, request_history};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;

@@ -1,8 +1,8 @@
 //! Asks one chosen approver to decide.
 
 use super::transition::{commit_with_view, record_outcome};
-use crate::store::nudges;
-use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::requests::nudges;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId};
 use governance::wire::requests::RequestView;

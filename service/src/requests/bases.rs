@@ -1,6 +1,6 @@
 //! Reads the basis of requests: approved, self-approved, no policy or break-glass.
 
-use crate::store::request_history;
+use crate::store::requests::request_history;
 use crate::{Caller, Error, System};
 use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;

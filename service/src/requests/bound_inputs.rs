@@ -1,6 +1,7 @@
 //! Reads a request's bound inputs: the files and the command line that its approval covers.
 
-use crate::store::{bound_inputs as store, facts, requests};
+use crate::store::organization::facts;
+use crate::store::requests::{self, bound_inputs as store};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::payload::BoundInputs;

@@ -2,7 +2,10 @@
 
 use super::comparison::keep_visible;
 use crate::blocking::blocking;
-use crate::store::{Reader, Tx, break_glass, message_settings, other_requests, payloads, requests, tokens};
+use crate::store::identity::tokens;
+use crate::store::outgoing::message_settings;
+use crate::store::requests::{self, other_requests, payloads};
+use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::change_summary::ChangeSummary;

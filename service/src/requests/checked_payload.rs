@@ -1,8 +1,8 @@
 //! Validates a new request's payload against its action's schema before the write transaction begins. Validation can be
 //! slow, and on SQLite it would block all writers.
 
-use crate::store::facts;
-use crate::store::idempotency::find_created;
+use crate::store::database::idempotency::find_created;
+use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System};
 use governance::action::Actions;
 use governance::payload::Payload;

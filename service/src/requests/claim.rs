@@ -2,9 +2,9 @@
 
 use super::payload_digest::PresentedDigest;
 use super::{credentials, execute, waits};
-use crate::store::executions;
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::outgoing::executions;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, Idempotency, System, secret};
 use governance::credentials::check_audiences;
 use governance::ids::{ClaimId, RequestId};

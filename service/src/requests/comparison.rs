@@ -3,10 +3,12 @@
 
 use crate::memory::Reservation;
 use crate::outbox::postpone_delay;
-use crate::store::comparisons::{self as store, DueComparison};
-use crate::store::notifications::RequestKey;
-use crate::store::requests::LoadedRequest;
-use crate::store::{Reader, Tx, facts, organizations, payloads, request_history, requests, slack};
+use crate::store::organization::{facts, organizations};
+use crate::store::outgoing::notifications::RequestKey;
+use crate::store::outgoing::slack;
+use crate::store::requests::comparisons::{self as store, DueComparison};
+use crate::store::requests::{self, LoadedRequest, payloads, request_history};
+use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::{Base, Comparison, Recipient};

@@ -1,7 +1,8 @@
 //! Counts open requests, for the inbox tabs and every page's navigation.
 
-use crate::store::cache::open_requests::{OpenRequests, with_open_requests};
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::database::cache::open_requests::{OpenRequests, with_open_requests};
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::request::{STALE_AFTER, StateName};
 use governance::{Roster, Timestamp};

@@ -1,8 +1,10 @@
 //! Gathers the facts for a claim that asks for tokens, and signs the tokens.
 
 use crate::blocking::blocking;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, issued_credentials, pipeline_sessions};
+use crate::store::Tx;
+use crate::store::identity::pipeline_sessions;
+use crate::store::requests::issued_credentials;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::Request;
 use governance::credentials::{IssuedCredentials, TokenClaims};

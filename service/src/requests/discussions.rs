@@ -1,6 +1,7 @@
 //! Counts the comments on requests, for lists that don't load their timelines.
 
-use crate::store::{Tx, log};
+use crate::store::Tx;
+use crate::store::audit::log;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::{MemberId, OrganizationId, RequestId};

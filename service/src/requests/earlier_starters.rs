@@ -1,7 +1,9 @@
 //! Finds the people who started earlier attempts of a job, so that they can't approve a colleague's re-run.
 
 use super::trigger::RequesterAttribution;
-use crate::store::{Tx, facts, refused_attempts};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::requests::refused_attempts;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::MemberId;
 use governance::pipelines::VerifiedJob;

@@ -7,11 +7,13 @@
 
 use super::gated::frozen_environment;
 use super::waits;
-use crate::break_glass;
 use crate::policies::change::{ChangeAuthor, write_changes};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, effects, events, facts, policies, requests, schedules};
-use crate::{Error, System};
+use crate::store::audit::events;
+use crate::store::organization::{effects, facts};
+use crate::store::policies::{self, schedules};
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Tx, requests};
+use crate::{Error, System, break_glass};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
 use governance::policy::ChangeSet;

@@ -3,8 +3,8 @@
 use super::{OpenedIn, Order, RequestListFilter, RequestQuery, find};
 use crate::audit::export::csv::encode_rows;
 use crate::page::{MAX_PAGE_SIZE, PageRequest};
-use crate::store::request_history::{self, RequestHistory};
-use crate::store::{facts, organizations};
+use crate::store::organization::{facts, organizations};
+use crate::store::requests::request_history::{self, RequestHistory};
 use crate::{Caller, Error, System};
 use chrono::SecondsFormat;
 use governance::ids::MemberId;

@@ -1,7 +1,7 @@
 //! Filters for lists of requests, as given in URLs and API calls.
 
 use crate::Caller;
-use crate::store::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
+use crate::store::requests::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
 use chrono::TimeDelta;
 use governance::action::{ActionType, Actions};
 use governance::evidence::{ApprovalBasis, environment_name_id};

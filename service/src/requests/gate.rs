@@ -1,8 +1,10 @@
 //! The gate check that pipelines poll before they claim a request.
 
 use super::show::require_read_or_open_scope;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{executions, facts, requests};
+use crate::store::organization::facts;
+use crate::store::outgoing::executions;
+use crate::store::requests;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::requests::GateAnswer;

@@ -2,7 +2,8 @@
 //! run immediately if no policy applies, and otherwise once they're approved.
 
 use super::open::{NewRequest, open_in_transaction};
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::danger::Dangers;
 use governance::ids::{EnvironmentId, ProjectId};

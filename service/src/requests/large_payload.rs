@@ -1,7 +1,7 @@
 //! Reserves the memory that a stored payload takes to load.
 
 use crate::memory::Reservation;
-use crate::store::payloads;
+use crate::store::requests::payloads;
 use crate::{Caller, Error, System};
 use governance::ids::{OrganizationId, RequestId};
 use governance::wire::directory::TokenScope;

@@ -3,7 +3,7 @@
 use super::filter::RequestListFilter;
 use super::list::find;
 use crate::page::PageRequest;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::danger::Dangers;
 use governance::ids::RequestId;

@@ -5,9 +5,13 @@ use super::context::progress;
 use super::filter::{OpenedIn, RequestDate, RequestListFilter, RequestQuery};
 use crate::blocking::blocking_if_many_members;
 use crate::page::PageRequest;
-use crate::store::cache::open_requests::{ApprovablePolicies, OpenRequests, with_open_requests};
-use crate::store::search::{self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter};
-use crate::store::{Tx, facts, payloads, request_history, requests};
+use crate::store::Tx;
+use crate::store::database::cache::open_requests::{ApprovablePolicies, OpenRequests, with_open_requests};
+use crate::store::organization::facts;
+use crate::store::requests::search::{
+    self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter,
+};
+use crate::store::requests::{self, payloads, request_history};
 use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::{Comparison, Recipient};

@@ -52,7 +52,7 @@ pub(crate) mod waits;
 mod warnings;
 mod watcher;
 
-pub use crate::store::search::Order;
+pub use crate::store::requests::search::Order;
 pub use allow_older::allow_older;
 pub use approvers::approvers;
 pub use ask::ask;

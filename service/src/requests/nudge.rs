@@ -2,7 +2,8 @@
 
 use super::transition::apply_transition;
 use crate::blocking::blocking;
-use crate::store::{facts, requests};
+use crate::store::organization::facts;
+use crate::store::requests;
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;

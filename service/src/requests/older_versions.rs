@@ -1,6 +1,6 @@
 //! Counts pending requests that still use an older version of a policy.
 
-use crate::store::cache::open_requests::{PolicyVersionKey, with_open_requests};
+use crate::store::database::cache::open_requests::{PolicyVersionKey, with_open_requests};
 use crate::store::policies;
 use crate::{Caller, Error, System};
 use governance::StateName;

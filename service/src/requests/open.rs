@@ -10,11 +10,14 @@ use super::summarize::{PayloadReading, summarize};
 use super::superseding::supersede;
 use super::transition::commit_with_view;
 use super::trigger::RequesterAttribution;
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{
-    Tx, bound_inputs, co_requesters, events, executors, facts, narrowed_doubts, pipeline_sessions, requests,
-};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::pipeline_sessions;
+use crate::store::organization::facts;
+use crate::store::outgoing::executors;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, bound_inputs, co_requesters, narrowed_doubts};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::Comparison;

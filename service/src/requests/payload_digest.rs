@@ -2,7 +2,8 @@
 //! can match several payloads.
 
 use crate::blocking::blocking;
-use crate::store::{Tx, bound_inputs, requests};
+use crate::store::Tx;
+use crate::store::requests::{self, bound_inputs};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::payload::digest_to_compare;

@@ -2,8 +2,9 @@
 
 use crate::blocking::blocking;
 use crate::outbox::postpone_delay;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Reader, reminders as store, requests};
+use crate::store::Reader;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, reminders as store};
 use crate::{Error, System};
 use governance::ids::{OrganizationId, RequestId};
 

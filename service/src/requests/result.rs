@@ -1,7 +1,7 @@
 //! Reports the result of running a claimed request.
 
 use super::transition::apply_transition;
-use crate::store::executions;
+use crate::store::outgoing::executions;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::machine_text::{Truncation, storable};

@@ -1,9 +1,10 @@
 //! Lets an approved request go on that waits for its turn, or that couldn't be handed to its executor.
 
 use super::transition::{commit_with_view, record_outcome};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::requests::LoadedRequest;
-use crate::store::{Tx, executions, queue};
+use crate::store::Tx;
+use crate::store::outgoing::executions;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{LoadedRequest, queue};
 use crate::{Caller, Error, System};
 use governance::execution::{ExecutionProgress, ExecutionState};
 use governance::ids::RequestId;

@@ -1,7 +1,8 @@
 //! Checks whether a caller can see the secrets in a request's payload.
 
 use crate::directory::begin_read;
-use crate::store::{facts, requests};
+use crate::store::organization::facts;
+use crate::store::requests;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 

@@ -2,8 +2,13 @@
 
 use super::view::ViewContext;
 use crate::blocking::blocking;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, bound_inputs, executors, facts, log, requests, tokens};
+use crate::store::Tx;
+use crate::store::audit::log;
+use crate::store::identity::tokens;
+use crate::store::organization::facts;
+use crate::store::outgoing::executors;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, bound_inputs};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::danger::Assessment;

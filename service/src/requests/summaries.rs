@@ -1,6 +1,6 @@
 //! Reads the summaries of changes that lists leave out, for rows that count their dangers.
 
-use crate::store::payloads;
+use crate::store::requests::payloads;
 use crate::{Caller, Error, System};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;

@@ -1,8 +1,8 @@
 //! Supersedes older requests for the same action and target when a new one is opened.
 
 use crate::Error;
-use crate::store::requests::LoadedRequest;
-use crate::store::{Tx, requests, superseding};
+use crate::store::Tx;
+use crate::store::requests::{self, LoadedRequest, superseding};
 use governance::{Facts, Timestamp};
 
 /// Marks older pending requests for the same action and target as superseded by `newer`, and cancels them if the

@@ -3,10 +3,9 @@
 
 use super::execute;
 use super::view::ViewContext;
-use crate::store::Reader;
-use crate::store::Tx;
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::request_with_facts::RequestWithFacts;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Reader, Tx};
 use crate::{Caller, Error, Idempotency, System};
 use governance::Facts;
 use governance::ids::{OrganizationId, RequestId};

@@ -1,8 +1,8 @@
 //! Finds the names in a filter that match nothing, so that a typo doesn't pass for an empty list.
 
 use super::filter::{RequestListFilter, matching_environments};
-use crate::store::facts;
-use crate::store::search::lookup_tables;
+use crate::store::organization::facts;
+use crate::store::requests::search::lookup_tables;
 use crate::{Caller, Error, System};
 use governance::ids::TemplateId;
 use governance::nearest::nearest;

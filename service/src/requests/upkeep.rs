@@ -3,8 +3,9 @@
 
 use super::transition::apply_system_transition;
 use super::{comparison, reminders, waits};
-use crate::store::cache::quorums;
-use crate::store::{Tx, facts, requests};
+use crate::store::database::cache::quorums;
+use crate::store::organization::facts;
+use crate::store::{Tx, requests};
 use crate::{Error, System, break_glass, delegations, notifications};
 use governance::ids::{OrganizationId, RequestId};
 use governance::{Facts, Request, StateName, Timestamp};

@@ -2,13 +2,14 @@
 //! afterwards, on a blocking thread if it's expensive and with no lock held.
 
 use crate::blocking::blocking_if_many_members;
-use crate::executors;
-use crate::store::executions::{self, Execution};
-use crate::store::executors::{self as store, Executor};
-use crate::store::request_history::{self, RequestHistory};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, log, retention};
-use crate::{Caller, Error, System};
+use crate::store::Tx;
+use crate::store::audit::log;
+use crate::store::outgoing::executions::{self, Execution};
+use crate::store::outgoing::executors::{self as store, Executor};
+use crate::store::requests::request_history::{self, RequestHistory};
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::retention;
+use crate::{Caller, Error, System, executors};
 use governance::change_summary::ChangeSummary;
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;

@@ -1,7 +1,7 @@
 //! Long polling for a change of a request's state.
 
 use super::show::{read_for_poll, require_read_or_open_scope};
-use crate::store::watch::{self, RequestStatus};
+use crate::store::requests::watch::{self, RequestStatus};
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;

@@ -2,8 +2,9 @@
 
 use super::execute;
 use crate::outbox::postpone_delay;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Reader, Tx, queue, requests, waits};
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, queue, waits};
+use crate::store::{Reader, Tx};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Timestamp;

@@ -1,7 +1,8 @@
 //! Finds what an approver must know before they approve, beyond the request's view.
 
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Tx, superseding};
+use crate::store::Tx;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::superseding;
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::ids::RequestId;

@@ -3,8 +3,9 @@
 //! After each commit, the task reads which requests have new events, and wakes only their polls. It also checks once a
 //! second, for deadlines and lost change notifications. The task runs only while a poll is waiting.
 
-use crate::store::watch::{self, WatchPosition};
-use crate::store::{ChangeSubscription, facts};
+use crate::store::ChangeSubscription;
+use crate::store::organization::facts;
+use crate::store::requests::watch::{self, WatchPosition};
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, RequestId};

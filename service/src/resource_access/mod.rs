@@ -13,8 +13,9 @@ pub use show::show;
 pub use staffing::{Staffing, staffing};
 pub use team_projects::team_projects;
 
-use crate::store::events::{self, EventSubject};
-use crate::store::{Tx, resource_access as store};
+use crate::store::Tx;
+use crate::store::audit::events::{self, EventSubject};
+use crate::store::organization::resource_access as store;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::grants::{Resource, ResourceAccess};

@@ -1,7 +1,7 @@
 //! Lists the restricted and private projects and clusters.
 
 use crate::directory::begin_read;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Place;
 use governance::grants::Resource;

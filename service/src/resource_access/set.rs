@@ -2,7 +2,7 @@
 
 use super::{save, subject};
 use crate::directory::impact;
-use crate::store::{facts, resource_access as store};
+use crate::store::organization::{facts, resource_access as store};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::gate::current_access_scope;

@@ -2,7 +2,7 @@
 
 use super::subject;
 use crate::directory::begin_read;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::grants::Resource;
 use governance::wire::grants::AccessBody;

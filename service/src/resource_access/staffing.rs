@@ -1,7 +1,7 @@
 //! Says whether a restricted project has enough approvers, and a pipeline.
 
 use crate::directory::begin_read;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::ProjectId;
 use governance::wire::Ref;

@@ -1,7 +1,7 @@
 //! Lists the projects of some teams.
 
 use crate::directory::begin_read;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::TeamId;
 use governance::wire::Ref;

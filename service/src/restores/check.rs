@@ -1,6 +1,8 @@
 //! Ends the reminder to check an organization after a restore.
 
-use crate::store::{events, facts, restores};
+use crate::store::audit::events;
+use crate::store::database::restores;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::event::Happening;

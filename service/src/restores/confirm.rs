@@ -1,8 +1,9 @@
 //! Lets a request run that a restore holds.
 
 use crate::requests::{commit_with_view, record_outcome, retry_execution};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{facts, restores};
+use crate::store::database::restores;
+use crate::store::organization::facts;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;

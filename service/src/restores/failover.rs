@@ -1,7 +1,8 @@
 //! Records a restore when PostgreSQL has lost commits, as after a failover to a lagging standby.
 
 use super::record::record_in;
-use crate::store::{organizations, restores, witness};
+use crate::store::database::{restores, witness};
+use crate::store::organization::organizations;
 use crate::{Error, System};
 
 /// Checks that the database still has the newest events that this process has seen, and returns whether it recorded a

@@ -1,8 +1,11 @@
 //! Records a restore. Only for the server's administrator.
 
 use crate::break_glass::end_sessions_before_restore;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Reader, Store, Tx, events, organizations, requests, restores};
+use crate::store::audit::events;
+use crate::store::database::restores;
+use crate::store::organization::organizations;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Reader, Store, Tx, requests};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::event::{Actor, Happening};

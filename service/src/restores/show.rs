@@ -1,6 +1,8 @@
 //! Shows the last restore, and the requests that it holds.
 
-use crate::store::{Reader, facts, organizations, restores};
+use crate::store::Reader;
+use crate::store::database::restores;
+use crate::store::organization::{facts, organizations};
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::ids::RequestId;

@@ -2,7 +2,7 @@
 
 use super::load_facts;
 use crate::blocking::blocking;
-use crate::store::waits;
+use crate::store::requests::waits;
 use crate::{Caller, Error, System};
 use chrono::{Datelike, Days, NaiveDate};
 use governance::time::start_of_day;

@@ -2,7 +2,7 @@
 
 use super::ics;
 use crate::blocking::blocking;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::schedule::ScheduleBody;

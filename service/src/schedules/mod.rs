@@ -18,7 +18,8 @@ pub use save::{create, save, save_input};
 pub use versions::versions;
 
 use crate::blocking::blocking;
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ScheduleId;

@@ -1,7 +1,7 @@
 //! Shows what a schedule would do before it's saved.
 
 use crate::blocking::blocking;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::ids::ScheduleId;

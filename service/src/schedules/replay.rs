@@ -1,6 +1,7 @@
 //! Shows how a schedule would have affected past requests.
 
-use crate::store::{facts, replay};
+use crate::store::organization::facts;
+use crate::store::policies::replay;
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::Permission;

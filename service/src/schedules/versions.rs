@@ -2,7 +2,7 @@
 
 use super::{NOT_FOUND, load_facts};
 use crate::page::PageRequest;
-use crate::store::schedules::{self, ScheduleVersionRecord};
+use crate::store::policies::schedules::{self, ScheduleVersionRecord};
 use crate::{Caller, Error, System};
 use governance::ids::ScheduleId;
 use governance::wire::schedules::ScheduleVersionView;

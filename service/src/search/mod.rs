@@ -6,7 +6,8 @@ mod terms;
 
 use crate::page::PageRequest;
 use crate::requests::{RequestListFilter, find};
-use crate::store::{facts, requests};
+use crate::store::organization::facts;
+use crate::store::requests;
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId, TeamId, TemplateId};
 use governance::names::sort_key;

@@ -1,6 +1,8 @@
 //! Brings the stored secrets in line with the configured keys.
 
-use crate::store::{audit, organizations, secrets};
+use crate::store::audit;
+use crate::store::database::secrets;
+use crate::store::organization::organizations;
 use crate::system::AuditKey;
 use crate::{Error, System};
 

@@ -1,7 +1,9 @@
 //! The way on after the key for stored secrets is lost.
 
-use crate::store::secrets::LostSecrets;
-use crate::store::{events, organizations, secrets};
+use crate::store::audit::events;
+use crate::store::database::secrets;
+use crate::store::database::secrets::LostSecrets;
+use crate::store::organization::organizations;
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 use governance::ids::OrganizationId;

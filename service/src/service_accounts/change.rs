@@ -1,8 +1,9 @@
 //! Updates a service account.
 
 use super::{begin_authorized_write, build_view, check_can_grant_scopes, event_subject, validate_and_apply};
-use crate::store::service_accounts::{self as store, ServiceAccountRecord};
-use crate::store::{events, tokens};
+use crate::store::audit::events;
+use crate::store::identity::service_accounts::{self as store, ServiceAccountRecord};
+use crate::store::identity::tokens;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::MemberId;

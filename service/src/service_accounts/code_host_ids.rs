@@ -2,7 +2,10 @@
 //! name stays tied to the id from the first CI ID token that contained it.
 
 use super::{authorize, begin_authorized_write};
-use crate::store::{Tx, code_host_ids as store, events, organizations};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::code_host_ids as store;
+use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::event::Happening;

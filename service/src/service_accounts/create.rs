@@ -3,8 +3,10 @@
 use super::{
     begin_authorized_write, blank_account, build_view, check_can_grant_scopes, event_subject, validate_and_apply,
 };
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{events, facts, service_accounts as store, tokens};
+use crate::store::audit::events;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::{service_accounts as store, tokens};
+use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, resource_access};
 use governance::Permission;
 use governance::event::Happening;

@@ -2,9 +2,10 @@
 
 use super::code_host_ids;
 use crate::secret::fingerprint;
-use crate::store::pipeline_sessions::{self, PipelineSession as Kept};
-use crate::store::tokens::{self, Token};
-use crate::store::{Tx, facts, organizations};
+use crate::store::Tx;
+use crate::store::identity::pipeline_sessions::{self, PipelineSession as Kept};
+use crate::store::identity::tokens::{self, Token};
+use crate::store::organization::{facts, organizations};
 use crate::tokens::new_secret;
 use crate::{Error, System};
 use chrono::TimeDelta;

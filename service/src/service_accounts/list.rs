@@ -1,7 +1,8 @@
 //! Lists and shows an organization's service accounts.
 
 use super::{authorize, build_view};
-use crate::store::{facts, service_accounts as store, tokens};
+use crate::store::identity::{service_accounts as store, tokens};
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
 use governance::names::sort_key;

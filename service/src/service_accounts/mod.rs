@@ -21,9 +21,10 @@ pub use list::{list, names, show};
 pub use newest_request::newest_request;
 pub use tokens::{add_trust, issue, trust, trust_pipeline};
 
-use crate::store::service_accounts::ServiceAccountRecord;
-use crate::store::tokens::Token;
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::identity::service_accounts::ServiceAccountRecord;
+use crate::store::identity::tokens::Token;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, input};
 use governance::ids::MemberId;
 use governance::people::Roster;

@@ -1,6 +1,6 @@
 //! Finds a pipeline's newest request, which shows that its set-up works.
 
-use crate::store::tokens;
+use crate::store::identity::tokens;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::ids::TokenId;

@@ -1,10 +1,12 @@
 //! Issues a service account's API tokens: tokens with a secret, and tokens that trust a pipeline's ID tokens.
 
 use super::{begin_authorized_write, check_can_grant_scopes, event_subject};
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::service_accounts::{self as store, ServiceAccountRecord};
-use crate::store::tokens::Token;
-use crate::store::{Tx, events, tokens as kept};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::service_accounts::{self as store, ServiceAccountRecord};
+use crate::store::identity::tokens as kept;
+use crate::store::identity::tokens::Token;
 use crate::tokens::{build_token, ensure_no_escalation, insert_and_record, new_secret, validate_lifetime};
 use crate::{Caller, Error, Idempotency, System, input};
 use chrono::TimeDelta;

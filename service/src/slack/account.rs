@@ -2,8 +2,8 @@
 
 use super::link::pending_link;
 use super::{Reach, begin_write};
-use crate::store::slack::connections;
-use crate::store::slack::users::{self, SlackAccount};
+use crate::store::outgoing::slack::connections;
+use crate::store::outgoing::slack::users::{self, SlackAccount};
 use crate::{Caller, Error, System};
 use governance::event::NotificationKind;
 

@@ -1,9 +1,11 @@
 //! Connects a Slack app, or replaces its tokens.
 
 use super::overview::queue_lookups;
-use crate::store::slack::connections::{self, SlackBot, SlackConnection};
-use crate::store::slack::{self as store, queue, users};
-use crate::store::{Tx, events, organizations};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::organization::organizations;
+use crate::store::outgoing::slack::connections::{self, SlackBot, SlackConnection};
+use crate::store::outgoing::slack::{self as store, queue, users};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::{FieldErrors, Permission};

@@ -1,7 +1,10 @@
 //! Loads what a direct message shows of a request. A click loads the same, so both agree on who can decide.
 
 use crate::requests::{ShownChanges, load_brief_without_changes, load_discussions};
-use crate::store::{Tx, bound_inputs, message_settings, organizations};
+use crate::store::Tx;
+use crate::store::organization::organizations;
+use crate::store::outgoing::message_settings;
+use crate::store::requests::bound_inputs;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::request::{ChatContext, Request};

@@ -2,10 +2,11 @@
 
 use super::load_for_chat;
 use crate::requests::record_outcome;
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::slack::users::{self, SlackAccount};
-use crate::store::slack::{connections, messages as stored_messages, queue};
-use crate::store::{Tx, facts};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::outgoing::slack::users::{self, SlackAccount};
+use crate::store::outgoing::slack::{connections, messages as stored_messages, queue};
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::Refusal;
 use governance::ids::OrganizationId;

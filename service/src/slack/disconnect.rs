@@ -2,7 +2,7 @@
 
 use super::begin_write;
 use super::connect::record_change;
-use crate::store::slack as store;
+use crate::store::outgoing::slack as store;
 use crate::{Caller, Error, System};
 use governance::Permission;
 

@@ -3,10 +3,12 @@
 
 use super::begin_write;
 use crate::accounts::factors::Proof;
-use crate::store::slack::messages::{self as stored_messages, PendingLink, StoredMessage};
-use crate::store::slack::queue;
-use crate::store::slack::users::{self, SlackAccount};
-use crate::store::{Tx, events, facts};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::organization::facts;
+use crate::store::outgoing::slack::messages::{self as stored_messages, PendingLink, StoredMessage};
+use crate::store::outgoing::slack::queue;
+use crate::store::outgoing::slack::users::{self, SlackAccount};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::event::Happening;

@@ -12,7 +12,7 @@ mod socket;
 mod test;
 mod unlink;
 
-pub use crate::store::slack::connections::{SlackBot, SlackConnection, SocketState};
+pub use crate::store::outgoing::slack::connections::{SlackBot, SlackConnection, SocketState};
 pub use account::{LinkProgress, OwnSlack, account, set_kinds};
 pub use connect::{ConnectBody, SlackTokenCheck, connect};
 pub(crate) use context::{ChatView, load_for_chat};
@@ -41,7 +41,7 @@ pub fn request_url(system: &System, organization: OrganizationId) -> String {
 async fn begin_write(system: &System, caller: &Caller) -> Result<Tx, Error> {
     caller.require_in_person(t!(slack.use_slack))?;
     let tx = system.store.write_as(caller).await?;
-    match crate::store::slack::connections::find(&tx, caller.organization).await? {
+    match crate::store::outgoing::slack::connections::find(&tx, caller.organization).await? {
         Some(_) => Ok(tx),
         None => Err(Error::Conflict(t!(slack.not_connected).to_owned())),
     }

@@ -1,9 +1,10 @@
 //! The state of the connection, and which members it reaches.
 
 use super::{SocketState, begin_write};
-use crate::store::slack::users::{self, SlackAccount};
-use crate::store::slack::{connections, messages as stored_messages, queue};
-use crate::store::{Tx, facts, members};
+use crate::store::Tx;
+use crate::store::organization::{facts, members};
+use crate::store::outgoing::slack::users::{self, SlackAccount};
+use crate::store::outgoing::slack::{connections, messages as stored_messages, queue};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::ids::{MemberId, OrganizationId};

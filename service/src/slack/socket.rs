@@ -1,7 +1,7 @@
 //! The lease that lets one process hold an organization's socket. Slack sends each click to any one open socket.
 
 use super::{SlackConnection, SocketState};
-use crate::store::slack::connections as store;
+use crate::store::outgoing::slack::connections as store;
 use crate::{Error, System};
 use governance::ids::OrganizationId;
 use std::time::Duration;

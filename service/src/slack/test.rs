@@ -1,7 +1,7 @@
 //! The test message, and the click on its button.
 
 use super::{Reach, begin_write};
-use crate::store::slack::{connections, queue, users};
+use crate::store::outgoing::slack::{connections, queue, users};
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::ids::OrganizationId;

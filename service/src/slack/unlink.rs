@@ -1,8 +1,10 @@
 //! Removes a member's link to their Slack user.
 
 use super::begin_write;
-use crate::store::slack::{queue, users};
-use crate::store::{Tx, events, facts};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::organization::facts;
+use crate::store::outgoing::slack::{queue, users};
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::event::{Actor, Happening};

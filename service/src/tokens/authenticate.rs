@@ -1,6 +1,6 @@
 //! Authenticates API calls by their bearer token.
 
-use crate::store::tokens::{self, TokenMatch};
+use crate::store::identity::tokens::{self, TokenMatch};
 use crate::{Caller, Error, System, TokenCaller, secret};
 use chrono::TimeDelta;
 

@@ -1,8 +1,10 @@
 //! Issues API tokens.
 
 use super::{build_token, insert_and_record, secret};
-use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{Tx, facts, tokens};
+use crate::store::Tx;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::tokens;
+use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, input};
 use chrono::TimeDelta;
 use governance::wire::directory::{TokenBody, TokenIssued, TokenScope};

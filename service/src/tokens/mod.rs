@@ -16,8 +16,10 @@ pub use rotate::rotate;
 pub(crate) use secret::{is_valid_secret, new as new_secret};
 
 use crate::secret::fingerprint;
-use crate::store::tokens::{self, Token};
-use crate::store::{Tx, events, facts};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::tokens::{self, Token};
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::event::{Actor, Happening};
 use governance::ids::{MemberId, OrganizationId, TokenId};

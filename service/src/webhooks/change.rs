@@ -1,8 +1,9 @@
 //! Updates a webhook.
 
 use super::{begin_authorized_write, build_view, describe_targets, event_subject, validate_body};
-use crate::store::webhooks::Webhook;
-use crate::store::{deliveries, events, webhooks};
+use crate::store::audit::events;
+use crate::store::outgoing::webhooks::Webhook;
+use crate::store::outgoing::{deliveries, webhooks};
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::event::Happening;

@@ -1,10 +1,12 @@
 //! Creates a webhook.
 
 use super::{begin_authorized_write, build_view, describe_targets, event_subject, validate_body};
-use crate::store::idempotency::{find_created, retry_on_conflict};
-use crate::store::signing::SigningSecrets;
-use crate::store::webhooks::Webhook;
-use crate::store::{events, idempotency, webhooks};
+use crate::store::audit::events;
+use crate::store::database::idempotency;
+use crate::store::database::idempotency::{find_created, retry_on_conflict};
+use crate::store::outgoing::signing::SigningSecrets;
+use crate::store::outgoing::webhooks;
+use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
 use messages::outgoing::TargetNames;

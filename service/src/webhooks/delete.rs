@@ -1,7 +1,8 @@
 //! Deletes a webhook.
 
 use super::{begin_authorized_write, event_subject};
-use crate::store::{events, webhooks};
+use crate::store::audit::events;
+use crate::store::outgoing::webhooks;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::WebhookId;

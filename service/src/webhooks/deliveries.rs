@@ -4,7 +4,7 @@
 use super::test::ensure_enabled;
 use super::{begin_authorized_read, begin_authorized_write, views};
 use crate::page::PageRequest;
-use crate::store::{deliveries as store, webhooks};
+use crate::store::outgoing::{deliveries as store, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::{DeliveryId, WebhookId};
 use governance::wire::Page;

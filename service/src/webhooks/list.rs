@@ -1,7 +1,7 @@
 //! Lists and shows webhooks.
 
 use super::{begin_authorized_read, build_view, target_names, views};
-use crate::store::webhooks;
+use crate::store::outgoing::webhooks;
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
 use messages::outgoing::TargetNames;

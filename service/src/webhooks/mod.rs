@@ -24,8 +24,10 @@ pub use list::{list, list_with_targets, show, show_with_targets};
 pub use secret::rotate;
 pub use test::test;
 
-use crate::store::webhooks::Webhook;
-use crate::store::{Tx, facts, webhooks};
+use crate::store::Tx;
+use crate::store::organization::facts;
+use crate::store::outgoing::webhooks;
+use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, System};
 use governance::{FieldErrors, Permission};
 use messages::outgoing::{TargetFilter, TargetNames, WebhookSettings};

@@ -1,7 +1,8 @@
 //! Sends a test delivery to a webhook.
 
 use super::{begin_authorized_write, views};
-use crate::store::{deliveries, organizations, webhooks};
+use crate::store::organization::organizations;
+use crate::store::outgoing::{deliveries, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
 use messages::outgoing::{Format, slack, teams, test_event};

@@ -1,9 +1,11 @@
 //! Builds the views of webhooks and deliveries for the API and the web pages.
 
 use crate::Error;
-use crate::store::deliveries::{self, Delivery};
-use crate::store::webhooks::{self, Webhook};
-use crate::store::{Tx, facts, log};
+use crate::store::Tx;
+use crate::store::audit::log;
+use crate::store::organization::facts;
+use crate::store::outgoing::deliveries::{self, Delivery};
+use crate::store::outgoing::webhooks::{self, Webhook};
 use governance::Timestamp;
 use governance::ids::{EventId, OrganizationId};
 use governance::wire::Ref;

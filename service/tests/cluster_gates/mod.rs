@@ -219,7 +219,7 @@ impl GateFixture {
     pub async fn keep_free_paths(&self, keeps: impl Fn(&str) -> bool) {
         let (organization, tx) =
             (self.cast.di.organization, self.system().store.write_as(&self.cast.di).await.unwrap());
-        let facts = service::store::facts::load_for_change(&tx, organization).await.unwrap();
+        let facts = service::store::organization::facts::load_for_change(&tx, organization).await.unwrap();
         let mut settings = facts.directory.gate(self.cast.eu_1).unwrap().clone();
         settings.free_paths.retain(|path| keeps(path));
         service::store::cluster_gates::save(&tx, organization, self.cast.eu_1, &settings).await.unwrap();

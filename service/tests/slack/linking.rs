@@ -13,7 +13,7 @@ use service::accounts::providers::{Provider, scim};
 use service::accounts::recovery;
 use service::directory::erasure;
 use service::slack::{self, LinkProgress, Reach, SocketState};
-use service::store::slack::users;
+use service::store::outgoing::slack::users;
 use service::{Caller, Error};
 use uuid::Uuid;
 

@@ -10,7 +10,7 @@ use governance::resources::Target;
 use governance::{Action, Timestamp};
 use sea_orm::{EntityTrait, Set};
 use service::store::entities::{events, pending_policies, request_places, request_policies, requests, reviews};
-use service::store::search::risk_rank;
+use service::store::requests::search::risk_rank;
 use service::store::{Store, Tx};
 use uuid::Uuid;
 

@@ -21,7 +21,8 @@ use service::accounts::password::Hashing;
 use service::accounts::{SignedIn, invitations, login, setup};
 use service::clock::ManualClock;
 use service::page::PageRequest;
-use service::store::{Store, logins};
+use service::store::Store;
+use service::store::identity::logins;
 use service::{Caller, Error, System, audit, directory, requests, tokens};
 use std::sync::{Arc, OnceLock};
 

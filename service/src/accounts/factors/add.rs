@@ -2,8 +2,8 @@
 
 use super::passkey::{self, NewPasskey, RelyingParty, invalid_passkey_error};
 use super::{FactorActor, Proof, codes, lock_for_change, record_and_notify, require_recent_proof};
-use crate::store::factors::{self, StoredFactor};
-use crate::store::logins;
+use crate::store::identity::factors::{self, StoredFactor};
+use crate::store::identity::logins;
 use crate::{Error, System, input};
 use governance::event::Happening;
 use governance::ids::LoginId;

@@ -2,7 +2,8 @@
 
 use super::add::validate_factor_name;
 use super::{FactorActor, Proof, codes, lock_for_change, record_and_notify, require_recent_proof};
-use crate::store::{Tx, factors, logins};
+use crate::store::Tx;
+use crate::store::identity::{factors, logins};
 use crate::{Error, System, input};
 use governance::FieldErrors;
 use governance::event::Happening;

@@ -5,8 +5,9 @@ use super::{FactorActor, codes, lock_for_change, record_and_notify, wrong_codes}
 use crate::accounts::login::memberships;
 use crate::accounts::recovery::required_provider;
 use crate::accounts::{SignedIn, password};
-use crate::store::factors::{self, StoredFactor};
-use crate::store::{Tx, logins};
+use crate::store::Tx;
+use crate::store::identity::factors::{self, StoredFactor};
+use crate::store::identity::logins;
 use crate::{Error, System};
 use governance::event::Happening;
 use governance::ids::LoginId;

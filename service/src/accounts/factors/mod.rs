@@ -26,8 +26,11 @@ pub use change::{remove, remove_all, rename, renew_recovery_codes};
 pub use confirm::{FactorResponse, confirm, log_in, request_options, second_step_options, verify_second_step};
 pub use passkey::challenge;
 
-use crate::store::account_mails::{self, AccountMailKind};
-use crate::store::{Tx, events, factors, logins, members, organizations};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::{factors, logins};
+use crate::store::organization::{members, organizations};
+use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System};
 use governance::event::{Actor, Happening};
 use governance::ids::LoginId;

@@ -7,7 +7,7 @@
 //! can't verify Ed25519 signatures, so stored passkeys of that kind would stop working. Earlier versions need OpenSSL.
 
 use super::public_key::{ALGORITHMS, PublicKey, read_map};
-use crate::store::logins::Login;
+use crate::store::identity::logins::Login;
 use crate::{Error, System, secret};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -1,8 +1,9 @@
 //! Limits the wrong second-factor codes per login and day, and warns the user by email. A code is only requested after
 //! the password, so anyone who guesses codes already has the password.
 
-use crate::store::account_mails::{self, AccountMailKind};
-use crate::store::{Tx, factors, logins, wrong_codes};
+use crate::store::Tx;
+use crate::store::identity::{factors, logins, wrong_codes};
+use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::ids::LoginId;

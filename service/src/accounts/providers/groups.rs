@@ -4,9 +4,12 @@
 use super::Provider;
 use crate::accounts::provisioning::add_member;
 use crate::directory::members::describe_membership_changes;
-use crate::store::scim::groups::GroupUserSelection;
-use crate::store::scim::{self, Lookup};
-use crate::store::{Tx, events, logins, members, providers};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::scim::groups::GroupUserSelection;
+use crate::store::identity::scim::{self, Lookup};
+use crate::store::identity::{logins, providers};
+use crate::store::organization::members;
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 use governance::ids::{MemberId, OrganizationId};

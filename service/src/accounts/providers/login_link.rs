@@ -3,8 +3,10 @@
 
 use crate::accounts::SignedIn;
 use crate::directory::grants::is_owner;
-use crate::store::account_links::{self, AccountLink, LinkPurpose};
-use crate::store::{events, facts, logins, members};
+use crate::store::audit::events;
+use crate::store::identity::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::identity::logins;
+use crate::store::organization::{facts, members};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
 use governance::event::{Actor, Happening};

@@ -2,8 +2,10 @@
 //! Manual deactivation is always allowed, because an emergency can't wait for a provider.
 
 use super::groups;
-use crate::store::scim::{Lookup, connections, users};
-use crate::store::{Tx, facts, providers};
+use crate::store::Tx;
+use crate::store::identity::providers;
+use crate::store::identity::scim::{Lookup, connections, users};
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};

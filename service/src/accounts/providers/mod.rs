@@ -31,7 +31,7 @@ pub use sign_in::{Identity, sign_in};
 pub use unlink::unlink;
 
 use super::password;
-use crate::store::{logins, providers};
+use crate::store::identity::{logins, providers};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::ids::LoginId;

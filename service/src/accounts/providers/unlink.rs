@@ -1,6 +1,7 @@
 //! Unlinks a user's provider accounts, so that they can log in with new ones.
 
-use crate::store::{events, logins, providers};
+use crate::store::audit::events;
+use crate::store::identity::{logins, providers};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 

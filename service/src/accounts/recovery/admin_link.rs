@@ -6,9 +6,12 @@
 use super::{ADMIN_LINK_TTL, required_provider, reset_url};
 use crate::accounts::password;
 use crate::directory::grants;
-use crate::store::account_links::{self, AccountLink, LinkPurpose};
-use crate::store::logins::Login;
-use crate::store::{Tx, events, facts, logins};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::identity::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::identity::logins;
+use crate::store::identity::logins::Login;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System, secret};
 use governance::Permission;
 use governance::event::{Actor, Happening};

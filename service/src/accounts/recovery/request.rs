@@ -5,10 +5,12 @@
 
 use super::{EMAILED_LINK_TTL, reset_url};
 use crate::accounts::password;
-use crate::store::account_links::{self, AccountLink, LinkPurpose};
-use crate::store::account_mails::{self, AccountMailKind};
-use crate::store::logins::Login;
-use crate::store::{Tx, logins, members, providers, scim};
+use crate::store::Tx;
+use crate::store::identity::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::identity::logins::Login;
+use crate::store::identity::{logins, providers, scim};
+use crate::store::organization::members;
+use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Error, System, input, secret};
 use governance::FieldErrors;
 use messages::mail::AccountEmail;

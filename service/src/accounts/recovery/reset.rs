@@ -2,10 +2,11 @@
 
 use super::admin_link;
 use crate::accounts::password;
-use crate::store::account_links::{self, AccountLink, LinkPurpose};
-use crate::store::account_mails::{self, AccountMailKind};
-use crate::store::logins::Login;
-use crate::store::{Tx, logins, sessions};
+use crate::store::Tx;
+use crate::store::identity::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::identity::logins::Login;
+use crate::store::identity::{logins, sessions};
+use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Error, System, secret};
 use governance::FieldErrors;
 use secrecy::SecretString;

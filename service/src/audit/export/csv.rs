@@ -7,7 +7,7 @@
 use super::{ExportWriter, SequenceRange, events_in_range};
 use crate::audit::filter::AuditContext;
 use crate::store::Tx;
-use crate::store::log::EventCriteria;
+use crate::store::audit::log::EventCriteria;
 use crate::{Error, OrInternal};
 use governance::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use governance::policy::{Place, Scope};

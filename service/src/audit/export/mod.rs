@@ -9,9 +9,10 @@ mod jsonl;
 
 use super::AuditFilter;
 use super::filter::AuditContext;
-use crate::store::events::record;
-use crate::store::log::{self, EventCriteria};
-use crate::store::{Store, Tx, facts, organizations};
+use crate::store::audit::events::record;
+use crate::store::audit::log::{self, EventCriteria};
+use crate::store::organization::{facts, organizations};
+use crate::store::{Store, Tx};
 use crate::{Caller, Error, OrInternal, System};
 use governance::Permission;
 use governance::event::Happening;

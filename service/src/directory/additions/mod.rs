@@ -3,7 +3,7 @@
 
 mod save;
 
-use crate::store::service_accounts::ServiceAccountRecord;
+use crate::store::identity::service_accounts::ServiceAccountRecord;
 use crate::{System, input};
 use governance::grants::{AccessMode, ResourceAccess};
 use governance::ids::ProjectId;

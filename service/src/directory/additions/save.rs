@@ -2,8 +2,10 @@
 
 use super::{AddedProject, Additions};
 use crate::directory::name_reuse;
-use crate::store::events::EventSubject;
-use crate::store::{self, MAX_ROWS_PER_STATEMENT, Tx, events, resources};
+use crate::store::audit::events;
+use crate::store::audit::events::EventSubject;
+use crate::store::organization::resources;
+use crate::store::{self, MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Caller, Error, service_accounts};
 use governance::event::Happening;
 use governance::ids::ProjectId;
@@ -72,12 +74,12 @@ impl Additions<'_> {
             new_events.push(about.into_event(caller.actor(), happening, self.system.now()));
             evidence.push(std::mem::take(&mut *tx.evidence()));
         };
-        store::teams::insert_many(tx, organization, &self.new_teams).await?;
+        store::organization::teams::insert_many(tx, organization, &self.new_teams).await?;
         for team in &self.new_teams {
             tx.evidence().save_team(team.id, &team.name);
             log(t!(subjects.team, name = team.name).into(), Happening::TeamCreated);
         }
-        store::service_accounts::insert_many(tx, organization, &self.new_accounts).await?;
+        store::identity::service_accounts::insert_many(tx, organization, &self.new_accounts).await?;
         for account in &self.new_accounts {
             tx.evidence().save_member(account.id, &account.name, account.active);
             let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();

@@ -4,7 +4,7 @@ mod plan;
 mod reader;
 
 use crate::blocking::blocking;
-use crate::store::facts;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::wire::project_lists::{ProjectImport, ProjectListBody};

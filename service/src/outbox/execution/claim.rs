@@ -1,9 +1,11 @@
 //! Claims an approved request for its executor.
 
 use crate::requests::waits;
-use crate::store::executions::{self, DueExecution, Execution};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::{Reader, executors, organizations, requests};
+use crate::store::organization::organizations;
+use crate::store::outgoing::executions::{self, DueExecution, Execution};
+use crate::store::outgoing::executors;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Reader, requests};
 use crate::{Error, OrInternal, System};
 use governance::execution::ExecutionState;
 use governance::ids::ClaimId;

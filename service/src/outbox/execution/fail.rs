@@ -1,9 +1,8 @@
 //! Fails an execution that timed out or that its executor didn't accept.
 
-use crate::store::Reader;
-use crate::store::executions::{self, DueExecution, Execution};
-use crate::store::request_with_facts::RequestWithFacts;
-use crate::store::requests;
+use crate::store::outgoing::executions::{self, DueExecution, Execution};
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::{Reader, requests};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::execution::GiveUpReason;

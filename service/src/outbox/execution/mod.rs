@@ -7,8 +7,9 @@ mod claim;
 mod fail;
 
 use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox};
-use crate::store::executions::{self, DueExecution, Execution};
-use crate::store::{Tx, executors};
+use crate::store::Tx;
+use crate::store::outgoing::executions::{self, DueExecution, Execution};
+use crate::store::outgoing::executors;
 use crate::{Error, System};
 use chrono::TimeDelta;
 use claim::claim;

@@ -6,8 +6,8 @@ mod settle;
 
 use super::{Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
 use crate::store::Tx;
-use crate::store::slack::connections;
-use crate::store::slack::messages::{self as store, StoredMessage};
+use crate::store::outgoing::slack::connections;
+use crate::store::outgoing::slack::messages::{self as store, StoredMessage};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Timestamp;

@@ -1,9 +1,10 @@
 //! Stores the result of an attempt, and what it revealed about the recipient.
 
 use super::{OutgoingSlackMessage, SlackAttempt, SlackRecipient};
-use crate::store::slack::messages::{self as store, Purpose};
-use crate::store::slack::users::{self, SlackAccount};
-use crate::store::{Attempted, Tx, organizations};
+use crate::store::organization::organizations;
+use crate::store::outgoing::slack::messages::{self as store, Purpose};
+use crate::store::outgoing::slack::users::{self, SlackAccount};
+use crate::store::{Attempted, Tx};
 use crate::{Error, secret};
 use governance::Timestamp;
 use messages::slack_app::{DirectMessage, SlackError};

@@ -1,7 +1,11 @@
-//! Stores and verifies the audit log's hash chain (docs/audit-format.md).
+//! Stores, reads and verifies the audit log and its hash chain (docs/audit-format.md).
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `events` | appends events |
+//! | `log` | reads and searches the timeline |
+//! | `erasures` | replaces personal data |
+//! | `baselines`, `given_rights` | add to the evidence |
 //! | `entry` | converts a row to a [`SealedEntry`](governance::audit::SealedEntry), for appending, verifying and exporting alike |
 //! | `hashing` | adds salts and hashes to new rows |
 //! | `rows` | reads rows in order, including corrupt ones |
@@ -10,10 +14,15 @@
 //! | `verification` | verifies the chain and its checkpoints |
 //! | `progress` | stores how far the log has been verified |
 
+pub(crate) mod baselines;
 mod checkpoints;
 mod entry;
+pub mod erasures;
+pub mod events;
+pub(crate) mod given_rights;
 mod hashing;
 mod keys;
+pub mod log;
 mod progress;
 mod rows;
 mod verification;

@@ -3,8 +3,9 @@
 //! Anyone with write access to the database can change the stored progress. Only the signed checkpoints, and a sweep
 //! that verifies the log from its first event, are authoritative.
 
+use crate::store::Tx;
+use crate::store::database::json;
 use crate::store::entities::audit_checks as table;
-use crate::store::{Tx, json};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Fault, Hash};

@@ -1,5 +1,6 @@
 //! Stores break-glass sessions, their reviews and their follow-ups.
 
+pub mod follow_ups;
 mod lists;
 mod reviews;
 mod search;
@@ -21,8 +22,9 @@ pub use sessions::{
 };
 pub use waiting::{awaiting_requests, waiting_near};
 
-use super::entities::{break_glass_follow_ups as follow_ups, break_glass_sessions as rows};
-use super::{Tx, json};
+use super::Tx;
+use super::database::json;
+use super::entities::{break_glass_follow_ups as follow_up_rows, break_glass_sessions as rows};
 use crate::Error;
 use governance::Timestamp;
 use governance::break_glass::{FollowUp, Grant, Session, SessionEnd, SessionReviewReport};
@@ -60,9 +62,9 @@ fn select_for_organization(organization: OrganizationId) -> Select<rows::Entity>
 
 /// Converts rows to sessions, loading the follow-ups of their reviews.
 async fn load_with_reviews(tx: &Tx, rows: Vec<rows::Model>) -> Result<Vec<StoredSession>, Error> {
-    let follow_up_query = follow_ups::Entity::find()
-        .filter(follow_ups::Column::SessionId.is_in(rows.iter().map(|row| row.id)))
-        .order_by_asc(follow_ups::Column::Position);
+    let follow_up_query = follow_up_rows::Entity::find()
+        .filter(follow_up_rows::Column::SessionId.is_in(rows.iter().map(|row| row.id)))
+        .order_by_asc(follow_up_rows::Column::Position);
     let mut by_session: BTreeMap<Uuid, Vec<FollowUp>> = BTreeMap::new();
     for row in follow_up_query.all(&**tx).await? {
         by_session.entry(row.session_id).or_default().push(FollowUp {

@@ -1,8 +1,9 @@
 //! Stores the reviews of break-glass sessions, their reminders and their follow-ups.
 
-use super::{C, StoredSession, follow_ups, read, rows};
+use super::{C, StoredSession, follow_up_rows, read, rows};
 use crate::Error;
-use crate::store::{Tx, events};
+use crate::store::Tx;
+use crate::store::audit::events;
 use chrono::NaiveDate;
 use governance::Timestamp;
 use governance::break_glass::{FollowUp, SessionReviewReport, SessionTransition};
@@ -17,8 +18,8 @@ pub async fn find_follow_up(
     organization: OrganizationId,
     id: FollowUpId,
 ) -> Result<Option<(StoredSession, FollowUp)>, Error> {
-    let candidate = follow_ups::Entity::find_by_id(id.0)
-        .filter(follow_ups::Column::OrganizationId.eq(organization.0))
+    let candidate = follow_up_rows::Entity::find_by_id(id.0)
+        .filter(follow_up_rows::Column::OrganizationId.eq(organization.0))
         .one(&**tx)
         .await?;
     let Some(row) = candidate else { return Ok(None) };
@@ -52,7 +53,7 @@ pub async fn insert_review(
     if changed.rows_affected != 1 {
         return Err(governance::Refusal::AlreadyReviewed.into());
     }
-    let rows = (0..).zip(&report.follow_ups).map(|(position, follow_up)| follow_ups::ActiveModel {
+    let rows = (0..).zip(&report.follow_ups).map(|(position, follow_up)| follow_up_rows::ActiveModel {
         id: Set(follow_up.id.0),
         organization_id: Set(organization.0),
         session_id: Set(session.0),
@@ -66,7 +67,7 @@ pub async fn insert_review(
     });
     let rows: Vec<_> = rows.collect();
     if !rows.is_empty() {
-        follow_ups::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+        follow_up_rows::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
     }
     events::append(tx, organization, step.events()).await.map(drop)
 }
@@ -78,10 +79,10 @@ pub async fn mark_follow_up_done(
     step: &SessionTransition,
     follow_up: &FollowUp,
 ) -> Result<(), Error> {
-    follow_ups::Entity::update_many()
-        .col_expr(follow_ups::Column::DoneAt, Expr::value(follow_up.done.map(|(at, _)| at)))
-        .col_expr(follow_ups::Column::DoneBy, Expr::value(follow_up.done.map(|(_, by)| by.0)))
-        .filter(follow_ups::Column::Id.eq(follow_up.id.0))
+    follow_up_rows::Entity::update_many()
+        .col_expr(follow_up_rows::Column::DoneAt, Expr::value(follow_up.done.map(|(at, _)| at)))
+        .col_expr(follow_up_rows::Column::DoneBy, Expr::value(follow_up.done.map(|(_, by)| by.0)))
+        .filter(follow_up_rows::Column::Id.eq(follow_up.id.0))
         .exec(&**tx)
         .await?;
     events::append(tx, organization, step.events()).await.map(drop)
@@ -93,8 +94,8 @@ pub async fn follow_ups_due_by(
     day: NaiveDate,
     limit: u64,
 ) -> Result<Vec<(OrganizationId, FollowUpId)>, Error> {
-    use follow_ups::Column;
-    let query = follow_ups::Entity::find().filter(Column::DoneAt.is_null()).filter(Column::OverdueAt.is_null());
+    use follow_up_rows::Column;
+    let query = follow_up_rows::Entity::find().filter(Column::DoneAt.is_null()).filter(Column::OverdueAt.is_null());
     let query = query.filter(Column::Due.lte(day)).order_by_asc(Column::Due).order_by_asc(Column::Id).limit(limit);
     let query = query.select_only().columns([Column::OrganizationId, Column::Id]);
     let rows: Vec<(Uuid, Uuid)> = query.into_tuple().all(&**tx).await?;
@@ -110,11 +111,11 @@ pub async fn mark_follow_up_overdue(
     id: FollowUpId,
     at: Timestamp,
 ) -> Result<bool, Error> {
-    let changed = follow_ups::Entity::update_many()
-        .col_expr(follow_ups::Column::OverdueAt, Expr::value(at))
-        .filter(follow_ups::Column::Id.eq(id.0))
-        .filter(follow_ups::Column::DoneAt.is_null())
-        .filter(follow_ups::Column::OverdueAt.is_null())
+    let changed = follow_up_rows::Entity::update_many()
+        .col_expr(follow_up_rows::Column::OverdueAt, Expr::value(at))
+        .filter(follow_up_rows::Column::Id.eq(id.0))
+        .filter(follow_up_rows::Column::DoneAt.is_null())
+        .filter(follow_up_rows::Column::OverdueAt.is_null())
         .exec(&**tx)
         .await?;
     if changed.rows_affected == 0 {

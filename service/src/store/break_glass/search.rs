@@ -5,9 +5,10 @@
 
 use super::{C, StoredSession, has_ended_by, load_with_reviews, rows, select_for_organization};
 use crate::Error;
+use crate::store::Tx;
+use crate::store::database::json;
 use crate::store::entities::events as log;
-use crate::store::search::likely;
-use crate::store::{Tx, json};
+use crate::store::requests::search::likely;
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::event::{EventKind, Happening};

@@ -1,7 +1,8 @@
 //! Inserts, loads and ends break-glass sessions.
 
 use super::{C, StoredSession, has_ended_by, json, load_with_reviews, rows, select_for_organization, session_from_row};
-use crate::store::{Tx, events};
+use crate::store::Tx;
+use crate::store::audit::events;
 use crate::{Error, OrInternal};
 use governance::break_glass::{Limits, OwedReview, Session, SessionHistory, SessionTransition};
 use governance::evidence::Evidence;

@@ -3,7 +3,7 @@
 use crate::Error;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::requests::read_many;
-use crate::store::search::likely;
+use crate::store::requests::search::likely;
 use crate::store::{Reader, Tx};
 use governance::break_glass::Grant;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};

@@ -2,10 +2,11 @@
 
 use super::permits::{ACCESS_HOLDER, Permit, Stage};
 use crate::Error;
+use crate::store::Tx;
+use crate::store::database::json;
+use crate::store::database::prepared::{PreparedQuery, parameter};
 use crate::store::entities::gate_changes::{Column as C, Entity, Model};
 use crate::store::entities::gate_permits::{self as permits, Column as P};
-use crate::store::prepared::{PreparedQuery, parameter};
-use crate::store::{Tx, json};
 use admission::{Proposal, Release, Reuse};
 use governance::ids::{ClusterId, RequestId};
 use governance::{Digest, Timestamp};

@@ -6,10 +6,11 @@ pub mod records;
 pub mod releases;
 pub mod users;
 
+use super::Tx;
+use super::database::json;
+use super::database::prepared::{PreparedQuery, parameter};
 use super::entities::cluster_gates::{Column as C, Entity, Model};
 use super::entities::clusters;
-use super::prepared::{PreparedQuery, parameter};
-use super::{Tx, json};
 use crate::{Error, secret};
 use governance::Timestamp;
 use governance::erasure::Person;

@@ -1,9 +1,10 @@
 //! Stores permits. A write to one needs the lock on its organization.
 
+use crate::store::Tx;
+use crate::store::database::json;
+use crate::store::database::prepared::{PreparedQuery, parameter};
 use crate::store::entities::gate_permits::{Column as C, Entity, Model};
 use crate::store::entities::{claims, requests};
-use crate::store::prepared::{PreparedQuery, parameter};
-use crate::store::{Tx, json};
 use crate::{Error, OrInternal};
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, RequestId};
 use governance::{StateName, Timestamp};

@@ -1,8 +1,9 @@
 //! Stores the changes that passed under a request whose payload doesn't show them. They're purged with the payload.
 
 use crate::Error;
+use crate::store::Tx;
+use crate::store::database::json;
 use crate::store::entities::gate_records::{Column as C, Entity, Model};
-use crate::store::{Tx, json};
 use admission::Passed;
 use governance::Timestamp;
 use governance::danger::Dangers;

@@ -2,8 +2,9 @@
 
 use super::GateRow;
 use crate::Error;
+use crate::store::Tx;
+use crate::store::database::json;
 use crate::store::entities::gate_releases::{Column as C, Entity, Model};
-use crate::store::{Tx, json};
 use admission::{Change, Hotfix, Release, ReleaseHistory};
 use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter};
 use std::collections::BTreeMap;

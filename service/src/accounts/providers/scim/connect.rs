@@ -3,11 +3,13 @@
 use super::url;
 use crate::accounts::providers::rules::{provider_name, resolve_grantable_role, resolve_issuer};
 use crate::directory::grants;
-use crate::store::idempotency::{find_created, record_created};
-use crate::store::scim::connections::{self, ScimConnection};
-use crate::store::scim::groups::{self, GroupUserSelection};
-use crate::store::scim::{Lookup, users};
-use crate::store::{Tx, events, facts};
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::database::idempotency::{find_created, record_created};
+use crate::store::identity::scim::connections::{self, ScimConnection};
+use crate::store::identity::scim::groups::{self, GroupUserSelection};
+use crate::store::identity::scim::{Lookup, users};
+use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, secret, tokens};
 use governance::event::Happening;
 use governance::ids::OrganizationId;

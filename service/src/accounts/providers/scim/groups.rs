@@ -2,9 +2,10 @@
 
 use super::{Client, Lookup, Resource, ScimTransaction};
 use crate::accounts::providers::groups::MemberSync;
-use crate::store::scim::groups::{self, GroupUserSelection};
-use crate::store::scim::{removals, users};
-use crate::store::{events, providers};
+use crate::store::audit::events;
+use crate::store::identity::providers;
+use crate::store::identity::scim::groups::{self, GroupUserSelection};
+use crate::store::identity::scim::{removals, users};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 use governance::scim::Group;

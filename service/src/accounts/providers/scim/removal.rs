@@ -3,8 +3,10 @@
 use crate::accounts::providers::duplicates;
 use crate::accounts::providers::groups::{self, MemberSync};
 use crate::directory::grants;
-use crate::store::scim::removals;
-use crate::store::{account_links, events, facts, logins, members, sessions, tokens};
+use crate::store::audit::events;
+use crate::store::identity::scim::removals;
+use crate::store::identity::{account_links, logins, sessions, tokens};
+use crate::store::organization::{facts, members};
 use crate::{Error, delegations};
 use governance::Member;
 use governance::event::{Actor, Happening};

@@ -2,7 +2,7 @@
 
 use super::{Client, Lookup, Resource, ScimTransaction, member, removal};
 use crate::directory::grants;
-use crate::store::scim::users::{self, StoredScimUser};
+use crate::store::identity::scim::users::{self, StoredScimUser};
 use crate::{Error, System, input};
 use governance::scim::User;
 use uuid::Uuid;

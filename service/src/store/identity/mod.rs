@@ -1,0 +1,19 @@
+//! How people and pipelines prove who they are: logins, sessions, second factors, invitations, single sign-on, SCIM,
+//! service accounts and API tokens.
+//!
+//! Their teams and permissions belong in `organization`.
+
+pub mod account_links;
+pub mod code_host_ids;
+pub mod factors;
+pub mod invitations;
+pub mod known_browsers;
+pub mod logins;
+pub mod pipeline_sessions;
+pub mod providers;
+pub mod scim;
+pub mod service_accounts;
+pub mod sessions;
+pub mod setup_links;
+pub mod tokens;
+pub mod wrong_codes;

@@ -1,0 +1,164 @@
+//! Loads an organization's members, resources and policies from the database.
+
+use crate::Error;
+use crate::store::Tx;
+use crate::store::database::json;
+use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
+use crate::store::identity::service_accounts;
+use crate::store::organization::{actions, delegations, resource_access};
+use crate::store::policies::{self, schedules};
+use crate::store::requests::co_requesters;
+use governance::Place;
+use governance::ids::{ClusterId, EnvironmentId, MemberId, OrgRoleId, OrganizationId, ProjectId, TeamId};
+use governance::labels::Labels;
+use governance::people::{CodeHost, Member, OrgRole, Roster, Team};
+use governance::policy::{Policy, PolicySet};
+use governance::resources::{Cluster, Directory, Environment, Freeze, Project};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
+use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
+
+/// Loads the members, service accounts, teams, roles, grants and active delegations.
+pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result<Roster, Error> {
+    let people = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
+    let all_teams = teams::Entity::find().filter(teams::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
+    let roles =
+        org_roles::Entity::find().filter(org_roles::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
+
+    let mut teams_by_member: BTreeMap<Uuid, BTreeSet<TeamId>> = BTreeMap::new();
+    let rows = team_members::Entity::find()
+        .filter(team_members::Column::TeamId.is_in(all_teams.iter().map(|team| team.id)))
+        .all(&**tx)
+        .await?;
+    for row in rows {
+        teams_by_member.entry(row.member_id).or_default().insert(TeamId(row.team_id));
+    }
+    let mut roles_by_member: BTreeMap<Uuid, BTreeSet<OrgRoleId>> = BTreeMap::new();
+    let rows = member_roles::Entity::find()
+        .filter(member_roles::Column::RoleId.is_in(roles.iter().map(|role| role.id)))
+        .all(&**tx)
+        .await?;
+    for row in rows {
+        roles_by_member.entry(row.member_id).or_default().insert(OrgRoleId(row.role_id));
+    }
+
+    let accounts = service_accounts::load_with_permissions(tx, organization, &people).await?;
+    let names: Vec<(CodeHost, String, MemberId)> = people.iter().flat_map(code_host_names).collect();
+    let duplicates: Vec<_> =
+        people.iter().filter_map(|row| Some((MemberId(row.id), MemberId(row.duplicate_of?)))).collect();
+    // Service accounts have no login.
+    let people = people.into_iter().filter(|row| row.login_id.is_some()).map(|row| Member {
+        id: MemberId(row.id),
+        name: row.name,
+        email: row.email,
+        active: row.active,
+        teams: teams_by_member.remove(&row.id).unwrap_or_default(),
+        roles: roles_by_member.remove(&row.id).unwrap_or_default(),
+    });
+    let all_teams = all_teams.into_iter().map(|row| Team { id: TeamId(row.id), name: row.name });
+    let all_roles = roles.into_iter().map(role_from_row).collect::<Result<Vec<_>, _>>()?;
+    let delegations = delegations::list_unended(tx, organization).await?.into_iter().filter(|unended| unended.started);
+    let delegations = delegations.map(|unended| unended.delegation);
+    let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates);
+    let roster = roster.with_co_requesters(co_requesters::load_all(tx, organization).await?);
+    Ok(roster.with_access(resource_access::load_all(tx, organization).await?).with_delegations(delegations))
+}
+
+fn code_host_names(row: &members::Model) -> impl Iterator<Item = (CodeHost, String, MemberId)> + use<> {
+    let names = [(CodeHost::GitHub, row.github_name.clone()), (CodeHost::GitLab, row.gitlab_name.clone())];
+    let id = MemberId(row.id);
+    names.into_iter().filter_map(move |(host, name)| Some((host, name?, id)))
+}
+
+fn role_from_row(row: org_roles::Model) -> Result<OrgRole, Error> {
+    let permissions = json::deserialize(&row.permissions)?;
+    Ok(OrgRole { id: OrgRoleId(row.id), name: row.name, permissions, built_in: row.built_in })
+}
+
+/// Loads the custom actions, the schedules and all resources that aren't deleted.
+pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
+    let projects = projects::Entity::find()
+        .filter(projects::Column::OrganizationId.eq(organization.0))
+        .filter(projects::Column::DeletedAt.is_null());
+    let environments = environments::Entity::find()
+        .filter(environments::Column::OrganizationId.eq(organization.0))
+        .filter(environments::Column::DeletedAt.is_null());
+    let clusters = clusters::Entity::find()
+        .filter(clusters::Column::OrganizationId.eq(organization.0))
+        .filter(clusters::Column::DeletedAt.is_null());
+    let projects = projects.all(&**tx).await?;
+    let environments = environments.all(&**tx).await?;
+    let clusters = clusters.all(&**tx).await?;
+    let mut aliases = Vec::new();
+    let mut add_aliases = |place: Place, text: &Option<String>| -> Result<(), Error> {
+        if let Some(text) = text {
+            aliases.push((place, json::deserialize(text)?));
+        }
+        Ok(())
+    };
+    projects.iter().try_for_each(|row| add_aliases(Place::Project(ProjectId(row.id)), &row.aliases))?;
+    environments.iter().try_for_each(|row| add_aliases(Place::Environment(EnvironmentId(row.id)), &row.aliases))?;
+    clusters.iter().try_for_each(|row| add_aliases(Place::Cluster(ClusterId(row.id)), &row.aliases))?;
+    let environment_labels = environments.iter().map(|row| (Place::Environment(EnvironmentId(row.id)), &row.labels));
+    let cluster_labels = clusters.iter().map(|row| (Place::Cluster(ClusterId(row.id)), &row.labels));
+    let mut labels: Vec<(Place, Labels)> = Vec::new();
+    for (place, text) in environment_labels.chain(cluster_labels) {
+        if let Some(text) = text {
+            labels.push((place, json::deserialize(text)?));
+        }
+    }
+    let counting = Vec::from_iter(environments.iter().map(|row| (EnvironmentId(row.id), row.counts_as.clone())));
+    let mut gates = Vec::new();
+    for row in &clusters {
+        if let Some(text) = &row.gate {
+            gates.push((ClusterId(row.id), json::deserialize(text)?));
+        }
+    }
+    let directory = Directory::new(
+        projects.into_iter().map(|row| Project { id: ProjectId(row.id), slug: row.slug, name: row.name }),
+        environments.into_iter().map(environment_from_row),
+        clusters.into_iter().map(|row| Cluster {
+            id: ClusterId(row.id),
+            slug: row.slug,
+            name: row.name,
+            environment: row.environment,
+        }),
+    );
+    let directory = directory.with_actions(actions::read(tx, organization).await?);
+    let directory = directory.with_restore(crate::store::database::restores::find(tx, organization).await?);
+    let directory =
+        directory.with_ruled_out(crate::store::requests::narrowed_doubts::load_all(tx, organization).await?);
+    let current = schedules::current(tx, organization).await?;
+    let directory = schedules::with_limits(directory, &current);
+    let directory = directory.with_schedules(current.into_iter().map(|version| version.content).collect());
+    let directory = counting.into_iter().fold(directory, |directory, (id, name)| directory.with_counts_as(id, name));
+    let directory = gates.into_iter().fold(directory, |directory, (cluster, gate)| directory.with_gate(cluster, gate));
+    let directory =
+        aliases.into_iter().fold(directory, |directory, (place, aliases)| directory.with_aliases(place, aliases));
+    Ok(labels.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels)))
+}
+
+fn environment_from_row(row: environments::Model) -> Environment {
+    let freeze = row.frozen_at.zip(row.frozen_by).map(|(at, by)| Freeze {
+        at,
+        by: MemberId(by),
+        reason: row.freeze_reason.unwrap_or_default(),
+    });
+    Environment {
+        id: EnvironmentId(row.id),
+        project: ProjectId(row.project_id),
+        name: row.name,
+        cluster: row.cluster_id.map(ClusterId),
+        freeze,
+    }
+}
+
+/// Loads the current version of each unarchived policy, and the bindings.
+pub(super) async fn load_policy_set(tx: &Tx, organization: OrganizationId) -> Result<PolicySet, Error> {
+    let live = policies::list(tx, organization, false).await?.into_iter().map(|stored| Policy {
+        id: stored.id,
+        version: stored.current.version,
+        template: stored.current.template,
+    });
+    Ok(PolicySet { policies: live.collect(), bindings: policies::bindings(tx, organization).await? })
+}

@@ -1,0 +1,350 @@
+//! Stores projects, environments and clusters. Deleted resources keep their rows, because the history refers to them.
+
+use crate::Error;
+use crate::store::database::json;
+use crate::store::entities::{clusters, environments, projects};
+use crate::store::outgoing::executors;
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
+use governance::grants::ResourceAccess;
+use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
+use governance::labels::Labels;
+use governance::resources::{Cluster, Directory, Environment, Project};
+use governance::{Place, Timestamp, names};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set};
+use uuid::Uuid;
+
+/// Fails with [`Error::Conflict`] if a slug is taken. An event must record each access as its evidence.
+pub async fn insert_projects(
+    tx: &Tx,
+    organization: OrganizationId,
+    new: &[(&Project, Option<&ResourceAccess>)],
+) -> Result<(), Error> {
+    for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
+        let mut rows = Vec::new();
+        for (project, access) in chunk {
+            rows.push(projects::ActiveModel {
+                id: Set(project.id.0),
+                organization_id: Set(organization.0),
+                slug: Set(project.slug.clone()),
+                name: Set(project.name.clone()),
+                aliases: Set(None),
+                deleted_at: Set(None),
+                access: Set(access.map(json::serialize).transpose()?),
+            });
+        }
+        projects::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    }
+    Ok(())
+}
+
+/// Updates a project's slug and name.
+pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
+    projects::Entity::update_many()
+        .col_expr(projects::Column::Slug, Expr::value(project.slug.as_str()))
+        .col_expr(projects::Column::Name, Expr::value(project.name.as_str()))
+        .filter(projects::Column::Id.eq(project.id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(())
+}
+
+/// Sets the aliases of a project, an environment or a cluster.
+pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<(), Error> {
+    let value = Expr::value(if aliases.is_empty() { None } else { Some(json::serialize(&aliases)?) });
+    match place {
+        Place::Organization => return Ok(()),
+        Place::Project(id) => {
+            let query = projects::Entity::update_many().col_expr(projects::Column::Aliases, value);
+            query.filter(projects::Column::Id.eq(id.0)).exec(&**tx).await?
+        }
+        Place::Environment(id) => {
+            let query = environments::Entity::update_many().col_expr(environments::Column::Aliases, value);
+            query.filter(environments::Column::Id.eq(id.0)).exec(&**tx).await?
+        }
+        Place::Cluster(id) => {
+            let query = clusters::Entity::update_many().col_expr(clusters::Column::Aliases, value);
+            query.filter(clusters::Column::Id.eq(id.0)).exec(&**tx).await?
+        }
+    };
+    Ok(())
+}
+
+/// Sets the labels of an environment or a cluster.
+pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Error> {
+    let value = Expr::value(if labels.is_empty() { None } else { Some(json::serialize(labels)?) });
+    match place {
+        Place::Organization | Place::Project(_) => return Ok(()),
+        Place::Environment(id) => {
+            let query = environments::Entity::update_many().col_expr(environments::Column::Labels, value);
+            query.filter(environments::Column::Id.eq(id.0)).exec(&**tx).await?
+        }
+        Place::Cluster(id) => {
+            let query = clusters::Entity::update_many().col_expr(clusters::Column::Labels, value);
+            query.filter(clusters::Column::Id.eq(id.0)).exec(&**tx).await?
+        }
+    };
+    Ok(())
+}
+
+/// A snapshot of a resource at the time when it released names: it was deleted or renamed, so others can use them.
+#[derive(Clone, Debug)]
+pub struct FormerResource<T> {
+    pub resource: T,
+    pub names: Vec<String>,
+    /// All labels that the resource had at that time.
+    pub labels: Labels,
+    /// The name that an environment counted as.
+    pub counts_as: Option<String>,
+    /// The time when the names were released.
+    pub until: Timestamp,
+}
+
+impl<T> FormerResource<T> {
+    pub fn had_name(&self, text: &str) -> bool {
+        self.names.iter().any(|name| names::same(name, text))
+    }
+}
+
+/// Returns the projects that released names, the latest first.
+pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Vec<FormerResource<Project>>, Error> {
+    let rows = projects::Entity::find()
+        .filter(projects::Column::OrganizationId.eq(organization.0))
+        .filter(projects::Column::DeletedAt.is_not_null())
+        .order_by_desc(projects::Column::DeletedAt)
+        .order_by_desc(projects::Column::Id);
+    let former = |row: projects::Model| -> Result<Option<FormerResource<Project>>, Error> {
+        let Some(until) = row.deleted_at else { return Ok(None) };
+        let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
+        let resource = Project { id: ProjectId(id), slug: row.slug, name: row.name };
+        Ok(Some(FormerResource { resource, names, counts_as: None, labels: Labels::new(), until }))
+    };
+    rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
+}
+
+/// Returns a project's environments that were deleted or released names, the latest first.
+pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<FormerResource<Environment>>, Error> {
+    let rows = environments::Entity::find()
+        .filter(environments::Column::ProjectId.eq(project.0))
+        .filter(environments::Column::DeletedAt.is_not_null())
+        .order_by_desc(environments::Column::DeletedAt)
+        .order_by_desc(environments::Column::Id);
+    let former = |row: environments::Model| -> Result<Option<FormerResource<Environment>>, Error> {
+        let Some(until) = row.deleted_at else { return Ok(None) };
+        let (id, names) = decode_released_names(row.id, &row.name, row.aliases.as_deref())?;
+        let cluster = row.cluster_id.map(ClusterId);
+        let resource = Environment { id: EnvironmentId(id), project, name: row.name, cluster, freeze: None };
+        Ok(Some(FormerResource {
+            resource,
+            counts_as: row.counts_as,
+            names,
+            labels: parse_labels(row.labels.as_deref())?,
+            until,
+        }))
+    };
+    rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
+}
+
+/// Returns the clusters that were deleted or released names, the latest first.
+pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Vec<FormerResource<Cluster>>, Error> {
+    let rows = clusters::Entity::find()
+        .filter(clusters::Column::OrganizationId.eq(organization.0))
+        .filter(clusters::Column::DeletedAt.is_not_null())
+        .order_by_desc(clusters::Column::DeletedAt)
+        .order_by_desc(clusters::Column::Id);
+    let former = |row: clusters::Model| -> Result<Option<FormerResource<Cluster>>, Error> {
+        let Some(until) = row.deleted_at else { return Ok(None) };
+        let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
+        let resource = Cluster { id: ClusterId(id), slug: row.slug, name: row.name, environment: row.environment };
+        Ok(Some(FormerResource {
+            resource,
+            names,
+            counts_as: None,
+            labels: parse_labels(row.labels.as_deref())?,
+            until,
+        }))
+    };
+    rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
+}
+
+/// Returns the resource id and the released names that a deleted row stands for. They are either all names of a deleted
+/// resource, or the names that [`encode_released_names`] stored.
+fn decode_released_names(row_id: Uuid, name: &str, aliases: Option<&str>) -> Result<(Uuid, Vec<String>), Error> {
+    let mut names: Vec<String> = aliases.map(json::deserialize).transpose()?.unwrap_or_default();
+    // A name never looks like an id, so a leading id marks the row of a renamed resource.
+    if let Some(id) = names.first().and_then(|first| first.parse().ok()) {
+        names.remove(0);
+        return Ok((id, names));
+    }
+    names.push(name.to_owned());
+    Ok((row_id, names))
+}
+
+/// Builds the `aliases` value of a row that records released names: the resource's id, followed by the names.
+fn encode_released_names(id: Uuid, names: &[String]) -> Result<Option<String>, Error> {
+    let all: Vec<String> = std::iter::once(id.to_string()).chain(names.iter().cloned()).collect();
+    json::serialize(&all).map(Some)
+}
+
+fn parse_labels(text: Option<&str>) -> Result<Labels, Error> {
+    Ok(text.map(json::deserialize).transpose()?.unwrap_or_default())
+}
+
+/// Records the names that a project released, in a separate row that is marked as deleted.
+pub async fn insert_former_project(
+    tx: &Tx,
+    organization: OrganizationId,
+    row: Uuid,
+    former: &FormerResource<Project>,
+) -> Result<(), Error> {
+    let row = projects::ActiveModel {
+        id: Set(row),
+        organization_id: Set(organization.0),
+        slug: Set(former.resource.slug.clone()),
+        name: Set(former.resource.name.clone()),
+        aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
+        deleted_at: Set(Some(former.until)),
+        access: Set(None),
+    };
+    row.insert(&**tx).await?;
+    Ok(())
+}
+
+/// Records the names that an environment released, in a separate row that is marked as deleted.
+pub async fn insert_former_environment(
+    tx: &Tx,
+    organization: OrganizationId,
+    row: Uuid,
+    former: &FormerResource<Environment>,
+) -> Result<(), Error> {
+    let row = environments::ActiveModel {
+        id: Set(row),
+        aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
+        labels: Set(Some(json::serialize(&former.labels)?)),
+        deleted_at: Set(Some(former.until)),
+        ..environment_row(organization, &former.resource, former.counts_as.as_deref())
+    };
+    row.insert(&**tx).await?;
+    Ok(())
+}
+
+/// Records the names that a cluster released, in a separate row that is marked as deleted.
+pub async fn insert_former_cluster(
+    tx: &Tx,
+    organization: OrganizationId,
+    row: Uuid,
+    former: &FormerResource<Cluster>,
+) -> Result<(), Error> {
+    let row = clusters::ActiveModel {
+        id: Set(row),
+        aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
+        labels: Set(Some(json::serialize(&former.labels)?)),
+        deleted_at: Set(Some(former.until)),
+        ..cluster_row(organization, &former.resource)
+    };
+    row.insert(&**tx).await?;
+    Ok(())
+}
+
+/// Inserts unfrozen environments of `directory`. Fails with [`Error::Conflict`] if a name is taken in its project.
+pub async fn insert_environments(
+    tx: &Tx,
+    organization: OrganizationId,
+    new: &[&Environment],
+    directory: &Directory,
+) -> Result<(), Error> {
+    for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
+        let rows =
+            Vec::from_iter(chunk.iter().map(|one| environment_row(organization, one, directory.counts_as(one.id))));
+        environments::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    }
+    Ok(())
+}
+
+fn environment_row(
+    organization: OrganizationId,
+    environment: &Environment,
+    counts_as: Option<&str>,
+) -> environments::ActiveModel {
+    environments::ActiveModel {
+        id: Set(environment.id.0),
+        organization_id: Set(organization.0),
+        project_id: Set(environment.project.0),
+        name: Set(environment.name.clone()),
+        cluster_id: Set(environment.cluster.map(|id| id.0)),
+        frozen_at: Set(None),
+        frozen_by: Set(None),
+        freeze_reason: Set(None),
+        counts_as: Set(counts_as.map(str::to_owned)),
+        aliases: Set(None),
+        labels: Set(None),
+        deleted_at: Set(None),
+    }
+}
+
+pub async fn update_environment(tx: &Tx, environment: &Environment, counts_as: Option<&str>) -> Result<(), Error> {
+    let Environment { id, name, cluster, .. } = environment;
+    environments::Entity::update_many()
+        .col_expr(environments::Column::CountsAs, Expr::value(counts_as.map(str::to_owned)))
+        .col_expr(environments::Column::Name, Expr::value(name.as_str()))
+        .col_expr(environments::Column::ClusterId, Expr::value(cluster.map(|id| id.0)))
+        .filter(environments::Column::Id.eq(id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(())
+}
+
+/// Marks an environment as deleted. The caller must remove its bindings.
+pub async fn delete_environment(tx: &Tx, id: EnvironmentId, now: Timestamp) -> Result<(), Error> {
+    environments::Entity::update_many()
+        .col_expr(environments::Column::DeletedAt, Expr::value(now))
+        .filter(environments::Column::Id.eq(id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(())
+}
+
+/// Fails with [`Error::Conflict`] if the slug is taken.
+pub async fn insert_cluster(tx: &Tx, organization: OrganizationId, cluster: &Cluster) -> Result<(), Error> {
+    cluster_row(organization, cluster).insert(&**tx).await?;
+    Ok(())
+}
+
+fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::ActiveModel {
+    clusters::ActiveModel {
+        id: Set(cluster.id.0),
+        organization_id: Set(organization.0),
+        slug: Set(cluster.slug.clone()),
+        name: Set(cluster.name.clone()),
+        environment: Set(cluster.environment.clone()),
+        aliases: Set(None),
+        labels: Set(None),
+        deleted_at: Set(None),
+        gate: Set(None),
+        access: Set(None),
+    }
+}
+
+/// Updates a cluster's slug, its name, and the environment name that policy conditions see for it.
+pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
+    clusters::Entity::update_many()
+        .col_expr(clusters::Column::Slug, Expr::value(cluster.slug.as_str()))
+        .col_expr(clusters::Column::Name, Expr::value(cluster.name.as_str()))
+        .col_expr(clusters::Column::Environment, Expr::value(cluster.environment.clone()))
+        .filter(clusters::Column::Id.eq(cluster.id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(())
+}
+
+/// Marks a cluster as deleted, and removes its executor. Returns whether it had one. The caller must remove its
+/// bindings.
+pub async fn delete_cluster(tx: &Tx, id: ClusterId, now: Timestamp) -> Result<bool, Error> {
+    let executor = executors::delete_for_place(tx, Place::Cluster(id)).await?;
+    clusters::Entity::update_many()
+        .col_expr(clusters::Column::DeletedAt, Expr::value(now))
+        .filter(clusters::Column::Id.eq(id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(executor)
+}

@@ -1,0 +1,161 @@
+//! Finds the requests that give another one its context: unfinished ones and later runs on its target, runs of its
+//! artifact elsewhere, and a rejection of its payload. No query reads the target's whole past.
+
+use super::queue::on_target;
+use super::read_many;
+use super::search::likely;
+use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
+use crate::store::entities::events;
+use crate::store::entities::requests::{Column as C, Entity};
+use crate::store::{Reader, Tx};
+use crate::{Error, OrInternal};
+use governance::event::EventKind;
+use governance::evidence::ApprovalBasis;
+use governance::ids::RequestId;
+use governance::request::Request;
+use governance::{Action, Directory, StateName, Timestamp, payload};
+use sea_orm::sea_query::{Expr, SubQueryStatement};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
+use uuid::Uuid;
+
+/// Limits the results since the base that are looked at.
+const MAX_LATER_RESULTS: u64 = 20;
+/// Limits the rejections that are looked at. The reader may not be able to read the newest.
+const MAX_REJECTIONS: u64 = 5;
+
+/// Limits the unfinished requests that a page names.
+const MAX_UNFINISHED: usize = 5;
+
+/// Returns the other requests in the environment that are running, or are open and older or rollbacks. The most
+/// important come first.
+pub(crate) async fn unfinished_before(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    let Some(environment) = request.target.environment.filter(|_| request.takes_turns()) else { return Ok(Vec::new()) };
+    let is_before = |other: &&CachedRequest| {
+        let goes_first =
+            other.state == StateName::Executing || other.is_rollback || other.number.unsigned_abs() < request.number;
+        other.environment == Some(environment.0)
+            && other.id != request.id.0
+            && other.is_in_state(other.state, now)
+            && !other.is_overtaken
+            && goes_first
+    };
+    let rank =
+        |other: &CachedRequest| (other.state != StateName::Executing, !other.is_rollback, -other.number, other.id);
+    let mut ranked =
+        with_open_requests(tx, reader.organization, |all| Vec::from_iter(all.iter().filter(is_before).map(rank)))
+            .await?;
+    ranked.sort_unstable();
+    let ids = Vec::from_iter(ranked.into_iter().take(MAX_UNFINISHED).map(|(.., id)| id));
+    let mut found = read_many(tx, reader, ids.clone(), now).await?;
+    found.sort_by_key(|other| ids.iter().position(|id| *id == other.id.0));
+    Ok(found)
+}
+
+fn with_related_action(request: &Request) -> Select<Entity> {
+    let actions = request.related_actions();
+    Entity::find().select_only().filter(likely(C::Action.is_in(actions.iter().map(Action::key))))
+}
+
+/// Returns the releases on the request's target that are running, or have ended since `base` succeeded.
+pub(crate) async fn runs_since(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    base: RequestId,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    use events::Column as E;
+    let Some(environment) = request.target.environment else { return Ok(Vec::new()) };
+    let success = events::Entity::find().select_only().column(E::Sequence).filter(E::RequestId.eq(base.0));
+    let success = success.filter(Expr::cust("kind || ''").eq(EventKind::RequestSucceeded.key())).into_query();
+    let results = [EventKind::RequestSucceeded, EventKind::RequestFailed].map(EventKind::key);
+    let mut ids: Vec<Uuid> = events::Entity::find()
+        .select_only()
+        .column(E::RequestId)
+        .filter(E::OrganizationId.eq(reader.organization.0))
+        .filter(E::EnvironmentId.eq(environment.0))
+        .filter(E::Sequence.into_expr().gt(Expr::from(SubQueryStatement::from(success))))
+        // `||` keeps the database from using the index of all results in the organization.
+        .filter(Expr::cust("kind || ''").is_in(results))
+        .order_by_desc(E::Sequence)
+        .limit(MAX_LATER_RESULTS)
+        .into_tuple()
+        .all(&**tx)
+        .await?;
+    let running: Vec<(Uuid, Option<Uuid>)> = Entity::find()
+        .select_only()
+        .columns([C::Id, C::EnvironmentId])
+        .filter(C::OrganizationId.eq(reader.organization.0))
+        .filter(C::State.eq(StateName::Executing.word()))
+        .into_tuple()
+        .all(&**tx)
+        .await?;
+    ids.extend(running.into_iter().filter(|(_, place)| *place == Some(environment.0)).map(|(id, _)| id));
+    let mut runs = read_many(tx, reader, ids, now).await?;
+    runs.retain(Request::is_release);
+    Ok(runs)
+}
+
+/// Returns the last finished run of the request's artifact in each other environment of its project.
+pub(crate) async fn runs_elsewhere(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    directory: &Directory,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    let (Some(artifact), Some(own)) = (request.artifact(), request.target.environment) else { return Ok(Vec::new()) };
+    let others =
+        directory.environments().filter(|other| Some(other.project) == request.target.project && other.id != own);
+    let others: Vec<Uuid> = others.map(|other| other.id.0).collect();
+    if others.is_empty() {
+        return Ok(Vec::new());
+    }
+    let newest = with_related_action(request)
+        .expr(C::Number.max())
+        .filter(C::EnvironmentId.is_in(others))
+        .filter(super::artifacts::is_finished_run_of(&artifact))
+        .group_by(C::EnvironmentId);
+    let query = Entity::find().select_only().column(C::Id).filter(C::OrganizationId.eq(reader.organization.0));
+    let ids = query.filter(C::Number.in_subquery(newest.into_query())).into_tuple().all(&**tx).await?;
+    read_many(tx, reader, ids, now).await
+}
+
+/// Returns the newest other request with the same payload and target that was rejected, unless that payload has
+/// been approved and run there since.
+pub(crate) async fn find_rejected(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    now: Timestamp,
+) -> Result<Option<Request>, Error> {
+    // Requests without a payload share one digest, which says nothing about them.
+    if request.digest == payload::digest(None) {
+        return Ok(None);
+    }
+    let query = with_related_action(request)
+        .column(C::Id)
+        .filter(C::Digest.eq(request.digest.to_string()))
+        // SQLite uses a partial index only if the query repeats its condition without parameters.
+        .filter(Expr::cust("state = 'rejected'"))
+        .filter(likely(on_target(request.target).add(C::OrganizationId.eq(reader.organization.0))))
+        .order_by_desc(C::Number)
+        .limit(MAX_REJECTIONS);
+    let ids = query.into_tuple().all(&**tx).await?;
+    let Some(rejected) = read_many(tx, reader, ids, now).await?.into_iter().next() else { return Ok(None) };
+    let overruling = with_related_action(request)
+        .column(C::Id)
+        .filter(C::OrganizationId.eq(reader.organization.0))
+        .filter(on_target(request.target))
+        .filter(C::Number.gt(i64::try_from(rejected.number).or_internal()?))
+        .filter(C::Digest.eq(request.digest.to_string()))
+        .filter(likely(C::State.eq(StateName::Succeeded.word())))
+        .filter(likely(C::Basis.eq(ApprovalBasis::Approved.key())));
+    let is_overruled = overruling.into_tuple::<Uuid>().one(&**tx).await?.is_some();
+    Ok((!is_overruled).then_some(rejected))
+}

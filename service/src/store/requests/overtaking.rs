@@ -1,0 +1,96 @@
+//! Updates the open requests of a target when a release has succeeded there. They get a new base, and older ones are
+//! overtaken ([`Request::overtaken_by`]). That changes no state, so they get no event.
+
+use super::{LoadedRequest, comparisons};
+use crate::store::entities::requests::{Column as C, Entity};
+use crate::store::outgoing::notifications::{self, RequestKey};
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
+use crate::{Error, OrInternal};
+use governance::event::EventKind;
+use governance::ids::RequestId;
+use governance::{Request, StateName, Timestamp};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
+use uuid::Uuid;
+
+#[derive(FromQueryResult)]
+struct OpenRequest {
+    id: Uuid,
+    number: i64,
+    action: String,
+    supersede_key: Option<String>,
+    overtaken_by_id: Option<Uuid>,
+    run: Option<String>,
+}
+
+/// `release` has just succeeded, and `before` is that request as it was loaded.
+pub(in crate::store) async fn after_success(
+    tx: &Tx,
+    before: &LoadedRequest,
+    release: &Request,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let Some(environment) = release.target.environment else { return Ok(()) };
+    let open = Entity::find()
+        .select_only()
+        .columns([C::Id, C::Number, C::Action, C::OvertakenById, C::Run])
+        .column_as(C::SupersedeKey, "supersede_key")
+        .filter(C::OrganizationId.eq(before.organization.0))
+        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        // `COALESCE` keeps the database from using the index of the environment's whole past.
+        .filter(Expr::cust("COALESCE(environment_id, environment_id)").eq(environment.0))
+        .into_model::<OpenRequest>()
+        .all(&**tx)
+        .await?;
+    if before.hints.is_release {
+        comparisons::set_base(tx, &Vec::from_iter(open.iter().map(|request| request.id)), release.id, now).await?;
+    }
+
+    let Some(key) = release.overtaken_key() else { return Ok(()) };
+    let number = i64::try_from(release.number).or_internal()?;
+    let run_url = before.hints.origin()?.and_then(|origin| origin.run_url);
+    let is_overtaken = |other: &&OpenRequest| {
+        // The requests of one run are parts of one release, such as its regions.
+        let is_same_run = run_url.is_some() && other.run == run_url;
+        other.number < number
+            && other.supersede_key.as_ref() == Some(&key)
+            && Request::OVERTAKING_ACTIONS.iter().any(|action| action.key() == other.action)
+            && other.overtaken_by_id.is_none()
+            && !is_same_run
+    };
+    let overtaken: Vec<Uuid> = open.iter().filter(is_overtaken).map(|request| request.id).collect();
+    for ids in overtaken.chunks(MAX_ROWS_PER_STATEMENT) {
+        Entity::update_many()
+            .col_expr(C::OvertakenById, Expr::value(release.id.0))
+            .col_expr(C::OvertakenByNumber, Expr::value(number))
+            .col_expr(C::NextReminderAt, Expr::value(None::<Timestamp>))
+            .filter(C::Id.is_in(ids.iter().copied()))
+            .exec(&**tx)
+            .await?;
+    }
+    for id in overtaken {
+        notifications::withdraw(tx, RequestKey { organization: before.organization, request: RequestId(id) }, now)
+            .await?;
+    }
+    Ok(())
+}
+
+/// Returns the requests that events have changed: their own, and those that a success has overtaken. Each event is its
+/// request's ID and its kind.
+pub(in crate::store) async fn changed_by(
+    tx: &Tx,
+    events: Vec<(Option<Uuid>, String)>,
+) -> Result<Vec<RequestId>, Error> {
+    let (mut changed, mut succeeded) = (Vec::new(), Vec::new());
+    for (request, kind) in events {
+        changed.extend(request);
+        if kind == EventKind::RequestSucceeded.key() {
+            succeeded.extend(request);
+        }
+    }
+    for ids in succeeded.chunks(MAX_ROWS_PER_STATEMENT) {
+        let query = Entity::find().select_only().column(C::Id).filter(C::OvertakenById.is_in(ids.iter().copied()));
+        changed.extend(query.into_tuple::<Uuid>().all(&**tx).await?);
+    }
+    Ok(changed.into_iter().map(RequestId).collect())
+}

@@ -1,0 +1,171 @@
+//! Loads the data that other tables hold about requests. Uses one statement, because a round trip costs more than the
+//! joins.
+
+use super::superseding;
+use crate::Error;
+use crate::store::Tx;
+use crate::store::database::json;
+use crate::store::database::prepared::parameter;
+use crate::store::entities::{change_summaries, executions, payloads, request_origins, requests, reviews};
+use governance::Timestamp;
+use governance::change_summary::ChangeSummary;
+use governance::comparison::Comparison;
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
+use governance::pipelines::Origin;
+use governance::request::Review;
+use sea_orm::sea_query::{Expr, Query, SelectStatement};
+use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, FromQueryResult, Iterable, QueryResult};
+use std::collections::BTreeMap;
+use uuid::Uuid;
+
+/// The parts of a request that aren't stored in its row.
+#[derive(Debug, Default)]
+pub(in crate::store) struct RequestRelations {
+    /// The reviews, the oldest first.
+    pub reviews: Vec<Review>,
+    /// The id and number of the newest request that supersedes this one.
+    pub superseded_by: Option<(RequestId, u64)>,
+}
+
+/// Hints about a request's payload and execution, which save queries for rows that don't exist.
+#[derive(Clone, Debug, Default)]
+pub struct RelatedRowHints {
+    /// The media type of the payload, if the request has one.
+    pub media_type: Option<String>,
+    /// `false` only if the request has no execution. The flag can stay `true` after an execution is withdrawn.
+    pub has_execution: bool,
+    /// Whether the request waits or has waited after its approval, or was let through while it waited. Waiting for its
+    /// turn at an executor doesn't count.
+    pub(in crate::store) has_waited: bool,
+    /// The break-glass session for which the request opened despite a freeze.
+    pub(crate) awaited_session: Option<BreakGlassSessionId>,
+    /// The last time that someone let the request run without waiting for its turn.
+    pub(crate) skipped_turn_at: Option<Timestamp>,
+    /// The payload's summary as JSON. Most callers don't need it parsed.
+    pub(in crate::store) summary: Option<String>,
+    /// Whether the request deploys, promotes or rolls back, with a payload that describes a state.
+    pub(crate) is_release: bool,
+    /// The comparison with the last deployment, as JSON.
+    pub(in crate::store) comparison: Option<String>,
+    /// Whether the request has a base that it wasn't compared with yet.
+    pub(crate) is_comparison_due: bool,
+    /// The job's repository, commit and run, as JSON.
+    pub(in crate::store) origin: Option<String>,
+}
+
+impl RelatedRowHints {
+    pub fn summary(&self) -> Result<Option<ChangeSummary>, Error> {
+        self.summary.as_deref().map(json::deserialize).transpose()
+    }
+
+    /// Check who can see it before you show it.
+    pub(crate) fn comparison(&self) -> Result<Option<Comparison>, Error> {
+        self.comparison.as_deref().map(json::deserialize).transpose()
+    }
+
+    pub(crate) fn origin(&self) -> Result<Option<Origin>, Error> {
+        self.origin.as_deref().map(json::deserialize).transpose()
+    }
+}
+
+/// Loads the relations of these requests, by request id.
+pub(in crate::store) async fn load_many(
+    tx: &Tx,
+    rows: &[requests::Model],
+    now: Timestamp,
+) -> Result<BTreeMap<Uuid, RequestRelations>, Error> {
+    if rows.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let ids = requests::Column::Id.is_in(rows.iter().map(|row| row.id));
+    group_by_request(&tx.query_all(&select(ids, Expr::value(now))).await?)
+}
+
+/// Builds the query for one request with its relations and hints. Its parameters are the request, the organization and
+/// the time.
+pub(in crate::store) fn select_one() -> SelectStatement {
+    use requests::Column as C;
+    let is_wanted = C::Id.into_expr().eq(parameter(1)).and(C::OrganizationId.into_expr().eq(parameter(2)));
+    select(is_wanted, parameter(3))
+        .columns(C::iter().filter(|column| !matches!(column, C::Id)).map(|column| (requests::Entity, column)))
+        .column((payloads::Entity, payloads::Column::MediaType))
+        .column((change_summaries::Entity, change_summaries::Column::Summary))
+        .column((change_summaries::Entity, change_summaries::Column::IsRelease))
+        .column((change_summaries::Entity, change_summaries::Column::Comparison))
+        .column((change_summaries::Entity, change_summaries::Column::CompareAt))
+        .column((request_origins::Entity, request_origins::Column::Origin))
+        .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
+        .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
+        .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
+        .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
+        .left_join(executions::Entity, joins_request(executions::Column::RequestId))
+        .take()
+}
+
+/// Reads the result of [`select_one`].
+pub(in crate::store) fn parse_one(
+    found: &[QueryResult],
+) -> Result<(requests::Model, RequestRelations, RelatedRowHints), Error> {
+    let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
+    let row = requests::Model::from_query_result(first, "")?;
+    let execution: Option<Uuid> = first.try_get_by("execution")?;
+    let hints = RelatedRowHints {
+        media_type: first.try_get_by("media_type")?,
+        summary: first.try_get_by("summary")?,
+        is_release: first.try_get_by::<Option<bool>, _>("is_release")? == Some(true),
+        comparison: first.try_get_by("comparison")?,
+        is_comparison_due: first.try_get_by::<Option<Timestamp>, _>("compare_at")?.is_some(),
+        origin: first.try_get_by("origin")?,
+        has_execution: execution.is_some(),
+        has_waited: row.waited_until.is_some() || (row.wait_state.is_some() && execution.is_none()),
+        awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
+        skipped_turn_at: row.skipped_turn_at,
+    };
+    let related = group_by_request(found)?.remove(&row.id).unwrap_or_default();
+    Ok((row, related, hints))
+}
+
+/// Builds a query with one row per review of the matching requests, and one row for a request without reviews.
+fn select(filter: Expr, now: Expr) -> SelectStatement {
+    use reviews::Column as C;
+    let mut query = Query::select();
+    query.column((requests::Entity, requests::Column::Id)).from(requests::Entity).and_where(filter);
+    superseding::join_superseding_request(&mut query, now);
+    let review = [C::MemberId, C::Verdict, C::Comment, C::At, C::Confirmed, C::OnBehalfOf, C::Via];
+    query
+        .columns(review.map(|column| (reviews::Entity, column)))
+        .left_join(reviews::Entity, joins_request(C::RequestId));
+    query
+}
+
+fn joins_request(column: impl ColumnTrait) -> Expr {
+    Expr::col(column.as_column_ref()).equals((requests::Entity, requests::Column::Id))
+}
+
+fn group_by_request(found: &[QueryResult]) -> Result<BTreeMap<Uuid, RequestRelations>, Error> {
+    let mut all: BTreeMap<Uuid, RequestRelations> = BTreeMap::new();
+    for row in found {
+        let related = all.entry(row.try_get_by("id")?).or_default();
+        related.superseded_by = superseding::superseding_request_from_row(row)?;
+        related.reviews.extend(review_from_row(row)?);
+    }
+    all.values_mut().for_each(|related| related.reviews.sort_by_key(|review| (review.at, review.by)));
+    Ok(all)
+}
+
+fn review_from_row(row: &QueryResult) -> Result<Option<Review>, Error> {
+    let Some(by): Option<Uuid> = row.try_get_by("member_id")? else { return Ok(None) };
+    let verdict: String = row.try_get_by("verdict")?;
+    let confirmed: Option<String> = row.try_get_by("confirmed")?;
+    let on_behalf_of: Option<Uuid> = row.try_get_by("on_behalf_of")?;
+    let via: Option<String> = row.try_get_by("via")?;
+    Ok(Some(Review {
+        by: MemberId(by),
+        on_behalf_of: on_behalf_of.map(MemberId),
+        verdict: json::parse_variant(&verdict)?,
+        comment: row.try_get_by("comment")?,
+        at: row.try_get_by("at")?,
+        confirmed: confirmed.as_deref().map(json::parse_variant).transpose()?,
+        via: via.as_deref().map(json::parse_variant).transpose()?,
+    }))
+}

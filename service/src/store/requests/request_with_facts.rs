@@ -1,0 +1,63 @@
+//! Loads a request together with all that a decision about it depends on, and keeps that current across writes.
+
+use super::{self as requests, LoadedRequest, executor_turn, queue, superseding};
+use crate::Error;
+use crate::store::organization::facts;
+use crate::store::{Reader, Tx};
+use governance::ids::RequestId;
+use governance::request::Outcome;
+use governance::{Facts, StateName, Timestamp};
+
+/// A request with any newer run, and the facts with its place in its queue.
+#[derive(Clone, Debug)]
+pub(crate) struct RequestWithFacts {
+    pub loaded: LoadedRequest,
+    pub facts: Facts,
+}
+
+impl RequestWithFacts {
+    /// Locks the organization, and loads a request for a decision.
+    pub async fn load(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Self, Error> {
+        let facts = facts::load_and_pin_for_change(tx, reader.organization).await?;
+        let loaded = requests::load_for_update(tx, reader, id, now).await?;
+        Self::new(tx, with_newer_run(tx, loaded).await?, facts, now).await
+    }
+
+    /// Like [`Self::load`], without a lock.
+    #[boxed]
+    pub async fn read(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Self, Error> {
+        let loaded = requests::read_loaded(tx, reader, id, now).await?;
+        Self::new(tx, loaded, facts::load(tx, reader.organization).await?, now).await
+    }
+
+    /// Completes a request that was just inserted or read, or whose facts have changed.
+    pub async fn new(tx: &Tx, loaded: LoadedRequest, facts: Facts, now: Timestamp) -> Result<Self, Error> {
+        let facts = loaded.add_awaited_session(facts);
+        let in_queue = queue::position(tx, &loaded, &facts, now).await?;
+        let position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
+        let directory = facts.directory.with_queue_position(loaded.request.id, position);
+        Ok(Self { loaded, facts: Facts { directory, ..facts } })
+    }
+
+    /// Records an outcome, and returns what loading the request again would.
+    #[boxed]
+    pub async fn record(self, tx: &Tx, outcome: &Outcome, now: Timestamp) -> Result<Self, Error> {
+        let mut recorded = requests::record(tx, &self.loaded, outcome, &self.facts).await?;
+        if recorded.request.state.name() != self.loaded.request.state.name() {
+            recorded = with_newer_run(tx, recorded).await?;
+        }
+        Self::new(tx, recorded, self.facts, now).await
+    }
+}
+
+/// Adds the run that has made an approval outdated. A pending request's row already names the one that overtook it.
+pub(in crate::store) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest) -> Result<LoadedRequest, Error> {
+    let request = &loaded.request;
+    if request.state.name() != StateName::Pending {
+        // At an executor, a rollback can go before a release that needed no approval.
+        let can_be_passed = loaded.hints.has_waited || loaded.hints.has_execution;
+        let since = if can_be_passed { request.outdatable_after_wait() } else { request.outdatable_since() };
+        loaded.request.ran_since = superseding::find_newer_run(tx, loaded.organization, request, since).await?;
+    }
+    Ok(loaded)
+}

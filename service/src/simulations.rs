@@ -1,7 +1,7 @@
 //! Simulates a request to show what would happen. Nothing is written.
 
 use crate::blocking::{blocking, blocking_if_many_members};
-use crate::requests::summarize::summarize;
+use crate::requests::opening::summarize::summarize;
 use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::store::requests::{self, artifacts};

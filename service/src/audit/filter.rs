@@ -1,7 +1,7 @@
 //! The audit log filter, as written in URLs and API calls, and its resolution to database criteria.
 
 use crate::Error;
-use crate::requests::filter::matching_environments;
+use crate::requests::lists::filter::matching_environments;
 use crate::store::audit::log::{self, EventCriteria};
 use crate::store::organization::facts;
 use crate::store::{Tx, requests};

@@ -3,8 +3,8 @@
 use super::add::open_addition_request;
 use super::reject_api_token;
 use super::start::open_start_request;
-use crate::requests::gated::authorize_end_of_bindings;
-use crate::requests::superseding::supersede;
+use crate::requests::opening::gated::authorize_end_of_bindings;
+use crate::requests::opening::superseding::supersede;
 use crate::requests::{commit_with_view, record_outcome};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::superseding;

@@ -1,7 +1,7 @@
 //! Lists the protection of one action on each of its targets.
 
 use super::{begin_read, cache, find_action, with_deployments};
-use crate::requests::filter::matching_environments;
+use crate::requests::lists::filter::matching_environments;
 use crate::{Caller, Error, System};
 use governance::Target;
 use governance::wire::coverage::CoverageView;

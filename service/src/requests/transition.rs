@@ -1,8 +1,8 @@
 //! The steps shared by all operations on an existing request: load it with the facts, decide, record the outcome, run
 //! it if it's approved and Countersign is its executor, and commit.
 
-use super::execute;
-use super::view::ViewContext;
+use super::reading::view::ViewContext;
+use super::running::execute;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, Tx};

@@ -1,8 +1,10 @@
 //! Updates requests as deadlines pass and memberships change. A worker runs it every few seconds. Decisions
 //! check the clock and the roster themselves. They depend on it only to pause an approval's time when a wait begins.
 
+use super::deciding::reminders;
+use super::reading::comparison;
+use super::running::waits;
 use super::transition::apply_system_transition;
-use super::{comparison, reminders, waits};
 use crate::store::database::cache::quorums;
 use crate::store::organization::facts;
 use crate::store::{Tx, requests};

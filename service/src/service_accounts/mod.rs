@@ -2,7 +2,7 @@
 //!
 //! A service account has no login, never approves, never starts break-glass and gets no notifications. It can do what
 //! its scopes allow, on requests that it opened itself. The member who started a job counts as the requester: see
-//! [`crate::requests::open`]. A trusted job gets its secret from [`job`].
+//! [`crate::requests::opening::open`]. A trusted job gets its secret from [`job`].
 //!
 //! Anyone with a service account's secret can open requests in other people's names, as can anyone who invites members.
 //! So managing service accounts requires `members.manage` as well as `tokens.manage`.

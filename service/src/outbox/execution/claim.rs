@@ -1,6 +1,6 @@
 //! Claims an approved request for its executor.
 
-use crate::requests::waits;
+use crate::requests::running::waits;
 use crate::store::organization::organizations;
 use crate::store::outgoing::executions::{self, DueExecution, Execution};
 use crate::store::outgoing::executors;

@@ -1,0 +1,33 @@
+//! Finds what an approver must know before they approve, beyond the request's view.
+
+use crate::store::Tx;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::superseding;
+use crate::{Caller, Error, System};
+use governance::Timestamp;
+use governance::ids::RequestId;
+use governance::wire::directory::TokenScope;
+
+/// Returns a sentence if break-glass has outdated the request or its planned start has passed, and for each policy
+/// that the caller's approval as a delegate would leave without enough approvers.
+#[operation]
+pub async fn approval_warnings(system: &System, caller: &Caller, id: RequestId) -> Result<Vec<String>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    let (tx, now) = (system.store.read().await?, system.now());
+    tx.permissions(caller).await?;
+    load_warnings(&tx, caller, &RequestWithFacts::read(&tx, caller.reader(), id, now).await?, now).await
+}
+
+pub(in crate::requests) async fn load_warnings(
+    tx: &Tx,
+    caller: &Caller,
+    current: &RequestWithFacts,
+    now: Timestamp,
+) -> Result<Vec<String>, Error> {
+    let (request, facts) = (&current.loaded.request, &current.facts);
+    let fix = superseding::find_newer_run(tx, caller.organization, request, Some(now)).await?;
+    let outdated = fix.map(|(_, number)| t!(requests.outdated_by_break_glass, number));
+    let start = outdated.or_else(|| request.late_start_warning(facts, now));
+    let access = request.lost_access_warning(facts);
+    Ok(start.into_iter().chain(access).chain(request.delegate_warnings(caller.member, &facts.roster)).collect())
+}

@@ -1,0 +1,239 @@
+//! Filters for lists of requests, as given in URLs and API calls.
+
+use crate::Caller;
+use crate::store::requests::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
+use chrono::TimeDelta;
+use governance::action::{ActionType, Actions};
+use governance::evidence::{ApprovalBasis, environment_name_id};
+use governance::ids::{EnvironmentId, TemplateId};
+use governance::insights::{Age, OpenedBetween};
+use governance::request::{STALE_AFTER, StateName};
+use governance::resources::{Directory, Environment};
+use governance::{Facts, Place, Roster, Target, Timestamp, names};
+use std::str::FromStr;
+
+/// A filter on the state of requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StatusFilter {
+    /// Requests that aren't decided yet.
+    Pending,
+    /// Requests in any state but pending.
+    Decided,
+    /// Requests in exactly this state.
+    Only(StateName),
+}
+
+impl FromStr for StatusFilter {
+    type Err = ();
+    fn from_str(text: &str) -> Result<Self, ()> {
+        match text {
+            "pending" => Ok(Self::Pending),
+            "decided" => Ok(Self::Decided),
+            _ => text.parse().map(Self::Only),
+        }
+    }
+}
+
+impl StatusFilter {
+    fn states(self) -> RequestStateFilter {
+        match self {
+            Self::Pending | Self::Only(StateName::Pending) => RequestStateFilter::Pending,
+            Self::Decided => RequestStateFilter::Decided,
+            Self::Only(state) => RequestStateFilter::Only(state),
+        }
+    }
+}
+
+/// A period in which requests were opened. An absent bound doesn't restrict.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct OpenedIn {
+    pub from: Option<Timestamp>,
+    /// The first instant after the period.
+    pub until: Option<Timestamp>,
+}
+
+impl OpenedIn {
+    /// Returns the times that are both in this period and in `other`.
+    pub(in crate::requests) fn intersect(self, other: OpenedBetween) -> OpenedBetween {
+        // Times are stored in microseconds, so the previous one turns an inclusive bound into an exclusive one.
+        let before = |at: Timestamp| at.checked_sub_signed(TimeDelta::microseconds(1)).unwrap_or(at);
+        OpenedBetween {
+            after: self.from.map(before).max(other.after),
+            through: self.until.map(before).into_iter().chain(other.through).min(),
+        }
+    }
+}
+
+/// A filter for lists of requests. Unset fields match every request, and an unknown name matches none. A resource
+/// matches the requests that target or affect it: a policy change, for example, can affect several environments.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RequestListFilter {
+    pub status: Option<StatusFilter>,
+    pub kind: Option<ActionType>,
+    /// Whether the caller can currently approve the request.
+    pub can_approve: Option<bool>,
+    /// Whether the request currently needs the caller's approval. `false` selects requests that others can approve.
+    pub needs_me: Option<bool>,
+    /// A member by id, email address or name, a service account by id or name, or `me`.
+    pub requester: Option<String>,
+    /// A project's slug or ID.
+    pub project: Option<String>,
+    /// A cluster's slug or ID.
+    pub cluster: Option<String>,
+    /// An environment's name, alias, `project/name` or ID. Names are looked up in `project` if it's set, and otherwise in all projects.
+    /// As in a policy's condition, a name also matches the clusters that count as it.
+    pub environment: Option<String>,
+    /// A policy's ID or name.
+    pub policy: Option<String>,
+    /// Only stale requests, which have been pending for more than a day.
+    pub stale: bool,
+    /// Only requests of this age. Use it with [`StatusFilter::Pending`].
+    pub age: Option<Age>,
+    /// A request number.
+    pub number: Option<u64>,
+    /// Search text: a request number, or part of the reason, the action, the target or the requester's name.
+    pub text: Option<String>,
+    pub order: Order,
+    /// Whether to list pending break-glass requests at the top of the first page, regardless of `order`. Later pages
+    /// omit them.
+    pub emergencies_first: bool,
+}
+
+/// The time of a request that a period selects by.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RequestDate {
+    #[default]
+    Opened,
+    /// The time of the claim. Requests that didn't run never match.
+    Ran,
+}
+
+impl FromStr for RequestDate {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<Self, ()> {
+        match text {
+            "opened" => Ok(Self::Opened),
+            "ran" => Ok(Self::Ran),
+            _ => Err(()),
+        }
+    }
+}
+
+/// Everything that selects requests for a list or an export.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RequestQuery {
+    pub filter: RequestListFilter,
+    pub period: OpenedIn,
+    pub date: RequestDate,
+    pub basis: Option<ApprovalBasis>,
+    /// Whether a list has the number of eligible approvers instead of their names.
+    pub counts_approvers: bool,
+}
+
+impl RequestQuery {
+    pub fn new(filter: RequestListFilter, period: OpenedIn) -> Self {
+        Self { filter, period, ..Self::default() }
+    }
+}
+
+impl From<&RequestListFilter> for RequestQuery {
+    fn from(filter: &RequestListFilter) -> Self {
+        Self::new(filter.clone(), OpenedIn::default())
+    }
+}
+
+impl RequestListFilter {
+    /// Converts the filter to search criteria, except for `can_approve` and `needs_me`. Returns `None` if the filter
+    /// names something that doesn't exist.
+    pub(in crate::requests) fn criteria(
+        &self,
+        caller: &Caller,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Option<RequestCriteria> {
+        let Facts { roster, directory, .. } = facts;
+        let mut criteria = RequestCriteria {
+            states: self.status.map(StatusFilter::states).unwrap_or_default(),
+            kind: self.kind,
+            number: self.number,
+            stale_before: self.stale.then(|| now - STALE_AFTER),
+            opened: self.age.map(|age| age.opened(now)).unwrap_or_default(),
+            ..RequestCriteria::default()
+        };
+        criteria.requester = match self.requester.as_deref() {
+            Some("me") => Some(caller.member),
+            Some(text) => Some(roster.find_actor(text)?),
+            None => None,
+        };
+        let project = match &self.project {
+            Some(text) => Some(directory.find_project(text)?.id),
+            None => None,
+        };
+        if let Some(text) = &self.environment {
+            let named = matching_environments(text, directory)
+                .filter(|environment| project.is_none_or(|project| project == environment.project));
+            let mut ids: Vec<_> = named.map(|environment| environment.id.0).collect();
+            // The name also finds clusters that counted as it, and environments that had it.
+            if text.parse::<EnvironmentId>().is_err() {
+                ids.push(environment_name_id(caller.organization, text));
+                criteria.resource_groups.extend(project.map(|project| vec![project.0]));
+            }
+            criteria.resource_groups.push(ids);
+        } else if let Some(project) = project {
+            criteria.resource_groups.push(vec![project.0]);
+        }
+        if let Some(text) = &self.cluster {
+            criteria.resource_groups.push(vec![directory.find_cluster(text)?.id.0]);
+        }
+        if let Some(text) = &self.policy {
+            criteria.policy = Some(match text.parse::<TemplateId>() {
+                Ok(id) => id,
+                Err(_) => facts.policies.find(text)?.id,
+            });
+        }
+        if let Some(text) = self.text.as_ref().filter(|text| !text.trim().is_empty()) {
+            criteria.text = Some(text_criteria(text, roster, directory.actions())?);
+        }
+        Some(criteria)
+    }
+}
+
+pub(crate) fn matching_environments<'a>(
+    text: &'a str,
+    directory: &'a Directory,
+) -> impl Iterator<Item = &'a Environment> {
+    let id = directory.find_environment_path(text).map(|environment| environment.id);
+    directory.environments().filter(move |environment| {
+        Some(environment.id) == id
+            || directory.is_named(Place::Environment(environment.id), text)
+            || directory.has_environment_name(&Target::for_environment(environment), text)
+    })
+}
+
+/// The maximum length of search text, which is roughly what fits in a URL.
+const MAX_SEARCH_CHARS: usize = 1_000;
+
+/// Builds the criteria for a text search, including the matching actions and requesters. Returns `None` if the text
+/// can't match anything.
+fn text_criteria(text: &str, roster: &Roster, actions: &Actions) -> Option<TextQuery> {
+    // Stored text never contains NUL, and PostgreSQL rejects it as a parameter.
+    let part = text.trim();
+    if part.contains('\0') || part.chars().count() > MAX_SEARCH_CHARS {
+        return None;
+    }
+    let text =
+        TextQuery { input: part.to_owned(), number: part.trim_start_matches('#').parse().ok(), ..TextQuery::default() };
+    let words = text.words();
+    let matching =
+        |names: &str| Some(names::search_key(names)).filter(|key| words.iter().any(|word| key.contains(word)));
+    let people = roster.members().map(|member| (member.id, member.name.as_str()));
+    let accounts = roster.service_accounts().map(|account| (account.id, account.name.as_str()));
+    let actions = actions.with_archived().filter_map(|definition| {
+        Some((definition.action, matching(&format!("{} {} {}", definition.action, definition.name, definition.verb))?))
+    });
+    let requesters = people.chain(accounts).filter_map(|(id, name)| Some((id, matching(name)?)));
+    Some(TextQuery { actions: actions.collect(), requesters: requesters.collect(), ..text })
+}

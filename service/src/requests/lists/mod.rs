@@ -1,0 +1,12 @@
+//! Reads many requests at once: the inbox with its filters and counts, the details of rows, and exports.
+
+pub(super) mod bases;
+pub(super) mod counts;
+pub(super) mod discussions;
+pub mod export;
+pub(crate) mod filter;
+pub(super) mod lines;
+pub(super) mod list;
+pub(super) mod older_versions;
+pub(super) mod summaries;
+pub(super) mod unknown_names;

@@ -1,0 +1,10 @@
+//! Opens requests: checks the payload, finds the requester, asks the policies, and supersedes older requests.
+
+pub(super) mod checked_payload;
+pub(super) mod earlier_starters;
+pub mod gated;
+pub(crate) mod open;
+pub(super) mod payload_digest;
+pub(crate) mod summarize;
+pub(crate) mod superseding;
+pub(super) mod trigger;

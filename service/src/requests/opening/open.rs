@@ -1,0 +1,403 @@
+//! Opens a request.
+
+use super::checked_payload::{CheckedPayload, schema_for};
+use super::earlier_starters::Attempt;
+use super::gated::authorize_end_of_bindings;
+use super::summarize::{PayloadReading, summarize};
+use super::superseding::supersede;
+use super::trigger::RequesterAttribution;
+use crate::requests::reading::comparison::{self, EarlyComparison};
+use crate::requests::reading::context::load_stored_context;
+use crate::requests::running::execute;
+use crate::requests::transition::commit_with_view;
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::pipeline_sessions;
+use crate::store::organization::facts;
+use crate::store::outgoing::executors;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, bound_inputs, co_requesters, narrowed_doubts};
+use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
+use governance::change_summary::ChangeSummary;
+use governance::comparison::Comparison;
+use governance::danger::Dangers;
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
+use governance::options::{OptionsBody, RequestOptions};
+use governance::payload::{self, BoundInputs, Payload};
+use governance::pipelines::VerifiedJob;
+use governance::request::{Access, Admission, Request, RequestInput};
+use governance::resources::Target;
+use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
+use governance::{Action, Executor, Facts, FieldErrors, Permission};
+use std::collections::BTreeSet;
+
+/// A request that was opened by this call, or by an earlier call with the same idempotency key.
+#[derive(Clone, Debug, PartialEq)]
+pub struct OpenedRequest {
+    pub request: RequestView,
+    /// Whether this call opened the request.
+    pub created: bool,
+}
+
+/// The input of [`submit`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Submission {
+    pub body: OpenBody,
+    /// The files or the command line that the approval also covers.
+    pub bound: BoundInputs,
+    /// The planned start, the artifact and the ticket.
+    pub options: OptionsBody,
+    secret_hash: Option<String>,
+}
+
+impl Submission {
+    pub fn new(body: OpenBody) -> Self {
+        Self { body, bound: BoundInputs::default(), options: OptionsBody::default(), secret_hash: None }
+    }
+
+    /// Names the secret that authenticated the caller. If a job got it for its ID token, the request records that job's
+    /// repository, commit and run.
+    #[must_use]
+    pub fn with_token_secret(self, token_secret: Option<&str>) -> Self {
+        Self { secret_hash: token_secret.map(secret::fingerprint), ..self }
+    }
+}
+
+/// Like [`OpenedRequest`], with the part of the context that is stored with the request.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct SubmittedRequest {
+    pub request: RequestWithContext,
+    pub created: bool,
+}
+
+/// The short form of [`submit`], without bound inputs or options.
+#[operation]
+pub async fn open(
+    system: &System,
+    caller: &Caller,
+    body: OpenBody,
+    key: Option<&Idempotency>,
+) -> Result<OpenedRequest, Error> {
+    open_with_options(system, caller, body, &BoundInputs::default(), &OptionsBody::default(), key).await
+}
+
+/// Like [`submit`], without an origin and a context.
+#[operation]
+pub async fn open_with_options(
+    system: &System,
+    caller: &Caller,
+    body: OpenBody,
+    bound: &BoundInputs,
+    options: &OptionsBody,
+    key: Option<&Idempotency>,
+) -> Result<OpenedRequest, Error> {
+    let submission = Submission { bound: bound.clone(), options: options.clone(), ..Submission::new(body) };
+    let SubmittedRequest { request, created } = submit(system, caller, submission, key).await?;
+    Ok(OpenedRequest { request: request.view, created })
+}
+
+/// Opens a request on behalf of the caller, who needs `requests.open`.
+///
+/// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
+/// idempotency key was used for a different call.
+#[operation]
+pub async fn submit(
+    system: &System,
+    caller: &Caller,
+    submission: Submission,
+    key: Option<&Idempotency>,
+) -> Result<SubmittedRequest, Error> {
+    let Submission { body, bound, options, secret_hash } = &submission;
+    let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
+    let (reading, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
+    let job = load_job(system, caller, secret_hash.as_deref()).await?;
+    let (reading, job) = (reading.as_ref(), job.as_ref());
+    let summary = reading.map(|reading| &reading.summary);
+    let origin = job.and_then(|job| job.origin.as_ref());
+    let early = comparison::compare_new(system, caller, body, summary, origin, &mut memory).await?;
+    let call = OpenCall { system, caller, body, bound, options, reading, job, early: early.as_ref(), key };
+    let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
+    if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {
+        call.attempt().record_refusal(system).await?;
+    }
+    result
+}
+
+async fn load_job(system: &System, caller: &Caller, secret_hash: Option<&str>) -> Result<Option<VerifiedJob>, Error> {
+    let job = caller.token.as_ref().filter(|token| token.started_by.is_some());
+    let Some((job, secret_hash)) = job.zip(secret_hash) else { return Ok(None) };
+    pipeline_sessions::job(&system.store.read_autocommit().await?, job.id, secret_hash).await
+}
+
+/// The arguments of [`submit`], with what was worked out before the transaction.
+#[derive(Clone, Copy)]
+struct OpenCall<'a> {
+    system: &'a System,
+    caller: &'a Caller,
+    body: &'a OpenBody,
+    bound: &'a BoundInputs,
+    options: &'a OptionsBody,
+    reading: Option<&'a PayloadReading>,
+    job: Option<&'a VerifiedJob>,
+    early: Option<&'a EarlyComparison>,
+    key: Option<&'a Idempotency>,
+}
+
+impl<'a> OpenCall<'a> {
+    fn attempt(self) -> Attempt<'a> {
+        Attempt { caller: self.caller, key: self.key, job: self.job, triggered_by: self.body.triggered_by.as_deref() }
+    }
+}
+
+/// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
+async fn validate_and_open(call: OpenCall<'_>) -> Result<SubmittedRequest, Error> {
+    let OpenCall { system, caller, body, key, .. } = call;
+    let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
+    loop {
+        match try_open(call, &payload).await? {
+            Ok(opened) => return Ok(opened),
+            Err(SchemaChanged(schema)) => payload = CheckedPayload::with_schema(system, body, schema).await?,
+        }
+    }
+}
+
+/// Signals that the action's schema changed after the payload was validated. Holds the new schema.
+struct SchemaChanged(Option<String>);
+
+async fn try_open(
+    call: OpenCall<'_>,
+    payload: &CheckedPayload,
+) -> Result<Result<SubmittedRequest, SchemaChanged>, Error> {
+    let OpenCall { system, caller, body, key, .. } = call;
+    let tx = system.store.write_as(caller).await?;
+    let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
+    tx.authorize(caller, Permission::RequestsOpen).await?;
+    if let Some(id) = find_created(&tx, caller, key).await? {
+        let current = RequestWithFacts::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
+        let comparison = current.loaded.hints.comparison()?;
+        let request = commit_for_requester(tx, call, current, comparison).await?;
+        return Ok(Ok(SubmittedRequest { request, created: false }));
+    }
+    let schema = schema_for(body, &facts.directory);
+    if schema != payload.schema.as_deref() {
+        return Ok(Err(SchemaChanged(schema.map(str::to_owned))));
+    }
+    let new = validate(&tx, call, payload.result.clone(), &facts).await?;
+    check_bound_inputs(&tx, caller, &new, &facts).await?;
+    // Requesting an action that Countersign runs needs the same permissions as making the change directly.
+    for needed in new.action.required_permissions() {
+        tx.authorize(caller, *needed).await?;
+    }
+    authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
+    let done = open_in_transaction(&tx, system, caller, new, facts).await?;
+    let comparison = comparison::store_new(&tx, &done.loaded, call.early, system.now()).await?;
+    record_created(&tx, caller, key, done.loaded.request.id.0, system.now()).await?;
+    Ok(Ok(SubmittedRequest { request: commit_for_requester(tx, call, done, comparison).await?, created: true }))
+}
+
+/// Commits, and builds the requester's view. That also names their break-glass session if it doesn't cover their token.
+#[boxed]
+async fn commit_for_requester(
+    tx: Tx,
+    call: OpenCall<'_>,
+    current: RequestWithFacts,
+    comparison: Option<Comparison>,
+) -> Result<RequestWithContext, Error> {
+    let now = call.system.now();
+    let session = current.loaded.request.session_without_token(&current.facts, now).map(|session| session.id);
+    let context = load_stored_context(&tx, call.caller, &current, comparison, now).await?;
+    let view = commit_with_view(tx, call.system, call.caller, current).await?;
+    Ok(RequestWithContext::new(RequestView { token_not_covered_by: session, ..view }, context))
+}
+
+/// The validated input for opening a request.
+pub(crate) struct NewRequest {
+    pub action: Action,
+    pub target: Target,
+    /// All affected targets, if there are others besides `target`.
+    pub touches: BTreeSet<Target>,
+    pub reason: String,
+    pub payload: Option<Payload>,
+    /// The summary of the payload, if it was read.
+    pub summary: Option<ChangeSummary>,
+    /// The dangers that its doubt can't concern.
+    pub ruled_out: Dangers,
+    pub bound: BoundInputs,
+    pub options: RequestOptions,
+    /// The earlier request that this one resubmits.
+    pub resubmission_of: Option<Box<Request>>,
+    /// The person who started the CI job, as reported by the caller.
+    pub triggered_by: Option<String>,
+    /// The people who started earlier attempts of that job.
+    pub earlier_starters: Vec<MemberId>,
+    /// The break-glass session for which the request opens despite a freeze.
+    pub awaited_session: Option<BreakGlassSessionId>,
+    /// Set if a cluster's gate opens the request, with the ID that its denials have linked to.
+    pub admission: Option<(RequestId, Admission)>,
+    pub job: Option<VerifiedJob>,
+}
+
+async fn validate(
+    tx: &Tx,
+    call: OpenCall<'_>,
+    payload: Result<Option<Payload>, FieldErrors>,
+    facts: &Facts,
+) -> Result<NewRequest, Error> {
+    let OpenCall { system, caller, body, bound, options, reading, .. } = call;
+    let mut errors = FieldErrors::default();
+    let mut collect_errors = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
+    let action = facts.directory.actions().find(&body.action);
+    let mut target = body.target.resolve(&facts.directory);
+    if let Some(access) = payload.iter().flatten().find_map(Access::from_payload) {
+        let lacks_action = access.iter().zip(&action).any(|(access, action)| !access.actions.contains(action));
+        collect_errors(if lacks_action {
+            Err(FieldErrors::one("action", t!(cluster_gate.access_lacks_named_action)))
+        } else {
+            access.map(drop)
+        });
+        target = target.and_then(|target| Access::locate(target, &facts.directory));
+    }
+    let (mut checked_options, mut awaited_session) = (RequestOptions::default(), None);
+    match (&action, &target) {
+        (Ok(action), Ok(target)) => {
+            let target_check = facts.directory.check(*action, target);
+            collect_errors(target_check.and_then(|()| body.target.check_empty_names(*action, target, facts)));
+            let (actor, now) = (&caller.actor(), system.now());
+            awaited_session = options.session_to_await(actor, *action, target, facts, now);
+            let checked = match awaited_session {
+                Some(session) => options.check_within(session, *action, target, facts, now),
+                None => options.check_for(actor, *action, target, facts, now),
+            };
+            collect_errors(checked.map(|valid| checked_options = valid));
+        }
+        (action, target) => {
+            if let Err(unknown) = action {
+                collect_errors(Err(FieldErrors::one("action", unknown.to_string())));
+            }
+            collect_errors(target.as_ref().map(|_| ()).map_err(Clone::clone));
+        }
+    }
+    let reason = check_text("reason", &body.reason);
+    collect_errors(reason.as_ref().map(|_| ()).map_err(Clone::clone));
+    collect_errors(payload.as_ref().map(|_| ()).map_err(Clone::clone));
+    if action == Ok(Action::BreakGlassInitiate) {
+        collect_errors(Err(FieldErrors::one("action", t!(requests.break_glass_not_direct))));
+    }
+    if action == Ok(Action::EnvironmentPolicyUpdate) {
+        // Countersign applies this action's payload as policy changes, so only the policy operations can build it.
+        collect_errors(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
+    }
+    let resubmission_of = match body.resubmission_of {
+        Some(id) => match requests::read(tx, caller.reader(), id, system.now()).await {
+            Ok(earlier) => Some(Box::new(earlier)),
+            Err(Error::Refused(_)) => {
+                collect_errors(Err(FieldErrors::one("resubmissionOf", t!(requests.not_found))));
+                None
+            }
+            Err(error) => return Err(error),
+        },
+        None => None,
+    };
+    let triggered_by = RequesterAttribution::validate_triggered_by(&mut errors, caller, body.triggered_by.as_deref());
+    errors.or(())?;
+    let artifact = checked_options.artifact.as_deref();
+    let earlier_starters =
+        call.attempt().earlier_starters(tx, resubmission_of.as_deref(), artifact, &facts.roster).await?;
+    match (action, target, reason, payload) {
+        (Ok(action), Ok(target), Ok(reason), Ok(payload)) => Ok(NewRequest {
+            action,
+            target,
+            touches: BTreeSet::new(),
+            reason,
+            payload,
+            summary: reading.map(|reading| reading.summary.clone()),
+            ruled_out: reading.map(|reading| reading.ruled_out).unwrap_or_default(),
+            bound: bound.clone(),
+            options: checked_options,
+            resubmission_of,
+            triggered_by,
+            earlier_starters,
+            awaited_session: awaited_session.map(|session| session.id),
+            admission: None,
+            job: call.job.cloned(),
+        }),
+        _ => Err(Error::internal("a validated request lacks a required field")),
+    }
+}
+
+/// Rejects bound inputs unless the caller runs the request, because only the caller can verify them before the run.
+async fn check_bound_inputs(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) -> Result<(), Error> {
+    if new.bound.is_empty() {
+        return Ok(());
+    }
+    new.bound.check()?;
+    let executors = executors::list(tx, caller.organization).await?;
+    let is_access = new.payload.as_ref().and_then(Access::from_payload).is_some();
+    let has_executor =
+        !is_access && executors::find_for_action(&executors, new.action, &new.target, &facts.directory).is_some();
+    if has_executor || new.action.executor() == Executor::Countersign {
+        return Err(Error::field("bound", t!(requests.bound_needs_caller)));
+    }
+    Ok(())
+}
+
+/// Opens a request inside a transaction and supersedes older requests. Runs it immediately if it needs no approval and
+/// Countersign is its executor.
+#[boxed]
+pub(crate) async fn open_in_transaction(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    new: NewRequest,
+    mut facts: Facts,
+) -> Result<RequestWithFacts, Error> {
+    let number = events::next_request_number(tx, caller.organization).await?;
+    let people =
+        RequesterAttribution::resolve(system, caller, new.job.as_ref(), new.triggered_by.as_deref(), &facts.roster)?
+            .with_co_requester(new.earlier_starters);
+    let (id, admission) = new.admission.unzip();
+    let id = id.unwrap_or_else(|| system.new_id());
+    if let Some(member) = people.co_requester {
+        facts.roster = facts.roster.with_co_requesters([(id, member)]);
+    }
+    facts.directory = facts.directory.with_ruled_out([(id, new.ruled_out)]);
+    if let Some(session) = new.awaited_session {
+        facts.sessions = facts.sessions.awaited_by(id, session);
+    }
+    let input = RequestInput {
+        id,
+        number: u64::try_from(number).or_internal()?,
+        action: new.action,
+        target: new.target,
+        touches: new.touches,
+        requester: people.requester,
+        token: caller.token.as_ref().map(|token| token.id),
+        opened_by: people.opened_by,
+        triggered_by: people.triggered_by.clone(),
+        reason: new.reason,
+        digest: new.bound.digest_with(payload::digest(new.payload.as_ref())),
+        resubmission_of: new.resubmission_of.map(|earlier| (earlier.id, earlier.number)),
+    };
+    let (outcome, summary) = if let Some(Ok(access)) = new.payload.as_ref().and_then(Access::from_payload) {
+        (access.open(input, new.options, &facts, system.now()), Some(access.summary(&facts.directory)))
+    } else {
+        // A payload says nothing about an action that Countersign runs itself.
+        let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
+        let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
+        (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now()), summary)
+    };
+    let outcome = outcome.map_err(|refusal| people.add_advice(system, refusal))?;
+    let outcome = outcome.with_origin(new.job.and_then(|job| job.origin));
+    let recorded =
+        requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
+    bound_inputs::insert(tx, id, &new.bound).await?;
+    narrowed_doubts::insert(tx, caller.organization, id, new.ruled_out).await?;
+    if let Some(member) = people.co_requester {
+        co_requesters::insert(tx, caller.organization, id, member).await?;
+    }
+    supersede(tx, &recorded, &facts, system.now()).await?;
+    execute::run_if_approved(tx, system, RequestWithFacts::new(tx, recorded, facts, system.now()).await?).await
+}

@@ -1,0 +1,124 @@
+//! Determines the requester of a request. A pipeline requests on behalf of the member who started its job, not the
+//! owner of its API token, so that no one can start a pipeline and approve its request.
+
+use crate::{Caller, Error, System};
+use governance::event::TriggerRef;
+use governance::fields::required_line;
+use governance::ids::MemberId;
+use governance::pipelines::{MERGE_QUEUE_BOT, VerifiedJob};
+use governance::{FieldErrors, Member, Refusal, Roster, Violation};
+
+/// The member who counts as the requester, and the member whose token opened the request.
+#[derive(Debug, PartialEq, Eq)]
+pub(in crate::requests) struct RequesterAttribution {
+    pub requester: MemberId,
+    /// The owner of the API token, if the member who started the job is known.
+    pub opened_by: Option<MemberId>,
+    /// The person who started the job, for the audit event. `None` if that is the token's owner.
+    pub triggered_by: Option<TriggerRef>,
+    /// The second person behind a colleague's re-run.
+    pub co_requester: Option<MemberId>,
+}
+
+impl RequesterAttribution {
+    /// Validates the `triggeredBy` name that the caller reports, if any. Only tokens can report one.
+    pub fn validate_triggered_by(errors: &mut FieldErrors, caller: &Caller, reported: Option<&str>) -> Option<String> {
+        let reported = reported.map(str::trim).filter(|reported| !reported.is_empty())?;
+        if caller.token.is_none() {
+            errors.add("triggeredBy", t!(requests.trigger_only_for_tokens));
+        }
+        Some(required_line(errors, "triggeredBy", reported, 600))
+    }
+
+    /// Determines the requester. `job` has the details of a caller with an ID token. Fails with [`Error::Invalid`] if
+    /// the `reported` name contradicts what that proved.
+    pub fn resolve(
+        system: &System,
+        caller: &Caller,
+        job: Option<&VerifiedJob>,
+        reported: Option<&str>,
+        roster: &Roster,
+    ) -> Result<Self, Error> {
+        let as_caller = Self { requester: caller.member, opened_by: None, triggered_by: None, co_requester: None };
+        let Some(token) = &caller.token else { return Ok(as_caller) };
+        // Only one of two people would count as the requester, and the other could approve.
+        for names in reported.into_iter().chain(job.and_then(|job| job.rerun_by.as_deref())) {
+            if let Some([one, other]) = roster.find_two_starters(names) {
+                return Err(Error::field("triggeredBy", t!(requests.two_triggers, one = one.name, other = other.name)));
+            }
+        }
+        let as_reported = |name| Self::for_job_starter(caller, roster.find_job_starter(name), name, false);
+        let Some(proved) = job.map(|job| &job.starter).or(token.started_by.as_ref()) else {
+            return Ok(reported.map_or(as_caller, as_reported));
+        };
+        let member = proved.iter().find_map(|name| roster.find_by_identity(name));
+        let matches_proof = |reported: &str| match member {
+            Some(member) => roster.find_job_starter(reported).is_some_and(|other| other.id == member.id),
+            None => reported
+                .split(',')
+                .any(|reported| proved.iter().any(|name| governance::names::same(name, reported.trim()))),
+        };
+        let merge_queue = job.filter(|job| job.is_from_merge_queue());
+        let first_attempt = match (reported.filter(|reported| !matches_proof(reported)), merge_queue) {
+            (None, _) => Self::for_job_starter(caller, member, proved.first().map_or("", String::as_str), true),
+            (Some(name), Some(job)) if job.allow_merge_queue => as_reported(name),
+            (Some(_), Some(_)) => {
+                let url = format!("{}/settings/service-accounts/{}", system.base_url(), caller.member);
+                return Err(Error::field("triggeredBy", t!(requests.merge_queue_not_allowed, url)));
+            }
+            (Some(_), None) => return Err(Error::field("triggeredBy", t!(requests.trigger_differs))),
+        };
+        Ok(match job.and_then(|job| job.rerun_by.as_deref()) {
+            Some(colleague) => first_attempt.rerun_by(caller, colleague, roster),
+            None => first_attempt,
+        })
+    }
+
+    /// GitHub doesn't sign the colleague's name, so it only bars them. An unknown colleague could be any approver, which
+    /// makes the job's starter unknown.
+    fn rerun_by(self, caller: &Caller, colleague: &str, roster: &Roster) -> Self {
+        if let Some(member) = roster.find_job_starter(colleague) {
+            return self.with_co_requester(Some(member.id));
+        }
+        let first_starter = self.opened_by.and(Some(self.requester));
+        Self::for_job_starter(caller, None, colleague, true).with_co_requester(first_starter)
+    }
+
+    /// Adds the first candidate who isn't the requester as the co-requester, unless there is one already.
+    pub fn with_co_requester(self, candidates: impl IntoIterator<Item = MemberId>) -> Self {
+        Self { co_requester: self.co_requester.or(candidates.into_iter().find(|id| *id != self.requester)), ..self }
+    }
+
+    /// Adds the missing step to the refusal of a job whose starter is no known member.
+    pub fn add_advice(&self, system: &System, mut refusal: Refusal) -> Refusal {
+        let unknown = self.triggered_by.as_ref().filter(|starter| starter.id.is_none());
+        let (Some(starter), Refusal::Violations(violations)) = (unknown, &mut refusal) else { return refusal };
+        // GitLab's ID token has the email address first, and the account name second.
+        let has_account_name = !starter.name.is_empty() && (starter.verified || starter.name.contains(':'));
+        for Violation { message, .. } in violations.iter_mut().filter(|one| one.code == "unknown-trigger") {
+            if starter.name == MERGE_QUEUE_BOT {
+                *message = t!(requests.name_merge_queue_author, refusal = message);
+            } else if starter.name.ends_with("[bot]") {
+                *message = t!(requests.start_run_in_person, refusal = message);
+            } else if has_account_name {
+                let url = format!("{}/account#code-hosts", system.base_url());
+                *message = t!(requests.enter_code_host_name, refusal = message, url);
+            }
+        }
+        refusal
+    }
+
+    fn for_job_starter(caller: &Caller, member: Option<&Member>, starter: &str, verified: bool) -> Self {
+        let Some(member) = member else {
+            let unknown = TriggerRef { id: None, name: starter.to_owned(), verified };
+            return Self { requester: caller.member, opened_by: None, triggered_by: Some(unknown), co_requester: None };
+        };
+        let starter = TriggerRef { id: Some(member.id), name: member.name.clone(), verified };
+        Self {
+            requester: member.id,
+            opened_by: Some(caller.member),
+            triggered_by: Some(starter).filter(|_| member.id != caller.member),
+            co_requester: None,
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! Reads a request with its context. Pages, REST and the command all get it from here, so they agree.
+
+use super::comparison::{keep_visible, update_if_due};
+use super::show::require_read_or_open_scope;
+use super::view::ViewContext;
+use crate::blocking::blocking_if_many_members;
+use crate::requests::deciding::warnings::load_warnings;
+use crate::store::Tx;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{issued_credentials, other_requests, request_history, same_run};
+use crate::{Caller, Error, System};
+use governance::comparison::{Comparison, Recipient};
+use governance::ids::{MemberId, RequestId};
+use governance::wire::Ref;
+use governance::wire::directory::TokenScope;
+use governance::wire::requests::{
+    EarlierRejection, PolicyNote, RequestContext, RequestProgress, RequestView, RequestWithContext, RunView,
+};
+use governance::{Facts, Request, Roster, StateName, Timestamp};
+
+/// Like [`show`](crate::requests::show()), with the request's warnings, its comparison with the last deployment, and more.
+#[operation]
+pub async fn show_with_context(system: &System, caller: &Caller, id: RequestId) -> Result<RequestWithContext, Error> {
+    require_read_or_open_scope(caller)?;
+    let read = async || {
+        let tx = system.store.read().await?;
+        tx.permissions(caller).await?;
+        let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+        Ok::<_, Error>((tx, current))
+    };
+    let (mut tx, mut current) = read().await?;
+    if current.loaded.hints.is_comparison_due {
+        drop(tx);
+        update_if_due(system, caller, id).await?;
+        (tx, current) = read().await?;
+    }
+    let parts = ViewContext::load(&tx, system, caller, &current).await?;
+    let mut context = load_context(&tx, caller, &current, &parts).await?;
+    drop(tx);
+    let (member, roster) = (caller.member, current.facts.roster.clone());
+    let build = move || {
+        let view = parts.build_view(&current);
+        context.progress = progress(&current.loaded.request, &view, member, &current.facts.roster);
+        RequestWithContext::new(view, context)
+    };
+    blocking_if_many_members(&roster, build).await
+}
+
+/// Loads all of the context but the progress, which can take a search.
+#[boxed]
+pub(in crate::requests) async fn load_context(
+    tx: &Tx,
+    caller: &Caller,
+    current: &RequestWithFacts,
+    parts: &ViewContext,
+) -> Result<RequestContext, Error> {
+    let (request, facts, now) = (&current.loaded.request, &current.facts, parts.now);
+    let (reader, state) = (caller.reader(), request.state_at(now));
+    let mut context = load_stored_context(tx, caller, current, current.loaded.hints.comparison()?, now).await?;
+
+    context.approval_basis = parts.history.basis;
+    if state == StateName::Pending {
+        context.warnings = load_warnings(tx, caller, current, now).await?;
+    } else if context.approval_basis.is_none() {
+        let mut histories = request_history::load(tx, caller.organization, &[request.id]).await?;
+        context.approval_basis = histories.remove(&request.id).and_then(|history| history.basis);
+    }
+
+    let elsewhere = other_requests::runs_elsewhere(tx, reader, request, &facts.directory, now).await?;
+    context.runs_elsewhere = elsewhere.iter().map(|run| run_view(run, facts, now)).collect();
+    let parts = same_run::other_parts(tx, reader, &current.loaded, now).await?;
+    context.same_run = parts.iter().rev().map(|part| run_view(part, facts, now)).collect();
+    context.credentials = issued_credentials::find(tx, request).await?;
+    if state.is_open() {
+        let mut unfinished = other_requests::unfinished_before(tx, reader, request, now).await?;
+        unfinished.retain(|other| parts.iter().all(|part| part.id != other.id));
+        context.unfinished = unfinished.iter().map(|other| run_view(other, facts, now)).collect();
+        let rejected = other_requests::find_rejected(tx, reader, request, now).await?;
+        context.earlier_rejection = rejected.and_then(|rejected| EarlierRejection::new(&rejected, &facts.roster));
+    }
+    Ok(context)
+}
+
+/// Builds the part of the context that is stored with the request, and the runs since the base of its comparison.
+pub(in crate::requests) async fn load_stored_context(
+    tx: &Tx,
+    caller: &Caller,
+    current: &RequestWithFacts,
+    comparison: Option<Comparison>,
+    now: Timestamp,
+) -> Result<RequestContext, Error> {
+    let (request, recipient) = (&current.loaded.request, Recipient::member(caller.member));
+    // A comparison quotes the base's payload, which a token reads only with this scope.
+    let comparison = comparison.filter(|_| caller.require_scope(TokenScope::RequestsRead).is_ok());
+    let found = Vec::from_iter(comparison.map(|comparison| (request, comparison)));
+    let mut visible = keep_visible(tx, caller.organization, recipient, found, &current.facts, now).await?;
+    let mut context = RequestContext::new(request, now);
+    context.comparison = visible.remove(&request.id);
+    context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
+    context.origin = current.loaded.hints.origin()?;
+    let roster = &current.facts.roster;
+    context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));
+    context.policy_notes = PolicyNote::for_request(request, context.comparison.as_ref());
+    // "No changes" would mislead without the runs since the base.
+    if let Some(comparison) = context.comparison.as_ref().filter(|_| request.state_at(now).is_open()) {
+        let later = other_requests::runs_since(tx, caller.reader(), request, comparison.base.id, now).await?;
+        context.later_runs = later.iter().map(|run| run_view(run, &current.facts, now)).collect();
+    }
+    Ok(context)
+}
+
+fn run_view(run: &Request, facts: &Facts, now: Timestamp) -> RunView {
+    RunView::new(run, facts.directory.environment_name(&run.target).unwrap_or(&run.target_name), now)
+}
+
+/// Returns the progress of a pending request, as `viewer` sees it in `view`.
+pub(in crate::requests) fn progress(
+    request: &Request,
+    view: &RequestView,
+    viewer: MemberId,
+    roster: &Roster,
+) -> Option<RequestProgress> {
+    if view.state != StateName::Pending {
+        return None;
+    }
+    RequestProgress::new(request, view.can_approve.eligible.then_some(viewer), roster)
+}

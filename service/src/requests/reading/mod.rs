@@ -1,0 +1,12 @@
+//! Reads one request for a page, a REST call or a message, and compares a release with its last deployment.
+
+pub(super) mod approvers;
+pub(super) mod bound_inputs;
+pub(super) mod brief;
+pub(super) mod comparison;
+pub(super) mod context;
+pub(super) mod large_payload;
+pub(super) mod overview;
+pub(super) mod secrets;
+pub(super) mod show;
+pub(crate) mod view;

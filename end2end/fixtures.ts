@@ -8,7 +8,7 @@ import { DEMO, BOOTSTRAPPED, OWNER, OWNER_TOKEN, startServer, type Server, type 
 
 export { expect };
 
-const ISSUER_KEY = fileURLToPath(new URL("../service/tests/credentials/first.pem", import.meta.url));
+const ISSUER_KEY = fileURLToPath(new URL("../service/tests/requests/credentials/first.pem", import.meta.url));
 
 /** A member to invite. By default, they have no teams and the org role `member`. */
 export interface Invitee {

@@ -1,4 +1,4 @@
-// The Slack app against a mock of Slack. `service/tests/slack` tests who gets which message, and who can decide.
+// The Slack app against a mock of Slack. `service/tests/outgoing/slack` tests who gets which message, and who can decide.
 import { mkdirSync } from "node:fs";
 import type { APIRequestContext, Page } from "@playwright/test";
 import { SocketModeClient } from "@slack/socket-mode";

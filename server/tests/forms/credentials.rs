@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use server::commands::load_issuer;
 use server::router::router;
 
-const KEY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../service/tests/credentials/first.pem");
+const KEY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../service/tests/requests/credentials/first.pem");
 
 async fn issuing_acme() -> (Installation, String) {
     let acme =

@@ -1,7 +1,7 @@
 //! A per-test installation with an in-process router. Runs on SQLite, or on PostgreSQL if `TEST_DATABASE_URL` is set.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
-#[path = "../../../service/tests/factors/passkey.rs"]
+#[path = "../../../service/tests/identity/factors/passkey.rs"]
 pub mod passkey;
 
 pub use crate::world::{codes, database};

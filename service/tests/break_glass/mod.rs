@@ -6,6 +6,7 @@ mod clock;
 mod let_through;
 mod limits;
 mod lists;
+mod plans;
 mod races;
 mod review;
 mod revoke;

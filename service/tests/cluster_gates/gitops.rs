@@ -220,7 +220,13 @@ async fn unprotected_rollback_gets_a_permit_for_its_hooks() {
 async fn private_target_hides_its_draft_and_the_request_for_a_commit() {
     let gate = gate_for("shop").await;
     let (system, cast) = (gate.system(), &gate.cast);
-    crate::resource_access::set(system, &cast.di, cast.api, crate::private_requests::private_to(&["platform"])).await;
+    crate::organization::resource_access::set(
+        system,
+        &cast.di,
+        cast.api,
+        crate::organization::private_requests::private_to(&["platform"]),
+    )
+    .await;
     gate.ask(&real("auto-retry")).await;
     let by_hand =
         edited("argocd-real-auto-retry", |request| request["userInfo"] = json!({ "username": "ana@example.com" }));

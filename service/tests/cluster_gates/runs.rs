@@ -3,7 +3,7 @@
 use super::helm::{Release, create, deployment, object, password, release, write};
 use super::removals::{claim, delete, without_replicas};
 use super::{CLUSTER_ACTIONS, GateFixture, open_gate};
-use crate::resource_access::body;
+use crate::organization::resource_access::body;
 use governance::StateName;
 use governance::request::Verdict;
 use governance::wire::requests::ClaimBody;

@@ -1,7 +1,7 @@
 //! Filters and paginates break-glass sessions.
 //!
 //! Each page scans an index in list order, from the cursor until the page is full. So its cost doesn't depend on the
-//! total number of sessions. `service/tests/break_glass_plans.rs` checks the query plans on both databases.
+//! total number of sessions. `service/tests/break_glass/plans.rs` checks the query plans on both databases.
 
 use super::{C, StoredSession, has_ended_by, load_with_reviews, rows, select_for_organization};
 use crate::Error;

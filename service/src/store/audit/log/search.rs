@@ -8,7 +8,7 @@
 //! Text isn't matched here, but in `text.rs`.
 //!
 //! Each event stores its project, environment and cluster, so no filter needs a join. `service/benches/audit.rs`
-//! measures searches, and `service/tests/audit_plans.rs` checks their query plans in both databases.
+//! measures searches, and `service/tests/audit/plans.rs` checks their query plans in both databases.
 
 use super::Cursor;
 use crate::store::Tx;

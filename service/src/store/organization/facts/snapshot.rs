@@ -4,7 +4,7 @@
 //! reads the version first. Facts cached under that version equal what the transaction would read itself, even right
 //! after another process changed them. Versions are random, so a rolled-back one never recurs.
 //!
-//! If decisions read a new table or column, add its trigger in a migration. `service/tests/facts.rs` tests every
+//! If decisions read a new table or column, add its trigger in a migration. `service/tests/organization/facts.rs` tests every
 //! column.
 
 use super::queries;

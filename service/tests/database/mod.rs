@@ -1,0 +1,11 @@
+//! The guarantees that every subject relies on: the schema, transactions, races, outages and encryption.
+
+mod group_commit;
+mod live;
+mod outages;
+mod races;
+mod revocation;
+mod schema;
+mod secrets;
+mod time_limits;
+mod transactions;

@@ -1,0 +1,7 @@
+//! What events cause: notifications, emails, webhooks, Slack messages and calls of executors.
+
+mod executors;
+mod mails;
+mod notifications;
+pub(crate) mod slack;
+mod webhooks;

@@ -1,0 +1,10 @@
+//! Policies: their creation, versions and guarded changes, and the simulations and replays that try them.
+
+mod locked_out;
+mod new_policies;
+mod pending_changes;
+mod policy_changes;
+mod preview;
+mod replay_plans;
+mod simulations;
+mod versions;

@@ -1,0 +1,69 @@
+//! Jobs with ID tokens from GitHub, where Cy is `octocat` and Bo is `hubot`.
+
+use super::{Releases, manifests, request_body};
+use crate::organization::resource_access::body;
+use chrono::TimeDelta;
+use governance::pipelines::JobClaims;
+use governance::wire::requests::RequestView;
+use serde_json::{Value, json};
+use service::accounts::code_hosts;
+use service::requests::{self, Submission};
+use service::service_accounts::{self, job};
+use service::{Caller, Error, Idempotency, System, tokens};
+
+pub(super) struct Job {
+    pub caller: Caller,
+    system: System,
+    secret: String,
+}
+
+impl Releases {
+    pub(super) async fn at_github(self) -> Self {
+        let (system, cast) = (self.system(), &self.cast);
+        let account =
+            body(json!({ "name": "Deployments", "scopes": ["requests.open", "requests.read", "requests.claim"] }));
+        let account = service_accounts::create(system, &cast.di, account, None).await.unwrap();
+        let pipeline = body(json!({ "host": "github", "repository": "acme/shop" }));
+        service_accounts::trust(system, &cast.di, account.id.into(), pipeline, None).await.unwrap();
+        for (member, name) in [(&cast.cy, "octocat"), (&cast.bo, "hubot")] {
+            code_hosts::set(system, member, &body(json!({ "github": name }))).await.unwrap();
+        }
+        self
+    }
+
+    /// Starts a job of Cy's in run 1, unless `changes` has other claims. Its `rerun_by` is what the job reports.
+    pub(super) async fn start_job(&self, changes: Value) -> Job {
+        self.try_job(changes).await.unwrap()
+    }
+
+    pub(super) async fn try_job(&self, changes: Value) -> Result<Job, Error> {
+        let system = self.system().clone();
+        self.world.clock.advance(TimeDelta::minutes(1));
+        let mut all = json!({
+            "iss": "https://token.actions.githubusercontent.com", "jti": system.now(), "actor": "octocat",
+            "repository": "acme/shop", "ref": "refs/heads/main", "run_id": 1,
+        });
+        all.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+        let claims = JobClaims { triggered_by: all["rerun_by"].as_str().map(str::to_owned), ..body(all.clone()) };
+        let secret = job::sign_in_with_run(&system, &claims, &body(all), system.now(), Default::default()).await?.token;
+        Ok(Job { caller: tokens::authenticate(&system, &secret).await?, system, secret })
+    }
+}
+
+impl Job {
+    pub async fn submit(&self, submission: Submission) -> Result<RequestView, Error> {
+        self.submit_with_key(submission, None).await
+    }
+
+    pub async fn submit_with_key(&self, submission: Submission, key: Option<&str>) -> Result<RequestView, Error> {
+        let key = key.map(|key| Idempotency::new(key, "requests", &submission.body).unwrap());
+        let submission = submission.with_token_secret(Some(&self.secret));
+        Ok(requests::submit(&self.system, &self.caller, submission, key.as_ref()).await?.request.view)
+    }
+}
+
+pub(super) fn release(version: &str) -> Submission {
+    let mut submission = Submission::new(request_body("release.deploy", "production", manifests(version)));
+    submission.options.artifact = Some(version.to_owned());
+    submission
+}

@@ -1,0 +1,88 @@
+//! Pending releases after a newer one has succeeded.
+
+use super::{Releases, manifests};
+use crate::organization::resource_access::body;
+use chrono::TimeDelta;
+use governance::StateName;
+use governance::event::EventKind;
+use serde_json::json;
+use service::page::PageRequest;
+use service::requests::{self, KnownState};
+use service::{bindings, notifications, policies};
+use std::time::Duration;
+
+impl Releases {
+    /// Returns Bo's number of requests to decide, and of unread notifications.
+    async fn badges(&self) -> (u64, usize) {
+        let waiting = requests::counts(self.system(), &self.cast.bo).await.unwrap().waiting_for_me;
+        let unread = notifications::list(self.system(), &self.cast.bo, true, &PageRequest::first()).await.unwrap();
+        (waiting, unread.items.len())
+    }
+}
+
+#[tokio::test]
+async fn success_empties_the_badges_and_leaves_the_older_requests_pending() {
+    let scene = Releases::new().await;
+    let older = [scene.open("1.0").await, scene.open("1.1").await];
+    let failed = scene.open("1.2").await;
+    scene.approve_and_run(&failed, "failed").await;
+    assert_eq!(scene.badges().await, (2, 2), "a failure overtakes nothing");
+
+    let newest = scene.deploy("1.3").await;
+    assert_eq!(scene.badges().await, (0, 0));
+    scene.world.migrate_again_since("m0061_releases").await;
+    assert_eq!(scene.badges().await, (0, 0));
+    for request in &older {
+        let shown = requests::show_with_context(scene.system(), &scene.cast.bo, request.id).await.unwrap();
+        assert_eq!(shown.state, StateName::Pending);
+        assert_eq!(shown.context.overtaken_by.unwrap().number, newest.number);
+    }
+    scene.open("1.4").await;
+    assert_eq!(scene.badges().await, (1, 1));
+}
+
+#[tokio::test]
+async fn promotion_is_overtaken_but_a_rollback_never_is() {
+    let scene = Releases::new().await;
+    let (system, di) = (scene.system(), &scene.cast.di);
+    let actions = ["rollback.execute", "promotion.execute"];
+    let policy = json!({ "name": "More", "scope": "environment", "actions": actions, "quorum": { "minApprovals": 1 } });
+    policies::create(system, di, &body(policy), None).await.unwrap();
+    let binding = body(json!({ "policy": "More", "environment": "api/production" }));
+    bindings::bind(system, di, &binding, "", None).await.unwrap();
+    let rollback = scene.open_as("rollback.execute", "production", manifests("0.9")).await;
+    let promotion = scene.open_as("promotion.execute", "production", manifests("1.0")).await;
+    scene.deploy("1.1").await;
+    assert!(scene.context(&rollback).await.overtaken_by.is_none());
+    assert!(scene.context(&promotion).await.overtaken_by.is_some());
+    assert_eq!(scene.badges().await, (1, 1));
+}
+
+#[tokio::test]
+async fn overtaken_request_causes_no_reminder_and_cannot_be_nudged() {
+    let policy = json!({ "quorum": { "minApprovals": 1 }, "reminders": { "remindAfterHours": 4 } });
+    let scene = Releases::with_policy(policy).await;
+    let (system, el) = (scene.system(), &scene.cast.el);
+    let older = scene.open("1.0").await;
+    scene.deploy("1.1").await;
+    let newer = scene.open("1.2").await;
+    scene.world.clock.advance(TimeDelta::hours(25));
+    requests::upkeep::run(system).await.unwrap();
+    for (request, is_reminded) in [(&older, false), (&newer, true)] {
+        let timeline = requests::detail(system, el, request.id).await.unwrap().timeline;
+        assert_eq!(timeline.iter().any(|event| event.kind == Some(EventKind::RequestReminded)), is_reminded);
+        assert_eq!(requests::nudge(system, el, request.id).await.is_ok(), is_reminded);
+    }
+}
+
+#[tokio::test]
+async fn long_poll_ends_when_the_request_is_overtaken() {
+    let scene = Releases::new().await;
+    let older = scene.open("1.0").await;
+    let (known, limit) = (KnownState::default(), Duration::from_secs(60));
+    let poll =
+        requests::wait_with_context(scene.system(), &scene.cast.el, older.id, known, limit, std::future::pending());
+    let both = async { tokio::join!(poll, scene.deploy("1.1")) };
+    let (polled, newer) = tokio::time::timeout(limit / 2, both).await.unwrap();
+    assert_eq!(polled.unwrap().context.overtaken_by.unwrap().number, newer.number);
+}

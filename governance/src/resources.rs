@@ -110,7 +110,7 @@ struct Resources {
     restore: Option<Restore>,
     /// Only for the request that is being decided on.
     queued: Option<(RequestId, QueuePosition)>,
-    /// For the requests whose doubt is about only some dangers, the other ones.
+    /// For those of the requests at hand whose doubt is about only some dangers, the other ones.
     ruled_out: Shared<BTreeMap<RequestId, Dangers>>,
 }
 

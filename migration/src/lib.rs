@@ -85,6 +85,7 @@ mod m0065_refused_attempts;
 mod m0066_given_rights;
 mod m0067_incidents;
 mod m0068_doubts_and_dangers;
+mod m0069_doubts_of_requests;
 mod postgres_faults;
 mod postgres_options;
 
@@ -165,6 +166,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0066_given_rights::Migration),
             Box::new(m0067_incidents::Migration),
             Box::new(m0068_doubts_and_dangers::Migration),
+            Box::new(m0069_doubts_of_requests::Migration),
         ]
     }
 }

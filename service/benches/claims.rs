@@ -24,7 +24,8 @@ fn body<T: DeserializeOwned>(value: Value) -> T {
 #[tokio::main]
 async fn main() {
     let (world, cast) = support::world_with_cast().await;
-    let issuer = Issuer::new(&include_str!("../tests/requests/credentials/first.pem").into(), "https://keys.example", 60);
+    let issuer =
+        Issuer::new(&include_str!("../tests/requests/credentials/first.pem").into(), "https://keys.example", 60);
     let (system, di) = (&world.system.clone().with_issuer(issuer.unwrap()), &cast.di);
     let policy = json!({ "name": "Gate", "scope": "environment", "actions": ["release.deploy"], "quorum": { "minApprovals": 1 } });
     policies::create(system, di, &body(policy), None).await.unwrap();

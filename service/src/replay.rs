@@ -157,9 +157,8 @@ impl ReplayJob {
                 let mut replay = Replay::new(&self.policy, &places, &facts);
                 while let Some(batch) = batches.blocking_recv() {
                     for row in &batch {
-                        let ruled_out = facts.directory.ruled_out(row.request.id);
                         let assessment =
-                            row.assessment.for_condition(self.policy.template.conditions.changes, ruled_out);
+                            row.assessment.for_condition(self.policy.template.conditions.changes, row.ruled_out);
                         if row.is_bypassed {
                             replay.add_bypassed(&row.request, assessment);
                         } else {

@@ -91,3 +91,26 @@ async fn each_write_of_a_request_and_its_page_run_few_sql_statements() {
         assert!((1..=limit).contains(&count), "{call} takes {count} statements. All: {counts:?}");
     }
 }
+
+#[tokio::test]
+async fn a_narrowed_doubt_costs_at_most_two_more_statements() {
+    let api = api().await;
+    let di = api.person("di").await;
+    api.bind_policy(&di, simple_policy("Light")).await;
+    let pipeline = api.pipeline().await;
+    let store = &api.world.system.store;
+    let open_and_read = async |script: &str| {
+        let mut body = deployment();
+        body["payload"] = json!({ "mediaType": "application/sql", "text": script });
+        let before = store.statement_count();
+        let opened = api.post(&pipeline, "/requests", body).await.expect(201);
+        let read = api.get(&di, &format!("/requests/{}", id(&opened))).await.expect(200);
+        (read, store.statement_count() - before)
+    };
+    // The first request warms the caches.
+    open_and_read("ALTER TABLE t ADD COLUMN a integer;").await;
+    let (_, plain) = open_and_read("ALTER TABLE t ADD COLUMN b integer;").await;
+    let (read, narrowed) = open_and_read("ALTER TABLE t ALTER COLUMN a TYPE integer;").await;
+    assert_eq!(read["possibleDangers"], json!(["destroy"]));
+    assert!(narrowed <= plain + 2, "{narrowed} statements against {plain}");
+}

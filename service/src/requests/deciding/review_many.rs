@@ -6,7 +6,7 @@ use crate::requests::lists::list::{RequestViewBuilder, view_builder_for};
 use crate::requests::opening::payload_digest;
 use crate::store::Tx;
 use crate::store::organization::facts;
-use crate::store::requests::{self, request_history};
+use crate::store::requests::{self, narrowed_doubts, request_history};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::request::{MAX_BULK_REVIEW_REQUESTS, Request, check_bulk_review};
@@ -51,6 +51,7 @@ async fn load_views(
         found.push(requests::read(&tx, caller.reader(), id, system.now()).await?);
     }
     let facts = facts::load(&tx, caller.organization).await?;
+    let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
     let mut media_types = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
     let mut histories = request_history::for_views(&tx, caller.organization, &found).await?;
     drop(tx);

@@ -11,7 +11,7 @@ use crate::store::organization::facts;
 use crate::store::requests::search::{
     self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter,
 };
-use crate::store::requests::{self, payloads, request_history};
+use crate::store::requests::{self, narrowed_doubts, payloads, request_history};
 use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::{Comparison, Recipient};
@@ -88,6 +88,7 @@ async fn load_page(
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
     let Page { items: found, next } = find(&tx, caller, query, seek, &facts, now).await?;
+    let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
     let view_of = if query.counts_approvers { RequestView::with_counts } else { view_builder_for(caller) };
     // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);

@@ -17,7 +17,7 @@ use crate::store::identity::pipeline_sessions;
 use crate::store::organization::facts;
 use crate::store::outgoing::executors;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{self, bound_inputs, co_requesters, narrowed_doubts};
+use crate::store::requests::{self, bound_inputs, co_requesters};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::Comparison;
@@ -394,7 +394,6 @@ pub(crate) async fn open_in_transaction(
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, id, &new.bound).await?;
-    narrowed_doubts::insert(tx, caller.organization, id, new.ruled_out).await?;
     if let Some(member) = people.co_requester {
         co_requesters::insert(tx, caller.organization, id, member).await?;
     }

@@ -4,7 +4,7 @@ use super::comparison::keep_visible;
 use crate::blocking::blocking;
 use crate::store::identity::tokens;
 use crate::store::outgoing::message_settings;
-use crate::store::requests::{self, other_requests, payloads};
+use crate::store::requests::{self, narrowed_doubts, other_requests, payloads};
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::Facts;
@@ -113,11 +113,11 @@ pub(crate) async fn load_brief_without_changes(
         None => None,
     };
     let (base_url, now) = (system.base_url().to_owned(), system.now());
+    let facts = narrowed_doubts::add_to_facts(tx, std::slice::from_ref(&request), facts.clone()).await?;
     if !PayloadBrief::is_required_for(request.action) {
-        return Ok(RequestBrief::new(&request, None, token, facts, &base_url, now));
+        return Ok(RequestBrief::new(&request, None, token, &facts, &base_url, now));
     }
     let payload = requests::payload(tx, request.id).await?;
-    let facts = facts.clone();
     blocking(move || RequestBrief::new(&request, payload.as_ref(), token, &facts, &base_url, now)).await
 }
 

@@ -75,10 +75,14 @@ pub struct LoadedRequest {
 }
 
 impl LoadedRequest {
-    /// Tells the rules if the request opened for a break-glass session.
-    pub(super) fn add_awaited_session(&self, facts: Facts) -> Facts {
-        let Some(session) = self.hints.awaited_session else { return facts };
-        Facts { sessions: facts.sessions.awaited_by(self.request.id, session), ..facts }
+    /// Adds what the rules must know of this request alone: its narrowed doubt, and the break-glass session that it
+    /// opened for.
+    pub(super) fn add_own_facts(&self, mut facts: Facts) -> Facts {
+        facts.directory = facts.directory.with_ruled_out([(self.request.id, self.hints.ruled_out)]);
+        if let Some(session) = self.hints.awaited_session {
+            facts.sessions = facts.sessions.awaited_by(self.request.id, session);
+        }
+        facts
     }
 }
 
@@ -376,6 +380,8 @@ pub async fn insert(
         let row = request_origins::ActiveModel { request_id: Set(request.id.0), origin: Set(origin) };
         tx.write_later(request_origins::Entity::insert(row)).await?;
     }
+    let ruled_out = facts.directory.ruled_out(request.id);
+    narrowed_doubts::insert(tx, organization, request.id, ruled_out).await?;
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events =
         events::append_with_evidence(tx, organization, outcome.events(), Evidence::for_outcome(outcome, facts)).await?;
@@ -388,6 +394,7 @@ pub async fn insert(
         origin,
         has_execution: execution,
         awaited_session,
+        ruled_out,
         ..RelatedRowHints::default()
     };
     let history = artifacts::load_history(tx, organization, request).await?;

@@ -1,15 +1,18 @@
-//! Stores the dangers that the doubts of requests can't concern. They're part of the directory
-//! ([`governance::Directory::ruled_out`]), so that every check of a request has them.
+//! Stores the dangers that the doubts of requests can't concern. The rules read them from the directory
+//! ([`governance::Directory::ruled_out`]), which gets them only for the requests at hand.
 
 use crate::Error;
-use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::narrowed_doubts::{ActiveModel, Column, Entity};
-use governance::danger::Dangers;
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
+use governance::danger::{Assessment, Dangers, Doubt};
 use governance::ids::{OrganizationId, RequestId};
+use governance::{Facts, Request};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
+use std::collections::BTreeMap;
+use uuid::Uuid;
 
-pub(crate) async fn insert(
+pub(super) async fn insert(
     tx: &Tx,
     organization: OrganizationId,
     request: RequestId,
@@ -20,15 +23,28 @@ pub(crate) async fn insert(
     }
     let ruled_out = Set(json::serialize(&ruled_out)?);
     let row = ActiveModel { request_id: Set(request.0), organization_id: Set(organization.0), ruled_out };
-    Entity::insert(row).exec_without_returning(&**tx).await?;
-    tx.clear_snapshots();
-    Ok(())
+    Ok(tx.write_later(Entity::insert(row)).await?)
 }
 
-pub(in crate::store) async fn load_all(
+/// Needs no query unless one of the assessments has a doubt that can be narrowed.
+pub(in crate::store) async fn load(
     tx: &Tx,
-    organization: OrganizationId,
-) -> Result<Vec<(RequestId, Dangers)>, Error> {
-    let rows = Entity::find().filter(Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
-    rows.into_iter().map(|row| Ok((RequestId(row.request_id), json::deserialize(&row.ruled_out)?))).collect()
+    requests: Vec<(RequestId, Assessment)>,
+) -> Result<BTreeMap<RequestId, Dangers>, Error> {
+    let doubtful = requests.iter().filter(|(_, assessment)| assessment.doubt == Some(Doubt::Unreadable));
+    let ids: Vec<Uuid> = doubtful.map(|(id, _)| id.0).collect();
+    let mut found = BTreeMap::new();
+    for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
+        for row in Entity::find().filter(Column::RequestId.is_in(ids.iter().copied())).all(&**tx).await? {
+            found.insert(RequestId(row.request_id), json::deserialize(&row.ruled_out)?);
+        }
+    }
+    Ok(found)
+}
+
+/// Completes the facts for requests that weren't loaded as `RequestWithFacts`. Only open ones meet policies again.
+pub(crate) async fn add_to_facts(tx: &Tx, requests: &[Request], facts: Facts) -> Result<Facts, Error> {
+    let open = requests.iter().filter(|request| request.state.name().is_open());
+    let ruled_out = load(tx, open.map(|request| (request.id, request.assessment)).collect()).await?;
+    Ok(Facts { directory: facts.directory.with_ruled_out(ruled_out), ..facts })
 }

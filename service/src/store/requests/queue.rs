@@ -1,6 +1,6 @@
 //! Finds the requests that waited together with an approved one. The rules are in [`governance::Request::queue_position`].
 
-use super::{LoadedRequest, artifacts, from_rows, same_run, superseding};
+use super::{LoadedRequest, artifacts, from_rows, narrowed_doubts, same_run, superseding};
 use crate::store::database::json;
 use crate::store::entities::claims;
 use crate::store::entities::requests::{self as rows, Column as C};
@@ -85,6 +85,7 @@ pub(in crate::store) async fn position(
         other.history = artifacts::load_history(tx, organization, other).await?;
         other.ran_since = superseding::find_newer_run(tx, organization, other, other.outdatable_after_wait()).await?;
     }
+    let facts = &narrowed_doubts::add_to_facts(tx, &approved, facts.clone()).await?;
     Ok(request.queue_position(&runs, &approved, moved_at.unwrap_or(approved_at), hints.skipped_turn_at, facts, now))
 }
 

@@ -6,10 +6,13 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::database::prepared::parameter;
-use crate::store::entities::{change_summaries, executions, payloads, request_origins, requests, reviews};
+use crate::store::entities::{
+    change_summaries, executions, narrowed_doubts, payloads, request_origins, requests, reviews,
+};
 use governance::Timestamp;
 use governance::change_summary::ChangeSummary;
 use governance::comparison::Comparison;
+use governance::danger::Dangers;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Review;
@@ -39,6 +42,8 @@ pub struct RelatedRowHints {
     pub(in crate::store) has_waited: bool,
     /// The break-glass session for which the request opened despite a freeze.
     pub(crate) awaited_session: Option<BreakGlassSessionId>,
+    /// The dangers that the request's doubt can't concern.
+    pub(super) ruled_out: Dangers,
     /// The last time that someone let the request run without waiting for its turn.
     pub(crate) skipped_turn_at: Option<Timestamp>,
     /// The payload's summary as JSON. Most callers don't need it parsed.
@@ -94,10 +99,12 @@ pub(in crate::store) fn select_one() -> SelectStatement {
         .column((change_summaries::Entity, change_summaries::Column::Comparison))
         .column((change_summaries::Entity, change_summaries::Column::CompareAt))
         .column((request_origins::Entity, request_origins::Column::Origin))
+        .column((narrowed_doubts::Entity, narrowed_doubts::Column::RuledOut))
         .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
         .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
         .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
         .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
+        .left_join(narrowed_doubts::Entity, joins_request(narrowed_doubts::Column::RequestId))
         .left_join(executions::Entity, joins_request(executions::Column::RequestId))
         .take()
 }
@@ -109,6 +116,7 @@ pub(in crate::store) fn parse_one(
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
     let row = requests::Model::from_query_result(first, "")?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
+    let ruled_out: Option<String> = first.try_get_by("ruled_out")?;
     let hints = RelatedRowHints {
         media_type: first.try_get_by("media_type")?,
         summary: first.try_get_by("summary")?,
@@ -119,6 +127,7 @@ pub(in crate::store) fn parse_one(
         has_execution: execution.is_some(),
         has_waited: row.waited_until.is_some() || (row.wait_state.is_some() && execution.is_none()),
         awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
+        ruled_out: ruled_out.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         skipped_turn_at: row.skipped_turn_at,
     };
     let related = group_by_request(found)?.remove(&row.id).unwrap_or_default();

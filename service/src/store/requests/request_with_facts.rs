@@ -32,7 +32,7 @@ impl RequestWithFacts {
 
     /// Completes a request that was just inserted or read, or whose facts have changed.
     pub async fn new(tx: &Tx, loaded: LoadedRequest, facts: Facts, now: Timestamp) -> Result<Self, Error> {
-        let facts = loaded.add_awaited_session(facts);
+        let facts = loaded.add_own_facts(facts);
         let in_queue = queue::position(tx, &loaded, &facts, now).await?;
         let position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
         let directory = facts.directory.with_queue_position(loaded.request.id, position);

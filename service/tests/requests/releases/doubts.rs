@@ -4,7 +4,7 @@ use super::{Releases, run};
 use crate::organization::resource_access::body;
 use governance::StateName;
 use serde_json::{Value, json};
-use service::simulations;
+use service::{replay, simulations};
 
 fn migration() -> Value {
     json!({ "mediaType": "application/sql", "text": "ALTER TABLE a MODIFY name VARCHAR(255) NOT NULL;" })
@@ -32,5 +32,23 @@ async fn new_type_of_a_column_can_destroy_but_not_expose() {
         if !applies {
             run(system, &cast.el, request.id, "succeeded").await;
         }
+    }
+}
+
+#[tokio::test]
+async fn a_replay_knows_which_dangers_a_doubt_can_concern() {
+    let scene = Releases::new().await;
+    scene.open_as("release.deploy", "production", migration()).await;
+    for (danger, in_doubt) in [("destroy", 1), ("exposure", 0)] {
+        let policy = json!({
+            "name": "Dangerous",
+            "scope": "environment",
+            "actions": ["release.deploy"],
+            "quorum": { "minApprovals": 1 },
+            "conditions": { "changes": [danger] },
+        });
+        let draft = body(json!({ "policy": policy, "places": [{ "environment": "api/production" }] }));
+        let replayed = replay::replay_draft(scene.system(), &scene.cast.di, &draft).await.unwrap();
+        assert_eq!(replayed.in_doubt, in_doubt, "{danger}");
     }
 }

@@ -6,15 +6,11 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, requests};
 use crate::{Caller, Error, OrInternal, System, input};
 use governance::break_glass::Grant;
-use governance::danger::Dangers;
 use governance::ids::OrganizationId;
-use governance::options::RequestOptions;
-use governance::payload::BoundInputs;
 use governance::request::Request;
 use governance::wire::break_glass::{ScopeBody, SessionPurpose, SessionRequest};
 use governance::wire::requests::check_text;
 use governance::{Action, Facts, FieldErrors, Payload, Permission, Refusal, Target};
-use std::collections::BTreeSet;
 
 /// A message for the request's page: what was done, or why it's no longer possible.
 pub(super) type ActionResult = Result<String, String>;
@@ -55,23 +51,8 @@ pub(super) async fn open(
     facts: Facts,
 ) -> Result<RequestWithFacts, Error> {
     let json = serde_json::to_value(payload).or_internal()?;
-    let new = NewRequest {
-        summary: None,
-        action: Action::BreakGlassInitiate,
-        target: Target::ORGANIZATION,
-        touches: BTreeSet::new(),
-        reason,
-        payload: Some(Payload::Json { json: json.into(), before: None }),
-        bound: BoundInputs::default(),
-        options: RequestOptions::default(),
-        resubmission_of: None,
-        triggered_by: None,
-        admission: None,
-        earlier_starters: Vec::new(),
-        awaited_session: None,
-        ruled_out: Dangers::NONE,
-        job: None,
-    };
+    let payload = Payload::Json { json: json.into(), before: None };
+    let new = NewRequest::new(Action::BreakGlassInitiate, Target::ORGANIZATION, reason, Some(payload));
     open_in_transaction(tx, system, caller, new, facts).await
 }
 

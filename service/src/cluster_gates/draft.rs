@@ -11,12 +11,9 @@ use crate::{Caller, Error, System};
 use admission::{Change, Proposal, Tool};
 use chrono::TimeDelta;
 use governance::change_summary::ChangeSummary;
-use governance::danger::Dangers;
 use governance::gate::current_access_scope;
 use governance::grants::AccessScope;
 use governance::ids::{MemberId, OrganizationId, RequestId};
-use governance::options::RequestOptions;
-use governance::payload::BoundInputs;
 use governance::request::Admission;
 use governance::{Action, Facts, Permission, Refusal};
 use std::collections::BTreeSet;
@@ -147,21 +144,10 @@ pub(super) async fn open(
     }
     let (action, others) = proposal.actions.split_first().ok_or_else(|| Error::internal("a draft has no action"))?;
     let new = NewRequest {
-        action: *action,
-        target: proposal.target(),
         touches: if proposal.targets.len() == 1 { BTreeSet::new() } else { proposal.targets.clone() },
-        reason: reason.to_owned(),
-        payload: Some(proposal.payload()),
         summary: Some(summary.clone()),
-        bound: BoundInputs::default(),
-        options: RequestOptions::default(),
-        resubmission_of: None,
-        triggered_by: None,
         admission: Some((draft.id, Admission { other_actions: others.to_vec() })),
-        earlier_starters: Vec::new(),
-        awaited_session: None,
-        ruled_out: Dangers::NONE,
-        job: None,
+        ..NewRequest::new(*action, proposal.target(), reason.to_owned(), Some(proposal.payload()))
     };
     let caller = as_caller(draft.organization, draft.member, facts);
     let opened = open_in_transaction(tx, system, &caller, new, facts.clone()).await?;

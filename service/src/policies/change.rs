@@ -14,13 +14,10 @@ use crate::store::policies::{self, schedules};
 use crate::store::{Tx, cluster_gates, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::changes::{AppliedChanges, ChangeError, ChangeStep};
-use governance::danger::Dangers;
 use governance::event::{Actor, Event};
 use governance::evidence::Evidence;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::impact::{LockoutAudience, lockout};
-use governance::options::RequestOptions;
-use governance::payload::BoundInputs;
 use governance::payload::Digest;
 use governance::policy::{Binding, Change, ChangeSet};
 use governance::resources::Target;
@@ -143,22 +140,10 @@ fn build_policy_update_request(
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
     let target = Target::enclosing(&affected_targets);
+    let payload = set.to_payload(facts).or_internal()?;
     Ok(NewRequest {
-        summary: None,
-        action: Action::EnvironmentPolicyUpdate,
-        target,
         touches: if affected_targets.len() == 1 { BTreeSet::new() } else { affected_targets },
-        reason,
-        payload: Some(set.to_payload(facts).or_internal()?),
-        bound: BoundInputs::default(),
-        options: RequestOptions::default(),
-        resubmission_of: None,
-        triggered_by: None,
-        admission: None,
-        earlier_starters: Vec::new(),
-        awaited_session: None,
-        ruled_out: Dangers::NONE,
-        job: None,
+        ..NewRequest::new(Action::EnvironmentPolicyUpdate, target, reason, Some(payload))
     })
 }
 

@@ -5,15 +5,11 @@ use super::open::{NewRequest, open_in_transaction};
 use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
-use governance::danger::Dangers;
 use governance::ids::{EnvironmentId, ProjectId};
-use governance::options::RequestOptions;
-use governance::payload::BoundInputs;
 use governance::resources::Target;
 use governance::wire::policies::Gated;
 use governance::wire::requests::check_text;
 use governance::{Action, Facts, Permission, Place};
-use std::collections::BTreeSet;
 
 /// Freezes an environment. Fails with [`Error::Conflict`] if it's already frozen.
 #[operation]
@@ -111,24 +107,7 @@ async fn open_resource_request(
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     let target = find_target(&facts)?;
     authorize_end_of_bindings(&tx, caller, action, &target, &facts).await?;
-    let touches = BTreeSet::new();
-    let new = NewRequest {
-        summary: None,
-        action,
-        target,
-        touches,
-        reason,
-        payload: None,
-        bound: BoundInputs::default(),
-        options: RequestOptions::default(),
-        resubmission_of: None,
-        triggered_by: None,
-        admission: None,
-        earlier_starters: Vec::new(),
-        awaited_session: None,
-        ruled_out: Dangers::NONE,
-        job: None,
-    };
+    let new = NewRequest::new(action, target, reason, None);
     let request = open_in_transaction(&tx, system, caller, new, facts).await?.loaded.request;
     tx.commit().await?;
     Ok(Gated::from_request(&request))

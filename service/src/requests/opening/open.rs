@@ -240,6 +240,28 @@ pub(crate) struct NewRequest {
     pub job: Option<VerifiedJob>,
 }
 
+impl NewRequest {
+    pub fn new(action: Action, target: Target, reason: String, payload: Option<Payload>) -> Self {
+        Self {
+            action,
+            target,
+            touches: BTreeSet::new(),
+            reason,
+            payload,
+            summary: None,
+            ruled_out: Dangers::NONE,
+            bound: BoundInputs::default(),
+            options: RequestOptions::default(),
+            resubmission_of: None,
+            triggered_by: None,
+            earlier_starters: Vec::new(),
+            awaited_session: None,
+            admission: None,
+            job: None,
+        }
+    }
+}
+
 async fn validate(
     tx: &Tx,
     call: OpenCall<'_>,
@@ -308,11 +330,6 @@ async fn validate(
         call.attempt().earlier_starters(tx, resubmission_of.as_deref(), artifact, &facts.roster).await?;
     match (action, target, reason, payload) {
         (Ok(action), Ok(target), Ok(reason), Ok(payload)) => Ok(NewRequest {
-            action,
-            target,
-            touches: BTreeSet::new(),
-            reason,
-            payload,
             summary: reading.map(|reading| reading.summary.clone()),
             ruled_out: reading.map(|reading| reading.ruled_out).unwrap_or_default(),
             bound: bound.clone(),
@@ -321,8 +338,8 @@ async fn validate(
             triggered_by,
             earlier_starters,
             awaited_session: awaited_session.map(|session| session.id),
-            admission: None,
             job: call.job.cloned(),
+            ..NewRequest::new(action, target, reason, payload)
         }),
         _ => Err(Error::internal("a validated request lacks a required field")),
     }

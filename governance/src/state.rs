@@ -6,6 +6,12 @@ use crate::ids::{ClaimId, MemberId};
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
+/// The result of access that its requester ended. Stored results are compared with it, so never reword it.
+pub(crate) const ACCESS_ENDED: &str = "The requester ended the access.";
+
+/// The result of access that someone else ended. Stored results are compared with it, so never reword it.
+pub(crate) const ACCESS_STOPPED: &str = "The access was stopped before its time.";
+
 /// A reviewer's decision: approve or reject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

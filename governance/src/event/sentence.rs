@@ -6,7 +6,7 @@ use crate::gate::Gate;
 use crate::people::summarize_names;
 use crate::policy::Mode;
 use crate::refusal::Violation;
-use crate::state::{Basis, Verdict};
+use crate::state::{ACCESS_ENDED, ACCESS_STOPPED, Basis, Verdict};
 use crate::time::{day_in_words, duration_in_words, length_in_words};
 use chrono::TimeDelta;
 
@@ -310,8 +310,8 @@ impl Happening {
     /// The events of results are released, so only their text says that someone ended access.
     fn ends_access(&self) -> bool {
         match self {
-            Self::RequestSucceeded { detail, executor: None } => detail == t!(access.ended),
-            Self::RequestFailed { detail, executor: None, .. } => detail == t!(access.stopped),
+            Self::RequestSucceeded { detail, executor: None } => detail == ACCESS_ENDED,
+            Self::RequestFailed { detail, executor: None, .. } => detail == ACCESS_STOPPED,
             _ => false,
         }
     }

@@ -17,6 +17,7 @@ use crate::payload::Payload;
 use crate::people::Permission;
 use crate::refusal::Refusal;
 use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
+use crate::state::{ACCESS_ENDED, ACCESS_STOPPED};
 use crate::visible::one_line;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -148,7 +149,7 @@ impl Request {
     /// Whether someone other than its requester has ended this access. [`State::Failed`] is released, so only the
     /// stored text tells that from a failed command.
     pub(crate) fn is_stopped_access(&self) -> bool {
-        self.is_access() && matches!(&self.state, State::Failed { detail, .. } if detail == t!(access.stopped))
+        self.is_access() && matches!(&self.state, State::Failed { detail, .. } if detail == ACCESS_STOPPED)
     }
 
     /// Returns the target's name for the audit log. That of access also says what it allows.
@@ -179,7 +180,7 @@ impl Request {
             return Err(Refusal::MayNot(Permission::RequestsManage));
         }
         let is_own = self.is_requested_by(member);
-        let detail = if is_own { t!(access.ended) } else { t!(access.stopped) }.to_owned();
+        let detail = if is_own { ACCESS_ENDED } else { ACCESS_STOPPED }.to_owned();
         let happening;
         (self.state, happening) = match is_own {
             true => (

@@ -5,7 +5,7 @@ use governance::wire::break_glass::{AdditionBody, Started};
 use leptos::prelude::*;
 use service::Idempotency;
 
-use super::scope::{flatten_error_fields, read_scope};
+use super::scope::{ScopeFields, flatten_error_fields};
 use crate::session::{SecondFactorInput, confirmed_caller, system};
 use crate::{AppError, form};
 
@@ -14,27 +14,13 @@ pub async fn add_to_session(
     session: BreakGlassSessionId,
     #[server(default)] reason: String,
     #[server(default)] actions: Vec<String>,
-    #[server(default)] scope: String,
-    #[server(default)] projects: Vec<String>,
-    #[server(default)] environments: Vec<String>,
-    #[server(default)] clusters: Vec<String>,
-    #[server(default)]
-    #[server(rename = "projects.more")]
-    more_projects: String,
-    #[server(default)]
-    #[server(rename = "environments.more")]
-    more_environments: String,
-    #[server(default)]
-    #[server(rename = "clusters.more")]
-    more_clusters: String,
+    #[server(flatten)] scope: ScopeFields,
     #[server(default)] understood: String,
     #[server(default)] once: String,
     #[server(default)] code: String,
     #[server(default)] passkey: String,
 ) -> Result<(), AppError> {
-    let names = [(projects, more_projects), (environments, more_environments), (clusters, more_clusters)];
-    let scope = read_scope(&scope, names);
-    let body = AdditionBody::new(reason, actions, scope, understood == "true");
+    let body = AdditionBody::new(reason, actions, scope.into(), understood == "true");
     let key = Idempotency::for_form(&once, "break-glass-additions", &body)?;
     let caller = confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?;
     let added = service::break_glass::add_to_session(&system()?, &caller, session, &body, key.as_ref()).await;

@@ -1,17 +1,39 @@
 //! Reads the targets of the forms that start a session, add to one, or record one.
 
 use governance::wire::break_glass::ScopeBody;
+use serde::{Deserialize, Serialize};
 use service::Error;
 
 use crate::server_functions::policies::form::append_names;
 
-/// `names` has the chosen and the typed projects, environments and clusters.
-pub(super) fn read_scope(kind: &str, names: [(Vec<String>, String); 3]) -> ScopeBody {
-    let [projects, environments, clusters] = names.map(|(chosen, typed)| append_names(chosen, &typed));
-    match kind {
-        "organization" => ScopeBody { organization: true, ..ScopeBody::default() },
-        "resources" => ScopeBody { organization: false, projects, environments, clusters },
-        _ => ScopeBody::default(),
+/// The fields of the scope picker. Each list has the chosen names, and its `more` field has the typed ones.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ScopeFields {
+    scope: String,
+    projects: Vec<String>,
+    environments: Vec<String>,
+    clusters: Vec<String>,
+    #[serde(rename = "projects.more")]
+    more_projects: String,
+    #[serde(rename = "environments.more")]
+    more_environments: String,
+    #[serde(rename = "clusters.more")]
+    more_clusters: String,
+}
+
+impl From<ScopeFields> for ScopeBody {
+    fn from(fields: ScopeFields) -> Self {
+        match fields.scope.as_str() {
+            "organization" => Self { organization: true, ..Self::default() },
+            "resources" => Self {
+                organization: false,
+                projects: append_names(fields.projects, &fields.more_projects),
+                environments: append_names(fields.environments, &fields.more_environments),
+                clusters: append_names(fields.clusters, &fields.more_clusters),
+            },
+            _ => Self::default(),
+        }
     }
 }
 

@@ -4,7 +4,7 @@ use governance::wire::break_glass::{StartBody, Started};
 use leptos::prelude::*;
 use service::Idempotency;
 
-use super::scope::{flatten_error_fields, read_scope};
+use super::scope::{ScopeFields, flatten_error_fields};
 use crate::session::{SecondFactorInput, confirmed_caller, system};
 use crate::{AppError, form};
 
@@ -15,19 +15,7 @@ use crate::{AppError, form};
 pub async fn start_session(
     #[server(default)] reason: String,
     #[server(default)] actions: Vec<String>,
-    #[server(default)] scope: String,
-    #[server(default)] projects: Vec<String>,
-    #[server(default)] environments: Vec<String>,
-    #[server(default)] clusters: Vec<String>,
-    #[server(default)]
-    #[server(rename = "projects.more")]
-    more_projects: String,
-    #[server(default)]
-    #[server(rename = "environments.more")]
-    more_environments: String,
-    #[server(default)]
-    #[server(rename = "clusters.more")]
-    more_clusters: String,
+    #[server(flatten)] scope: ScopeFields,
     #[server(default)] minutes: String,
     #[server(default)] tokens: Vec<String>,
     #[server(default)] understood: String,
@@ -35,12 +23,10 @@ pub async fn start_session(
     #[server(default)] code: String,
     #[server(default)] passkey: String,
 ) -> Result<(), AppError> {
-    let names = [(projects, more_projects), (environments, more_environments), (clusters, more_clusters)];
-    let scope = read_scope(&scope, names);
     let body = StartBody {
         reason,
         actions,
-        scope,
+        scope: scope.into(),
         // Map unparsable minutes to an invalid value, so that validation reports the field.
         minutes: minutes.trim().parse().unwrap_or(0),
         // An unparsable id becomes the nil id, which matches no token and also fails validation.

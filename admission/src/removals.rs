@@ -3,13 +3,11 @@
 use crate::json::{set, text};
 use crate::manifest::Manifest;
 use crate::release::{Release, ReleaseHistory};
+use governance::change_summary::defaults_to_one_replica;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 pub(crate) const DEFINITION_KIND: &str = "CustomResourceDefinition";
-
-/// Kubernetes gives these one replica if they name no number, and the summary of changes says so.
-const WORKLOAD_KINDS: [&str; 2] = ["Deployment", "StatefulSet"];
 
 impl Manifest {
     /// Returns the objects that `newer` lacks, each with only the fields that identify it.
@@ -42,7 +40,7 @@ impl Release {
     pub(crate) fn find_unscaled(&self, earlier: &Manifest) -> BTreeSet<usize> {
         let has_number = |object: &Value| !object["spec"]["replicas"].is_null();
         let is_unscaled = |old: &Value, new: &Value| {
-            WORKLOAD_KINDS.contains(&text(new, &["kind"])) && has_number(old) && !has_number(new)
+            defaults_to_one_replica(text(new, &["kind"])) && has_number(old) && !has_number(new)
         };
         let pairs = earlier.pair_with(&self.objects).into_iter().enumerate();
         pairs.filter_map(|(position, (old, new))| is_unscaled(old?, new?).then_some(position)).collect()

@@ -14,6 +14,12 @@ pub(crate) const MAX_FIELDS_PER_LINE: usize = 3;
 /// Limits the size of the summary that is stored with each request.
 pub(crate) const MAX_LINES: usize = 50;
 
+/// Whether Kubernetes gives an object of this kind one replica if it names no number. A cluster's gate accepts that
+/// change only because the summary shows it.
+pub fn defaults_to_one_replica(kind: &str) -> bool {
+    matches!(kind, "Deployment" | "StatefulSet")
+}
+
 /// The format in which a payload was read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

@@ -3,12 +3,18 @@
 use super::compare::Comparison;
 use crate::change::Change;
 use crate::json::text;
-use crate::manifest::Manifest;
 use crate::release::{Release, superseded};
 use crate::review::{Operation, RELEASE_PREFIX};
 use governance::{Action, Digest};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+
+/// The two manifests of a release.
+#[derive(Clone, Copy)]
+enum ReleasePart {
+    Objects,
+    Hooks,
+}
 
 impl Release {
     /// Returns the actions whose policies must have approved the release, for a change that it covers. `requested`
@@ -28,23 +34,32 @@ impl Release {
 
     /// Returns the path at which a change differs from the release's object of the same name.
     pub fn difference(&self, change: &Change, free_paths: &BTreeSet<String>) -> Option<String> {
-        let manifests = [&self.objects, &self.hooks].into_iter().filter(|_| change.operation != Operation::Delete);
-        manifests.filter_map(|manifest| self.compare(manifest, change, free_paths)).find_map(Result::err)
+        if change.operation == Operation::Delete {
+            return None;
+        }
+        let parts = [ReleasePart::Objects, ReleasePart::Hooks];
+        parts.into_iter().filter_map(|part| self.compare(part, change, free_paths)).find_map(Result::err)
     }
 
     /// Returns the result of [`Comparison::run`], or `None` if the manifest doesn't list the object.
     fn compare(
         &self,
-        manifest: &Manifest,
+        part: ReleasePart,
         change: &Change,
         free_paths: &BTreeSet<String>,
     ) -> Option<Result<Vec<String>, String>> {
+        let manifest = match part {
+            ReleasePart::Objects => &self.objects,
+            ReleasePart::Hooks => &self.hooks,
+        };
         let listed = manifest.find(change, &self.namespace);
         let run = |wanted: &Value| Comparison::new(change, free_paths).tolerating().run(wanted);
         let compare = |(position, wanted): (usize, &Value)| {
             // The number stays if another manager, such as an autoscaler, has set it.
-            let with_default =
-                || self.with_default_replicas(position).filter(|_| std::ptr::eq(manifest, &self.objects));
+            let with_default = || match part {
+                ReleasePart::Objects => self.with_default_replicas(position),
+                ReleasePart::Hooks => None,
+            };
             run(wanted).or_else(|path| with_default().as_ref().map_or(Err(path), run))
         };
         listed.map(compare).reduce(Result::or)
@@ -99,12 +114,12 @@ impl Release {
         if change.operation != Operation::Delete {
             // Approvers see an object of another owner as added, although it would be replaced.
             let is_new = change.operation == Operation::Create;
-            let manifests = [
-                (is_new || self.is_stored_hook(change), &self.hooks),
-                ((is_new || is_owned) && !self.is_uninstall, &self.objects),
+            let parts = [
+                (is_new || self.is_stored_hook(change), ReleasePart::Hooks),
+                ((is_new || is_owned) && !self.is_uninstall, ReleasePart::Objects),
             ];
-            let mut usable = manifests.into_iter().filter(|(is_usable, _)| *is_usable);
-            return usable.find_map(|(_, manifest)| self.compare(manifest, change, free_paths)?.ok());
+            let mut usable = parts.into_iter().filter(|(is_usable, _)| *is_usable);
+            return usable.find_map(|(_, part)| self.compare(part, change, free_paths)?.ok());
         }
         let is_removed = self.can_delete(change) && self.deleted().lists(change, &self.namespace);
         (self.is_stored_hook(change) || is_removed).then(Vec::new)

@@ -11,6 +11,7 @@ use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
 use super::sql;
 use super::tree::{COMPUTED, Node, Value};
 use super::yaml::{self, UNKNOWN_PARENT};
+use crate::change_summary::defaults_to_one_replica;
 use crate::danger::{Danger, Dangers};
 
 /// Further fields with the same dangers and rank are only counted.
@@ -271,7 +272,7 @@ impl<'o> Comparison<'o> {
         // Kubernetes gives a workload one replica if their number is removed.
         let is_unscaled = self.object.action == ChangeAction::Update
             && self.path.trim_start_matches('.') == "spec.replicas"
-            && matches!(self.subject.kind.name(), "Deployment" | "StatefulSet");
+            && defaults_to_one_replica(self.subject.kind.name());
         let rank = match (old.filter(|node| !node.is_null() || new.is_some()), new) {
             _ if text == Some(COMPUTED) => FieldRank::Computed,
             _ if is_reordered => FieldRank::Reordered,

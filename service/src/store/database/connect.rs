@@ -166,7 +166,8 @@ impl Store {
             postgres.witness.check(&tx).await?;
             return Ok(tx);
         }
-        let begin = self.begin(Some(SqliteTransactionMode::Immediate));
+        let writer = self.sqlite_writer.as_ref().unwrap_or(&self.database);
+        let begin = Self::begin(writer, Some(SqliteTransactionMode::Immediate));
         let (transaction, turn) = self.group_commit.wait_for_turn(earlier, &self.changes, begin).await?;
         Ok(Tx::new(sqlite_connection(transaction), TxMode::Write(Some(turn)), self))
     }
@@ -202,7 +203,7 @@ impl Store {
     async fn begin_reading(&self) -> Result<Tx, Error> {
         let connection = match &self.postgres {
             Some(postgres) => TxConnection::Postgres(OpaqueArc::new(postgres.begin_reading().await?)),
-            None => sqlite_connection(OpaqueArc::new(self.begin(None).await?)),
+            None => sqlite_connection(OpaqueArc::new(Self::begin(&self.database, None).await?)),
         };
         Ok(Tx::new(connection, TxMode::Read, self))
     }
@@ -218,9 +219,11 @@ impl Store {
     /// Begins a SQLite transaction, and finishes doing so even if cancelled. The driver only tracks a transaction once `BEGIN`
     /// is answered. Cancelling earlier would return the connection to the pool inside a transaction that no one rolls
     /// back.
-    async fn begin(&self, mode: Option<SqliteTransactionMode>) -> Result<DatabaseTransaction, DbErr> {
-        let writer = self.sqlite_writer.as_ref().filter(|_| mode.is_some());
-        let database = writer.unwrap_or(&self.database).clone();
+    async fn begin(
+        pool: &DatabaseConnection,
+        mode: Option<SqliteTransactionMode>,
+    ) -> Result<DatabaseTransaction, DbErr> {
+        let database = pool.clone();
         let options = TransactionOptions { sqlite_transaction_mode: mode, ..TransactionOptions::default() };
         run_to_completion(async move { outage::retry_if_disconnected(|| database.begin_with_options(options)).await })
             .await

@@ -6,7 +6,6 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::late_notifications as rows;
-use governance::audience::AwaitedApprovers;
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
@@ -129,9 +128,7 @@ pub async fn write_deferred_batch(
             }
         }
     }
-    let waiting = AwaitedApprovers { on, event: 0, again: deferred.notify_again };
-    let DeferredNotifications { cause, already_aware, ended, .. } = deferred;
-    sync_waiting_now(tx, request_key, &waiting, open, already_aware, *cause, *ended, batch).await?;
+    sync_waiting_now(tx, request_key, &on, open, deferred, batch).await?;
     if last.is_none() {
         tx.mark_changed(request_key.organization);
         tx.write_later(rows::Entity::delete_by_id(request.0)).await?;

@@ -91,17 +91,8 @@ pub async fn notify(
             actors.in_person.clone()
         };
         if before.is_none() && waiting.on.len() <= MAX_INLINE_RECIPIENTS {
-            sync_waiting_now(
-                tx,
-                request_key,
-                &waiting,
-                BTreeSet::new(),
-                &already_aware,
-                cause,
-                ended,
-                MemberRange::ALL,
-            )
-            .await?;
+            let update = DeferredNotifications { cause, already_aware, notify_again: waiting.again, ended };
+            sync_waiting_now(tx, request_key, &waiting.on, BTreeSet::new(), &update, MemberRange::ALL).await?;
         } else {
             sync_waiting(tx, request_key, &waiting, &already_aware, cause, ended).await?;
         }
@@ -177,18 +168,15 @@ pub async fn sync_waiting(
         }
         _ => BTreeSet::new(),
     };
+    let update =
+        DeferredNotifications { cause, already_aware: already_aware.clone(), notify_again: waiting.again, ended };
     if waiting.on.len().max(open.len()) > MAX_INLINE_RECIPIENTS {
         // Don't defer the notifications of the members who acted, so that they see the change immediately.
         let kinds: &[NotificationKind] = if ended { &ACTIONABLE_KINDS } else { &[NotificationKind::Waiting] };
         mark_handled_for(tx, request_key.request, kinds, already_aware - &waiting.on, cause).await?;
-        return deferred::defer(
-            tx,
-            request_key,
-            DeferredNotifications { cause, already_aware: already_aware.clone(), notify_again: waiting.again, ended },
-        )
-        .await;
+        return deferred::defer(tx, request_key, update).await;
     }
-    sync_waiting_now(tx, request_key, waiting, open, already_aware, cause, ended, MemberRange::ALL).await
+    sync_waiting_now(tx, request_key, &waiting.on, open, &update, MemberRange::ALL).await
 }
 
 /// Does the work of [`sync_waiting`] for a range of members, without deferring it. `waiting` holds only members in that
@@ -196,15 +184,14 @@ pub async fn sync_waiting(
 async fn sync_waiting_now(
     tx: &Tx,
     request_key: RequestKey,
-    waiting: &AwaitedApprovers,
+    waiting: &BTreeSet<MemberId>,
     open: BTreeSet<MemberId>,
-    already_aware: &BTreeSet<MemberId>,
-    cause: NotificationCause,
-    ended: bool,
+    update: &DeferredNotifications,
     members: MemberRange,
 ) -> Result<(), Error> {
+    let &DeferredNotifications { cause, ref already_aware, notify_again, ended } = update;
     let muted = members_who_muted(tx, request_key.organization, NotificationKind::Waiting).await?;
-    let to_notify = waiting.on.difference(&muted).filter(|member| waiting.again || !open.contains(member));
+    let to_notify = waiting.difference(&muted).filter(|member| notify_again || !open.contains(member));
     let fresh: Vec<(MemberId, bool)> = to_notify.map(|member| (*member, already_aware.contains(member))).collect();
     upsert(tx, request_key, NotificationKind::Waiting, fresh, cause).await?;
     if ended {
@@ -213,7 +200,7 @@ async fn sync_waiting_now(
         let members = members.condition(notifications::Column::MemberId);
         return mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, members, cause).await;
     }
-    mark_handled_for(tx, request_key.request, &[NotificationKind::Waiting], &open - &waiting.on, cause).await
+    mark_handled_for(tx, request_key.request, &[NotificationKind::Waiting], &open - waiting, cause).await
 }
 
 /// Marks everyone's notifications that ask for a decision as handled, although the request is still pending.

@@ -2,11 +2,14 @@
 
 use crate::{Error, OrInternal, secret};
 use governance::Timestamp;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use totp_rs::{Algorithm, Secret, TOTP};
 
 const TOTP_STEP_SECONDS: u64 = 30;
 
 const TOTP_DIGITS: usize = 6;
+
+const ESCAPED_IN_LABEL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b'@');
 
 /// Generates a 160-bit TOTP secret, in base32.
 pub(super) fn new_secret() -> String {
@@ -18,16 +21,9 @@ pub(super) fn new_secret() -> String {
 pub(super) fn provisioning_uri(secret: &str, email: &str, base_url: &str) -> String {
     // A colon ends the issuer in the label, so the colon before a port must go.
     let server = base_url.split_once("://").map_or(base_url, |(_, rest)| rest).replace(':', " ");
-    let label: String = format!("{email} ({server})").bytes().map(percent_encoded).collect();
+    let label = format!("{email} ({server})");
+    let label = utf8_percent_encode(&label, ESCAPED_IN_LABEL);
     format!("otpauth://totp/Countersign:{label}?secret={secret}&issuer=Countersign")
-}
-
-fn percent_encoded(byte: u8) -> String {
-    if byte.is_ascii_alphanumeric() || b"-._~@".contains(&byte) {
-        char::from(byte).to_string()
-    } else {
-        format!("%{byte:02X}")
-    }
 }
 
 /// Returns the time step that `code` is valid for: the current, previous or next one. Returns `None` if the code is

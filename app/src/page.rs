@@ -110,11 +110,6 @@ fn render_in_frame(page: PageFuture) -> AnyView {
     .into_any()
 }
 
-/// Runs work that can take more than a few milliseconds on a blocking thread. A panic becomes a 500 error.
-pub async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, AppError> {
-    tokio::task::spawn_blocking(work).await.map_err(|error| service::Error::internal(error).into())
-}
-
 /// Parses a path parameter, such as the ID in `/approvals/{id}`. Fails with 404 if it doesn't parse.
 pub fn param<T: FromStr>(name: &str) -> Result<T, AppError> {
     use_params_map().read_untracked().get(name).and_then(|text| text.parse().ok()).ok_or_else(AppError::not_found)

@@ -48,12 +48,8 @@ impl PayloadBrief {
         matches!(action, Action::BreakGlassInitiate | Action::EnvironmentPolicyUpdate)
     }
 
+    /// Lists a summary below lines such as "Since #35, the last deployment:", each of which takes a change's place.
     /// Returns `None` if there is nothing to list.
-    pub fn from_summary(summary: &ChangeSummary) -> Option<Self> {
-        Self::from_summary_below(Vec::new(), Some(summary))
-    }
-
-    /// Like [`Self::from_summary`], below lines such as "Since #35, the last deployment:". Each takes a change's place.
     pub fn from_summary_below(headings: Vec<String>, summary: Option<&ChangeSummary>) -> Option<Self> {
         let lines = summary.map(|summary| summary.to_text(MAX_DIFFERENCES.saturating_sub(headings.len())));
         Self::with_headings(lines.filter(|lines| !lines.is_empty()).map(Self::Difference), headings)

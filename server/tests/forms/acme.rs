@@ -154,6 +154,10 @@ pub fn two_approvals() -> Value {
     merged(one_approval(), json!({ "name": "Two approvals", "quorum": { "minApprovals": 2 } }))
 }
 
+pub fn deployment_of(text: &str) -> Value {
+    merged(deployment(), json!({ "payload": { "text": text } }))
+}
+
 /// Returns the body of a request to deploy `api` to production.
 pub fn deployment() -> Value {
     json!({

@@ -2,15 +2,11 @@
 
 use serde_json::{Value, json};
 
-use super::acme::{acme, deployment, merged, one_approval};
+use super::acme::{acme, deployment, deployment_of, merged, one_approval};
 use super::steps::{OpenedRequest, open_request};
 
 fn sample(path: &str) -> String {
     std::fs::read_to_string(format!("{}/../governance/tests/payloads/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
-}
-
-fn deployment_of(text: &str) -> Value {
-    merged(deployment(), json!({ "payload": { "text": text } }))
 }
 
 /// Returns a deployment that replaces one sample manifest with another.

@@ -1,8 +1,8 @@
 //! Deciding one request after another, or several together.
 
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::acme::{Installation, acme, deployment, merged, one_approval};
+use super::acme::{Installation, acme, deployment, deployment_of, merged, one_approval};
 use super::steps::{OpenedRequest, approve_and_confirm, open_request, reject};
 
 /// Opens one request per reason as the owner, each with the same change for its own environment.
@@ -21,10 +21,6 @@ async fn open_in_regions<const N: usize>(acme: &Installation, reasons: [&str; N]
         requests.push(open_request(&acme.rest, merged(deployment(), fields)).await);
     }
     requests.try_into().ok().unwrap()
-}
-
-fn deployment_of(text: &str) -> Value {
-    merged(deployment(), json!({ "payload": { "mediaType": "text/plain", "text": text } }))
 }
 
 #[tokio::test]

@@ -18,7 +18,6 @@ use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
 use messages::mail::{MAX_ATTEMPTS, SmtpOutcome};
-use sea_orm::ConnectionTrait;
 use service::directory::message_settings;
 use service::notifications::{late, mark_request_read, preferences, set_preferences};
 use service::outbox::{Mails, Outbox, OutgoingMail, Webhooks};
@@ -388,18 +387,12 @@ async fn invalid_quiet_hours_are_rejected() {
     assert_eq!(preferences(&world.system, &cast.ana).await.unwrap(), NotificationPreferences::default());
 }
 
-async fn execute_sql(world: &World, statement: &str) {
-    let tx = world.system.store.write().await.unwrap();
-    tx.execute_unprepared(statement).await.unwrap();
-    tx.commit().await.unwrap();
-}
-
 #[tokio::test]
 async fn failure_to_compose_one_members_mail_does_not_block_others() {
     let (world, cast) = world_with_mail().await;
     open_deployment(&world, &cast.el).await;
     let anas = "WHERE member_id = (SELECT id FROM members WHERE name = 'Ana')";
-    execute_sql(&world, &format!("UPDATE mails SET occasion = 'nonsense' {anas}")).await;
+    world.execute_sql(&format!("UPDATE mails SET occasion = 'nonsense' {anas}")).await;
     assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[1..]);
     let now = world.system.now();
     let tx = world.system.store.read().await.unwrap();
@@ -407,7 +400,7 @@ async fn failure_to_compose_one_members_mail_does_not_block_others() {
     let then = mails::members_with_due(&tx, false, now + TimeDelta::minutes(1), &[], 25).await.unwrap();
     assert_eq!(then, [(cast.organization, cast.ana.member)]);
     drop(tx);
-    execute_sql(&world, &format!("UPDATE mails SET occasion = 'waiting' {anas}")).await;
+    world.execute_sql(&format!("UPDATE mails SET occasion = 'waiting' {anas}")).await;
     world.clock.advance(TimeDelta::minutes(1));
     assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[..1]);
 }
@@ -539,10 +532,10 @@ async fn many_approvers_get_no_outdated_mail_and_none_twice() {
     late::run(&world.system).await.unwrap();
     assert_eq!(send_all().await.len(), 104);
     approve(&world, &cast.bo, id).await;
-    execute_sql(&world, "CREATE TABLE before_restart AS SELECT * FROM late_notifications").await;
+    world.execute_sql("CREATE TABLE before_restart AS SELECT * FROM late_notifications").await;
     late::run(&world.system).await.unwrap();
     assert_eq!(send_all().await.len(), 104, "El, and all approvers but Bo");
-    execute_sql(&world, "INSERT INTO late_notifications SELECT * FROM before_restart").await;
+    world.execute_sql("INSERT INTO late_notifications SELECT * FROM before_restart").await;
     assert_eq!(late::run(&world.system).await.unwrap(), 1);
     assert_eq!(send_all().await, Vec::<String>::new());
 }

@@ -199,21 +199,15 @@ async fn review_during_a_reminder_does_not_repeat_it() {
     world.clock.advance(TimeDelta::days(2));
     requests::nudge(&world.system, &cast.el, id).await.unwrap();
     // The worker reaches Ana, and stops before it removes the update.
-    execute_sql(&world, "CREATE TABLE unfinished AS SELECT * FROM late_notifications").await;
+    world.execute_sql("CREATE TABLE unfinished AS SELECT * FROM late_notifications").await;
     late::run(&world.system).await.unwrap();
-    execute_sql(&world, "INSERT INTO late_notifications SELECT * FROM unfinished").await;
+    world.execute_sql("INSERT INTO late_notifications SELECT * FROM unfinished").await;
     mark_request_read(&world.system, &cast.ana, id).await.unwrap();
 
     world.clock.advance(TimeDelta::seconds(1));
     approve(&world, &cast.bo, id).await;
     assert_eq!(late::run(&world.system).await.unwrap(), 1);
     assert_eq!(unread(&world.system, &cast.ana).await.unwrap(), 0);
-}
-
-async fn execute_sql(world: &World, statement: &str) {
-    let tx = world.system.store.write().await.unwrap();
-    tx.execute_unprepared(statement).await.unwrap();
-    tx.commit().await.unwrap();
 }
 
 #[tokio::test]

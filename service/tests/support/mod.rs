@@ -16,6 +16,7 @@ use governance::wire::directory::{
     AcceptBody, ClusterBody, EnvironmentBody, InvitationBody, OrgRoleBody, ProjectBody, TeamBody, TokenBody,
 };
 use migration::{Migrator, MigratorTrait};
+use sea_orm::ConnectionTrait;
 use secrecy::SecretString;
 use service::accounts::password::Hashing;
 use service::accounts::{SignedIn, invitations, login, setup};
@@ -113,6 +114,12 @@ async fn create_world_with_cast() -> (World, SampleOrganization) {
 }
 
 impl World {
+    pub async fn execute_sql(&self, statement: &str) {
+        let tx = self.system.store.write().await.unwrap();
+        tx.execute_unprepared(statement).await.unwrap();
+        tx.commit().await.unwrap();
+    }
+
     /// Completes the first-run setup, with Di as the owner of "Acme".
     pub async fn set_up(&self) -> (SignedIn, Caller) {
         let url = setup::link(&self.system).await.unwrap();

@@ -29,3 +29,5 @@ mod v0_2_0;
 mod v0_3_0;
 #[rustfmt::skip]
 mod v0_4_0;
+#[rustfmt::skip]
+mod v0_5_0;

@@ -2,8 +2,10 @@
 //! holds only names and values that are known to be harmless. `difference::read_changes` builds it.
 
 pub(crate) mod advice;
+pub(crate) mod outline;
 
 pub use advice::without_advice;
+pub use outline::{LEG_HEADER, MAX_LEG_BYTES, ReleaseOutline};
 
 use crate::danger::{Assessment, Danger, Dangers, Doubt};
 use serde::{Deserialize, Serialize};
@@ -212,4 +214,13 @@ pub struct ImageChange {
     pub to: String,
     /// The number of places where the image changes.
     pub count: usize,
+}
+
+/// The new version of a release, from its images' tags or a setting such as `appVersion`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct VersionChange {
+    pub from: String,
+    pub to: String,
 }

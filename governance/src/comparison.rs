@@ -3,10 +3,13 @@
 
 #[cfg(feature = "difference")]
 mod build;
+mod choice;
+
+pub use choice::{BaseDoubt, ChosenBase, PastRelease, choose_base};
 
 use crate::Timestamp;
 use crate::action::Action;
-use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine};
+use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
 use crate::danger::{Assessment, Doubt};
 use crate::ids::{MemberId, RequestId};
 use crate::people::Roster;
@@ -14,7 +17,7 @@ use crate::pipelines::Origin;
 use crate::request::Request;
 use serde::{Deserialize, Serialize};
 
-/// The changes since the target's last successful deployment.
+/// The changes since the last successful deployment of the same part and the same leg.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ReleaseComparison))]
 #[serde(rename_all = "camelCase")]
@@ -31,6 +34,16 @@ pub struct Comparison {
     /// The code host's comparison of the two commits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compare_url: Option<String>,
+    /// The number of a later deployment of the same payload, which can have been another leg of a matrix. The
+    /// comparison then shows what that one changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub same_as: Option<u64>,
+    /// The number of changes. A new version counts once, with the labels that follow it. Absent before 0.6.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_count: Option<usize>,
+    /// The release's new version, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<VersionChange>,
 }
 
 /// The deployment that a release is compared with.
@@ -70,6 +83,15 @@ impl Comparison {
         let (newer, older) =
             if action == Action::RollbackExecute { (base_origin, origin) } else { (origin, base_origin) };
         Self { compare_url: newer.zip(older).and_then(|(newer, older)| newer.compare_url(older)), ..self }
+    }
+
+    /// Records that the deployment with this number had the same payload. That confirms its secrets, so `has_secrets`
+    /// says whether it has any.
+    #[must_use]
+    pub fn with_same_as(mut self, number: u64, has_secrets: bool) -> Self {
+        self.same_as = Some(number);
+        self.base.has_secrets |= has_secrets;
+        self
     }
 
     /// Whether the recipient could see as much on the page of `base`. Even "unchanged" would confirm a guessed secret.
@@ -123,15 +145,25 @@ impl Comparison {
 
     /// Returns the number of changes besides those of [`Self::leading_image`].
     pub fn further_changes(&self) -> usize {
+        let in_image = match self.leading_image() {
+            Some(_) if self.version.is_some() => 1,
+            Some(image) => image.count,
+            None => 0,
+        };
         let listed: usize = self.summary.lines.iter().map(|line| line.count).sum();
-        (listed + self.summary.more).saturating_sub(self.leading_image().map_or(0, |image| image.count))
+        self.change_count.unwrap_or(listed + self.summary.more).saturating_sub(in_image)
     }
 
     /// Describes the release in a few words: "image queue:1.0 → queue:1.1", or else its first line.
     pub fn gist(&self) -> String {
         let (first, more) = match (self.leading_image(), self.summary.lines.first()) {
             (Some(ImageChange { from, to, .. }), _) => (t!(comparison.image, from, to), self.further_changes()),
-            (None, Some(line)) => (line.text.clone(), self.further_changes().saturating_sub(line.count)),
+            (None, Some(line)) => {
+                // The line of a new object counts its dangerous fields, but the object is one change.
+                let is_new_object = self.change_count.is_some() && line.text.starts_with(&t!(reader.create, name = ""));
+                let in_line = if is_new_object { 1 } else { line.count };
+                (line.text.clone(), self.further_changes().saturating_sub(in_line))
+            }
             (None, None) => return self.summary.headline.clone(),
         };
         if more == 0 { first } else { t!(comparison.and_more, first, count = more) }
@@ -140,7 +172,9 @@ impl Comparison {
     /// Returns the line above the summary in a message. `lists_all_dangers` says whether unchanged ones follow.
     pub fn heading(&self, lists_all_dangers: bool) -> String {
         let (number, count) = (self.base.number, self.unchanged_dangers.len());
-        if !self.base.approved_by_others {
+        if let Some(same) = self.same_as {
+            t!(comparison.since_same_payload, number, same)
+        } else if !self.base.approved_by_others {
             t!(comparison.since_unapproved, number)
         } else if count > 0 && !lists_all_dangers {
             t!(comparison.since_with_dangers, number, count)

@@ -86,6 +86,7 @@ mod m0066_given_rights;
 mod m0067_incidents;
 mod m0068_doubts_and_dangers;
 mod m0069_doubts_of_requests;
+mod m0070_release_outlines;
 mod postgres_faults;
 mod postgres_options;
 
@@ -167,6 +168,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0067_incidents::Migration),
             Box::new(m0068_doubts_and_dangers::Migration),
             Box::new(m0069_doubts_of_requests::Migration),
+            Box::new(m0070_release_outlines::Migration),
         ]
     }
 }

@@ -3,6 +3,7 @@
 
 use super::non_empty_var;
 use crate::client::CliFailure;
+use governance::change_summary::MAX_LEG_BYTES;
 use governance::pipelines::MERGE_QUEUE_BOT;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -17,6 +18,8 @@ pub(crate) struct CiJob {
     run: Vec<String>,
     /// Tells the jobs of a matrix apart. Empty without one.
     leg: String,
+    /// At Jenkins, a leg often counts the attempts instead.
+    is_jenkins: bool,
     pub commit: String,
     /// The head commit in GitHub's event, or `null`.
     pushed_commit: Value,
@@ -42,6 +45,7 @@ impl CiJob {
         Ok(Self {
             run: run.into_iter().map(require).collect::<Result<_, _>>()?,
             leg: name_leg(leg),
+            is_jenkins: !is_set("GITHUB_ACTIONS") && !is_set("GITLAB_CI"),
             commit: require(commit)?,
             pushed_commit: read_pushed_commit().unwrap_or_default(),
             url,
@@ -52,6 +56,15 @@ impl CiJob {
     pub fn key(&self, action_and_target: &[&str]) -> String {
         let parts = serde_json::json!([self.run, action_and_target, self.leg]);
         format!("ci-{}", hex::encode(&Sha256::digest(parts.to_string())[..16]))
+    }
+
+    /// Returns the leg in a form that fits into a header, unless it can differ between releases.
+    pub fn leg_header(&self) -> Option<String> {
+        if self.leg.is_empty() || self.is_jenkins {
+            return None;
+        }
+        let fits = self.leg.len() <= MAX_LEG_BYTES && self.leg.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+        Some(if fits { self.leg.clone() } else { hex::encode(Sha256::digest(&self.leg)) })
     }
 
     /// Returns the commit's message, after the leg: "[eu] Fix checkout".

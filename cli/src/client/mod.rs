@@ -30,6 +30,8 @@ use std::time::Duration;
 use ureq::http::Uri;
 use ureq::{Agent, RequestBuilder};
 
+const KEY_HEADER: &str = "idempotency-key";
+
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -147,7 +149,7 @@ impl Client {
 
     /// Sends a POST request that isn't idempotent, so it's retried only after a rate limit.
     pub fn post<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, CliFailure> {
-        self.retrier.run_non_idempotent(|| self.send_post(path, None, body))
+        self.retrier.run_non_idempotent(|| self.send_post(path, [], body))
     }
 
     /// Sends a POST request with an idempotency key, which makes retries safe.
@@ -157,7 +159,18 @@ impl Client {
         key: &str,
         body: &impl Serialize,
     ) -> Result<T, CliFailure> {
-        self.retrier.run_idempotent(|| self.send_post(path, Some(key), body))
+        self.retrier.run_idempotent(|| self.send_post(path, [(KEY_HEADER, Some(key))], body))
+    }
+
+    /// Opens a request, or finds the one that an earlier call with this key opened.
+    pub fn open_request<T: DeserializeOwned>(
+        &self,
+        key: &str,
+        leg: Option<&str>,
+        body: &impl Serialize,
+    ) -> Result<T, CliFailure> {
+        let headers = [(KEY_HEADER, Some(key)), (governance::change_summary::LEG_HEADER, leg)];
+        self.retrier.run_idempotent(|| self.send_post("/requests", headers, body))
     }
 
     /// Sends a POST request, and also retries if the server rolled it back because of a conflict. The request must be
@@ -168,18 +181,22 @@ impl Client {
         key: Option<&str>,
         body: &impl Serialize,
     ) -> Result<T, CliFailure> {
-        self.retrier.run_idempotent(|| self.send_post(path, key, body).map_err(CliFailure::conflict_as_temporary))
+        self.retrier.run_idempotent(|| {
+            self.send_post(path, [(KEY_HEADER, key)], body).map_err(CliFailure::conflict_as_temporary)
+        })
     }
 
-    fn send_post<T: DeserializeOwned>(
+    fn send_post<T: DeserializeOwned, const N: usize>(
         &self,
         path: &str,
-        key: Option<&str>,
+        headers: [(&str, Option<&str>); N],
         body: &impl Serialize,
     ) -> Result<T, CliFailure> {
         let mut request = self.authenticate(self.agent.post(self.api_url(path)))?;
-        if let Some(key) = key {
-            request = request.header("idempotency-key", key);
+        for (name, value) in headers {
+            if let Some(value) = value {
+                request = request.header(name, value);
+            }
         }
         parse_response(request.send_json(body), &self.clock)
     }

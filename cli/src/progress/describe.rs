@@ -78,6 +78,7 @@ pub fn change_lines(request: &RequestWithContext) -> Vec<String> {
     let comparison = request.context.comparison.as_ref();
     let summary = comparison.map(Comparison::shown_summary).or_else(|| request.payload.summary.clone());
     let heading = comparison.map(|comparison| comparison.heading(false));
+    let heading = heading.or_else(|| request.context.not_compared.clone());
     let lines = heading.into_iter().chain(summary.iter().flat_map(|summary| summary.to_text(MAX_CHANGE_LINES)));
     let highlight = |line: String| if line.starts_with('[') { format!("{RED}{line}{RED:#}") } else { line };
     let later_runs =

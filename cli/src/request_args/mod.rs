@@ -73,6 +73,8 @@ pub struct RequestArgs {
     triggered_by: Option<String>,
     #[arg(skip)]
     merge_queue_author: Option<String>,
+    #[arg(skip)]
+    pub(crate) leg: Option<String>,
 }
 
 impl RequestArgs {
@@ -89,6 +91,7 @@ impl RequestArgs {
         self.artifact.get_or_insert_with(|| job.commit.clone());
         self.not_before.get_or_insert_with(|| NEXT_WINDOW.to_owned());
         self.merge_queue_author = job.merge_queue_author();
+        self.leg = job.leg_header();
     }
 
     /// Returns whether the caller or Countersign runs the action after approval.

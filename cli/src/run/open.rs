@@ -35,8 +35,9 @@ impl RunContext<'_> {
     fn find_or_open(&mut self, key: String, resubmission_of: Option<RequestId>) -> Result<RequestWithContext, u8> {
         let (client, retrier) = self.retrying_client();
         let body = NewRequestBody { resubmission_of, ..self.args.request.body(&self.inputs, &client) };
+        let leg = self.args.request.leg.clone();
         let task =
-            self.interrupts.spawn(move || client.post_idempotent::<RequestWithContext>("/requests", &key, &body));
+            self.interrupts.spawn(move || client.open_request::<RequestWithContext>(&key, leg.as_deref(), &body));
         let progress = &mut self.progress;
         let event = self.interrupts.wait(&task, None, || {
             progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.opening).to_owned()));

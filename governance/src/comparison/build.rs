@@ -42,6 +42,9 @@ impl Comparison {
             image: changes.image,
             unchanged_dangers: changes.unchanged_dangers,
             compare_url: None,
+            same_as: None,
+            change_count: Some(changes.change_count),
+            version: changes.version,
         })
     }
 }

@@ -11,12 +11,16 @@ pub struct Model {
     pub summary: String,
     /// Whether the request deploys, promotes or rolls back, with a payload that describes a state.
     pub is_release: bool,
-    /// The last such request that succeeded on the target before this one was claimed or ended.
+    /// The request that this one is compared with. While `compare_at` is set, the newest that the base can be.
     pub base_id: Option<Uuid>,
     /// Set until the payload has been compared with that of the base: the time from which a worker does so.
     pub compare_at: Option<DateTimeUtc>,
     /// The comparison, as JSON. `None` if the payloads can't be compared.
     pub comparison: Option<String>,
+    /// A release's outline, as JSON. `None` if it was opened before 0.6.0.
+    pub outline: Option<String>,
+    /// The reason why a release has no base, as JSON.
+    pub base_doubt: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -157,6 +157,12 @@ impl Run<'_> {
         let reader = Reader::system(blank.organization);
         let LoadedRequest { request, hints, .. } = requests::read_loaded(tx, reader, self.id, *now).await?;
         let Some(comparison) = hints.comparison()? else { return Ok(None) };
+        // With `same_as`, this cluster can be past the base already. And a request from before 0.6.0 can have got an
+        // older base after its approvals.
+        let has_changed_rules = comparison.change_count.is_some() && hints.outline()?.is_none();
+        if comparison.same_as.is_some() || has_changed_rules {
+            return Ok(None);
+        }
         let base = requests::read(tx, reader, comparison.base.id, *now).await?;
         // An approver can also have decided from a message in a channel.
         let approvers = request.approvals().map(|approval| Recipient::member(approval.by));

@@ -22,6 +22,7 @@ mod known;
 mod label;
 mod model;
 mod other_tools;
+mod outline;
 mod plan;
 mod secrets;
 mod sql;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
-use crate::change_summary::{ChangeCounts, PayloadFormat};
+use crate::change_summary::{ChangeCounts, PayloadFormat, ReleaseOutline};
 use crate::danger::{Danger, Dangers};
 use crate::visible::one_line;
 
@@ -38,6 +38,7 @@ pub struct PayloadChanges {
     pub(super) has_before: bool,
     /// Whether the payload and `before` share an object or a top-level key.
     pub(super) has_common_part: bool,
+    pub(super) outline: ReleaseOutline,
     /// The objects that `counts` has as destroyed although nothing is lost: replaced revisions, and removed test pods.
     pub(super) revisions: usize,
     pub(super) retired: usize,
@@ -218,6 +219,11 @@ impl PayloadChanges {
     pub(super) fn add_first_note(&mut self, note: &str) {
         self.in_doubt = Dangers::ALL;
         self.notes.insert(0, note.to_owned());
+    }
+
+    /// Returns the outline of a payload that describes a state, without a leg. It's empty for other formats.
+    pub const fn outline(&self) -> &ReleaseOutline {
+        &self.outline
     }
 
     /// Returns the dangers that the payload's doubt can't concern. Empty if it has no notes.

@@ -76,6 +76,9 @@ pub struct RequestContext {
     /// polls, and in lists unless the request is open.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comparison: Option<Comparison>,
+    /// Why a release has no `comparison`, although its target has had deployments. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_compared: Option<String>,
     /// The releases on the target since the base of an open request's `comparison`, newest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub later_runs: Vec<RunView>,

@@ -4,9 +4,11 @@ use axum::Extension;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
+use governance::change_summary::LEG_HEADER;
 use governance::wire::requests::{NewRequestBody, RequestView};
 use service::requests::{self, Submission};
 use service::{Error, System};
+use utoipa::IntoParams;
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
@@ -20,6 +22,16 @@ use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(list::list, open).layer(Extension(BodyLimit(MAX_PAYLOAD_BODY_BYTES))))
+}
+
+#[derive(IntoParams)]
+#[into_params(parameter_in = Header)]
+#[allow(dead_code, reason = "only its description is used")]
+struct LegHeader {
+    /// The leg of a matrix, such as `eu`, in at most 200 ASCII characters. A release is never compared with a deployment
+    /// of another leg.
+    #[param(rename = "Countersign-Leg")]
+    leg: Option<String>,
 }
 
 /// Open a request
@@ -36,7 +48,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// `application/vnd.countersign.access+json` as the payload. The claim starts it.
 ///
 /// An empty name in `target` counts as omitted, but is rejected if omitting it would skip a policy or a freeze.
-#[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader), responses(
+#[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader, LegHeader), responses(
     (status = 201, description = "The request", body = RequestView),
     (status = 200, description = "The request that an earlier call with this Idempotency-Key opened", body = RequestView)))]
 async fn open(
@@ -54,6 +66,7 @@ async fn open(
     let (body, bound) = body.into_parts();
     let mut submission = Submission::new(body).with_token_secret(api_token(&headers).as_deref());
     (submission.bound, submission.options) = (bound, options);
+    submission.leg = read_leg(&headers)?;
     let opened = match (requests::submit(&system, &caller, submission, key.as_ref()).await, &key) {
         (Err(conflict @ Error::Conflict(_)), Some(key)) => {
             return Err(Problem::from(conflict).with_key_used_for(key.used_for(&system, &caller).await?));
@@ -65,4 +78,10 @@ async fn open(
     } else {
         Json(opened.request).into_response()
     })
+}
+
+fn read_leg(headers: &HeaderMap) -> Result<Option<String>, Problem> {
+    let Some(value) = headers.get(LEG_HEADER) else { return Ok(None) };
+    let leg = value.to_str().map_err(|_| Problem::invalid_field(LEG_HEADER, t!(problems.not_ascii)))?.trim();
+    Ok((!leg.is_empty()).then(|| leg.to_owned()))
 }

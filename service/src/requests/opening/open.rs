@@ -20,6 +20,7 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, bound_inputs, co_requesters};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
+use governance::change_summary::MAX_LEG_BYTES;
 use governance::comparison::Comparison;
 use governance::danger::Dangers;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
@@ -49,12 +50,14 @@ pub struct Submission {
     pub bound: BoundInputs,
     /// The planned start, the artifact and the ticket.
     pub options: OptionsBody,
+    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg.
+    pub leg: Option<String>,
     secret_hash: Option<String>,
 }
 
 impl Submission {
     pub fn new(body: OpenBody) -> Self {
-        Self { body, bound: BoundInputs::default(), options: OptionsBody::default(), secret_hash: None }
+        Self { body, bound: BoundInputs::default(), options: OptionsBody::default(), leg: None, secret_hash: None }
     }
 
     /// Names the secret that authenticated the caller. If a job got it for its ID token, the request records that job's
@@ -110,14 +113,19 @@ pub async fn submit(
     submission: Submission,
     key: Option<&Idempotency>,
 ) -> Result<SubmittedRequest, Error> {
-    let Submission { body, bound, options, secret_hash } = &submission;
+    let Submission { body, bound, options, leg, secret_hash } = &submission;
+    if leg.as_ref().is_some_and(|leg| leg.len() > MAX_LEG_BYTES) {
+        return Err(Error::field("leg", t!(requests.leg_too_long, max = MAX_LEG_BYTES)));
+    }
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
-    let (reading, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
+    let (mut reading, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
+    if let Some(reading) = &mut reading {
+        reading.outline = std::mem::take(&mut reading.outline).with_leg(leg.clone());
+    }
     let job = load_job(system, caller, secret_hash.as_deref()).await?;
     let (reading, job) = (reading.as_ref(), job.as_ref());
-    let summary = reading.map(|reading| &reading.summary);
     let origin = job.and_then(|job| job.origin.as_ref());
-    let early = comparison::compare_new(system, caller, body, summary, origin, &mut memory).await?;
+    let early = comparison::compare_new(system, caller, body, reading, origin, &mut memory).await?;
     let call = OpenCall { system, caller, body, bound, options, reading, job, early: early.as_ref(), key };
     let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
     if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {
@@ -192,8 +200,8 @@ async fn try_open(
         tx.authorize(caller, *needed).await?;
     }
     authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
-    let done = open_in_transaction(&tx, system, caller, new, facts).await?;
-    let comparison = comparison::store_new(&tx, &done.loaded, call.early, system.now()).await?;
+    let mut done = open_in_transaction(&tx, system, caller, new, facts).await?;
+    let comparison = comparison::store_new(&tx, &mut done.loaded, call.reading, call.early, system.now()).await?;
     record_created(&tx, caller, key, done.loaded.request.id.0, system.now()).await?;
     Ok(Ok(SubmittedRequest { request: commit_for_requester(tx, call, done, comparison).await?, created: true }))
 }

@@ -2,7 +2,7 @@
 
 use crate::memory::Reservation;
 use crate::{Error, System};
-use governance::change_summary::ChangeSummary;
+use governance::change_summary::{ChangeSummary, ReleaseOutline};
 use governance::danger::Dangers;
 use governance::difference::read_changes;
 use governance::payload::ExactJson;
@@ -19,6 +19,7 @@ pub(crate) struct PayloadReading {
     pub summary: ChangeSummary,
     /// The dangers that the summary's doubt can't concern.
     pub ruled_out: Dangers,
+    pub outline: ReleaseOutline,
 }
 
 /// Returns the reading, and the memory for further work on the payload. The reading is `None` if the payload is missing
@@ -37,7 +38,11 @@ pub(crate) async fn summarize(
     let body = body.clone();
     let read = move || {
         let changes = read_changes(&body.check().ok()?);
-        Some(PayloadReading { summary: changes.summary(), ruled_out: changes.ruled_out() })
+        Some(PayloadReading {
+            summary: changes.summary(),
+            ruled_out: changes.ruled_out(),
+            outline: changes.outline().clone(),
+        })
     };
     Ok((if size <= MAX_INLINE_BYTES { read() } else { memory.run(read).await? }, memory))
 }

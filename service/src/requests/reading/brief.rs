@@ -61,7 +61,8 @@ impl ShownChanges {
         if let Some(comparison) = shown.comparison.as_ref().filter(|_| request.state.name().is_open()) {
             // A message names only the numbers and states of these runs, on a target that its recipient can read.
             let (reader, now) = (Reader::system(organization), system.now());
-            let runs = other_requests::runs_since(tx, reader, request, comparison.base.id, now).await?;
+            let runs =
+                other_requests::runs_since(tx, reader, request, stored.outline.as_ref(), comparison, now).await?;
             shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::new(run, "", now)).collect();
         }
         Ok(shown)

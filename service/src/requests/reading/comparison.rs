@@ -1,17 +1,20 @@
 //! Compares releases with their targets' last deployments. That can take seconds, so it's never done in a transaction:
 //! a new request is compared before its own, and an open one soon after it gets a new base.
 
+use super::base::{RECENT_SUCCESSES, find_base, read_outline, reserve};
 use crate::memory::Reservation;
 use crate::outbox::postpone_delay;
+use crate::requests::opening::summarize::{self, PayloadReading};
 use crate::store::organization::{facts, organizations};
 use crate::store::outgoing::notifications::RequestKey;
 use crate::store::outgoing::slack;
-use crate::store::requests::comparisons::{self as store, DueComparison};
+use crate::store::requests::comparisons::{self as store, Compared, ComparisonState, DueComparison};
 use crate::store::requests::{self, LoadedRequest, payloads, request_history};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
-use governance::change_summary::ChangeSummary;
-use governance::comparison::{Base, Comparison, Recipient};
+use governance::change_summary::ReleaseOutline;
+use governance::comparison::{Base, BaseDoubt, ChosenBase, Comparison, Recipient};
+use governance::difference::has_secrets;
 use governance::ids::{OrganizationId, RequestId};
 use governance::payload::Payload;
 use governance::pipelines::Origin;
@@ -25,8 +28,10 @@ const BATCH_SIZE: u64 = 10;
 
 /// The result of comparing a request that isn't open yet.
 pub(in crate::requests) struct EarlyComparison {
-    base: RequestId,
-    comparison: Option<Comparison>,
+    /// The target's newest success at the time.
+    newest: RequestId,
+    /// `None` if the payload has its own `before`.
+    compared: Option<Compared>,
 }
 
 /// Compares the payload of a new request, if it's a release that describes a state. Invalid input is left to the
@@ -36,63 +41,72 @@ pub(in crate::requests) async fn compare_new(
     system: &System,
     caller: &Caller,
     body: &OpenBody,
-    summary: Option<&ChangeSummary>,
+    reading: Option<&PayloadReading>,
     origin: Option<&Origin>,
     memory: &mut Reservation,
 ) -> Result<Option<EarlyComparison>, Error> {
     let action = RELEASE_ACTIONS.iter().find(|action| action.key() == body.action);
-    let is_state = summary.is_some_and(|summary| summary.format.describes_state());
-    let (Some(action), Some(payload), true) = (action, &body.payload, is_state) else { return Ok(None) };
+    let reading = reading.filter(|reading| reading.summary.format.describes_state());
+    let (Some(action), Some(payload), Some(reading)) = (action, &body.payload, reading) else { return Ok(None) };
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let Some(environment) = body.target.resolve(&directory).ok().and_then(|target| target.environment) else {
         return Ok(None);
     };
-    let Some(base) = store::find_base(&tx, environment).await? else { return Ok(None) };
-    if payload.before.is_some() {
-        return Ok(Some(EarlyComparison { base, comparison: None }));
-    }
-    let base_size: usize = payloads::sizes_by_id(&tx, vec![base.0]).await?.iter().sum();
+    let recent = store::last_successes(&tx, environment, RECENT_SUCCESSES).await?;
     drop(tx);
-    // Free the first reservation, so that two calls never hold one each and wait for the other's.
-    *memory = Reservation::default();
-    *memory = system.memory().reserve_payload(crate::requests::opening::summarize::size(payload) + base_size).await?;
+    let Some(newest) = recent.first().map(|success| success.id) else { return Ok(None) };
+    if payload.before.is_some() {
+        return Ok(Some(EarlyComparison { newest, compared: None }));
+    }
+    let base = match find_base(system, environment, &reading.outline, newest, recent, memory).await? {
+        Ok(base) => base,
+        Err(doubt) => return Ok(Some(EarlyComparison { newest, compared: Some(Err(doubt)) })),
+    };
+    reserve(system, vec![base.id], summarize::size(payload), memory).await?;
     let Ok(payload) = payload.clone().check() else { return Ok(None) };
-    let release = Release { action: *action, payload, origin: origin.cloned() };
+    let release = Release { action: *action, payload, outline: reading.outline.clone(), origin: origin.cloned() };
     match compare(system, caller.organization, release, base, memory).await {
-        Ok(comparison) => Ok(Some(EarlyComparison { base, comparison })),
+        Ok(compared) => Ok(Some(EarlyComparison { newest, compared })),
         // A comparison only informs, so the request is opened anyway. The worker tries again.
         Err(error) => {
-            error.log(&format!("failed to compare a request with {base}"));
+            error.log(&format!("failed to compare a request with {}", base.id));
             Ok(None)
         }
     }
 }
 
-/// Gives a request that was just inserted its base, and returns its comparison. Check who can see that.
+/// Gives a request that was just inserted its outline and its base, and returns its comparison. Check who can see that.
 pub(in crate::requests) async fn store_new(
     tx: &Tx,
-    loaded: &LoadedRequest,
+    loaded: &mut LoadedRequest,
+    reading: Option<&PayloadReading>,
     early: Option<&EarlyComparison>,
     now: Timestamp,
 ) -> Result<Option<Comparison>, Error> {
-    let request = &loaded.request;
-    let (Some(environment), true) = (request.target.environment, loaded.hints.is_release) else { return Ok(None) };
-    let siblings = store::siblings(tx, request, loaded.hints.origin()?.as_ref()).await?;
-    if !siblings.is_empty() {
-        // Each is only a part of the target, and it's unknown which earlier payload was the same part.
-        store::remove_from_open(tx, &siblings).await?;
+    let (Some(environment), Some(reading), true) =
+        (loaded.request.target.environment, reading, loaded.hints.is_release)
+    else {
         return Ok(None);
-    }
-    let Some(base) = store::find_base(tx, environment).await? else { return Ok(None) };
-    match early.filter(|early| early.base == base) {
-        Some(early) => {
-            store::save(tx, request.id, base, early.comparison.as_ref()).await?;
-            Ok(early.comparison.clone())
+    };
+    let siblings = store::siblings(tx, &loaded.request, &reading.outline, loaded.hints.origin()?.as_ref()).await?;
+    // It's unknown which earlier payload went to the same place as each of them.
+    store::mark_as_siblings(tx, &siblings).await?;
+    let newest = store::last_successes(tx, environment, 1).await?.pop().map(|success| success.id);
+    let state = match (newest, early) {
+        (None, _) => ComparisonState::None,
+        _ if !siblings.is_empty() => ComparisonState::Done(&Err(BaseDoubt::SeveralPayloads)),
+        (Some(newest), Some(early)) if early.newest == newest => {
+            early.compared.as_ref().map_or(ComparisonState::None, ComparisonState::Done)
         }
-        None => store::set_base(tx, &[request.id.0], base, now).await.map(|()| None),
-    }
+        (Some(newest), _) => ComparisonState::Due(now, newest),
+    };
+    store::save_new(tx, loaded, &reading.outline, state).await?;
+    Ok(match state {
+        ComparisonState::Done(Ok(comparison)) => Some(comparison.clone()),
+        _ => None,
+    })
 }
 
 /// Brings a request's comparison up to date before it's shown, if the worker hasn't yet.
@@ -124,67 +138,101 @@ pub(in crate::requests) async fn run(system: &System) -> Result<(), Error> {
 }
 
 async fn update(system: &System, due: DueComparison) -> Result<(), Error> {
-    let DueComparison { organization, request: id, base } = due;
-    let sizes = payloads::sizes_by_id(&system.store.read().await?, vec![id.0, base.0]).await?;
-    let memory = system.memory().reserve_payload(sizes.iter().sum()).await?;
-    let tx = system.store.read().await?;
-    let found = load_release(&tx, organization, id, system.now()).await?;
-    drop(tx);
-    let mut comparison = None;
-    if let Some((_, release)) = found {
-        comparison = compare(system, organization, release, base, &memory).await?;
-    }
+    let DueComparison { organization, request: id, newest } = due;
+    let compared = compare_stored(system, due).await?;
     let tx = system.store.write().await?;
     organizations::lock(&tx, organization).await?;
     // Meanwhile, another release can have succeeded, or retention can have removed a payload.
-    if store::find_due(&tx, organization, id).await?.is_some_and(|still| still.base == base) {
-        store::save(&tx, id, base, comparison.as_ref()).await?;
+    let is_current = store::find_due(&tx, organization, id).await?.is_some_and(|still| still.newest == newest);
+    if is_current {
+        let mut state = compared.as_ref().map_or(ComparisonState::None, ComparisonState::Done);
+        if let Some(Ok(comparison)) = &compared
+            && payloads::sizes_by_id(&tx, vec![comparison.base.id.0]).await?.is_empty()
+        {
+            state = ComparisonState::None;
+        }
+        store::save(&tx, id, state).await?;
         slack::queue::updates_of_request(&tx, RequestKey { organization, request: id }, system.now()).await?;
     }
     tx.commit().await
 }
 
+/// Returns `None` if a payload is gone, or if the release has its own `before`.
+#[boxed]
+async fn compare_stored(system: &System, due: DueComparison) -> Result<Option<Compared>, Error> {
+    let memory = &mut Reservation::default();
+    let tx = system.store.read().await?;
+    let loaded = requests::read_loaded(&tx, Reader::system(due.organization), due.request, system.now()).await?;
+    let Some(environment) = loaded.request.target.environment else { return Ok(None) };
+    let recent = store::last_successes(&tx, environment, RECENT_SUCCESSES).await?;
+    drop(tx);
+    let outline = match loaded.hints.outline()? {
+        Some(outline) => Some(outline),
+        None => read_outline(system, due.request, memory).await?,
+    };
+    let Some(outline) = outline else { return Ok(None) };
+    let base = find_base(system, environment, &outline, due.newest, recent, memory).await?;
+
+    let ids = [due.request].into_iter().chain(base.ok().map(|base| base.id));
+    reserve(system, ids.collect(), 0, memory).await?;
+    let tx = system.store.read().await?;
+    let Some(payload) = requests::payload(&tx, due.request).await? else { return Ok(None) };
+    if payload.has_before() {
+        return Ok(None);
+    }
+    let origin = loaded.hints.origin()?;
+    if !store::siblings(&tx, &loaded.request, &outline, origin.as_ref()).await?.is_empty() {
+        return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
+    }
+    drop(tx);
+    let release = Release { action: loaded.request.action, payload, outline, origin };
+    match base {
+        Ok(base) => compare(system, due.organization, release, base, memory).await,
+        Err(doubt) => Ok(Some(Err(doubt))),
+    }
+}
+
 struct Release {
     action: Action,
     payload: Payload,
+    outline: ReleaseOutline,
     origin: Option<Origin>,
 }
 
-/// Returns `None` if the payload is gone, or if its run has several for the target.
-async fn load_release(
-    tx: &Tx,
-    organization: OrganizationId,
-    id: RequestId,
-    now: Timestamp,
-) -> Result<Option<(Request, Release)>, Error> {
-    let LoadedRequest { request, hints, .. } = requests::read_loaded(tx, Reader::system(organization), id, now).await?;
-    let origin = hints.origin()?;
-    if !store::siblings(tx, &request, origin.as_ref()).await?.is_empty() {
-        return Ok(None);
-    }
-    let Some(payload) = requests::payload(tx, id).await? else { return Ok(None) };
-    let release = Release { action: request.action, payload, origin };
-    Ok(Some((request, release)))
-}
-
+/// Returns `None` if the base's payload is gone.
 async fn compare(
     system: &System,
     organization: OrganizationId,
     release: Release,
-    base: RequestId,
+    base: ChosenBase,
     memory: &Reservation,
-) -> Result<Option<Comparison>, Error> {
-    let (tx, now) = (system.store.read().await?, system.now());
-    let Some((request, earlier)) = load_release(&tx, organization, base, now).await? else { return Ok(None) };
-    let basis =
-        request_history::load(&tx, organization, &[base]).await?.remove(&base).and_then(|history| history.basis);
+) -> Result<Option<Compared>, Error> {
+    let tx = system.store.read().await?;
+    let reader = Reader::system(organization);
+    let now = system.now();
+    let LoadedRequest { request, hints, .. } = requests::read_loaded(&tx, reader, base.id, now).await?;
+    let origin = hints.origin()?;
+    let outline = hints.outline()?.unwrap_or(release.outline);
+    if !store::siblings(&tx, &request, &outline, origin.as_ref()).await?.is_empty() {
+        return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
+    }
+    let Some(base_payload) = requests::payload(&tx, base.id).await? else { return Ok(None) };
+    let history = request_history::load(&tx, organization, &[base.id]).await?.remove(&base.id);
+    let same_as = match base.same_as {
+        Some(id) => Some(requests::read(&tx, reader, id, now).await?.number),
+        None => None,
+    };
     drop(tx);
     let work = move || {
-        let base = Base::new(&request, basis, &earlier.payload, now);
-        let comparison = Comparison::new(release.payload, base, earlier.payload)?;
-        Some(comparison.with_commits(release.action, release.origin.as_ref(), earlier.origin.as_ref()))
+        let same_as = same_as.map(|number| (number, has_secrets(&release.payload)));
+        let base = Base::new(&request, history.and_then(|history| history.basis), &base_payload, now);
+        let mut comparison = Comparison::new(release.payload, base, base_payload).ok_or(BaseDoubt::OtherFormat)?;
+        if let Some((number, has_secrets)) = same_as {
+            comparison = comparison.with_same_as(number, has_secrets);
+        }
+        Ok(comparison.with_commits(release.action, release.origin.as_ref(), origin.as_ref()))
     };
-    memory.run(work).await
+    memory.run(work).await.map(Some)
 }
 
 /// Leaves out the comparisons whose base the recipient couldn't see. Needs no query unless access is restricted.

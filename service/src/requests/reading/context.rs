@@ -9,7 +9,7 @@ use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{issued_credentials, other_requests, request_history, same_run};
 use crate::{Caller, Error, System};
-use governance::comparison::{Comparison, Recipient};
+use governance::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
@@ -99,11 +99,17 @@ pub(in crate::requests) async fn load_stored_context(
     context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
     context.origin = current.loaded.hints.origin()?;
     let roster = &current.facts.roster;
+    // "It had the same payload" would confirm a guessed secret.
+    let can_see_base =
+        caller.require_scope(TokenScope::RequestsRead).is_ok() && !roster.is_restricted(&request.access_scope());
+    let doubt = current.loaded.hints.base_doubt.filter(|doubt| can_see_base || *doubt != BaseDoubt::SamePayload);
+    context.not_compared = doubt.map(BaseDoubt::describe);
     context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));
     context.policy_notes = PolicyNote::for_request(request, context.comparison.as_ref());
     // "No changes" would mislead without the runs since the base.
     if let Some(comparison) = context.comparison.as_ref().filter(|_| request.state_at(now).is_open()) {
-        let later = other_requests::runs_since(tx, caller.reader(), request, comparison.base.id, now).await?;
+        let outline = current.loaded.hints.outline()?;
+        let later = other_requests::runs_since(tx, caller.reader(), request, outline.as_ref(), comparison, now).await?;
         context.later_runs = later.iter().map(|run| run_view(run, &current.facts, now)).collect();
     }
     Ok(context)

@@ -1,14 +1,16 @@
 //! Stores the comparisons of releases with their bases, in the rows of their summaries. So lists parse no payload, and
 //! a comparison is deleted with its payload.
 //!
-//! The base changes in the transaction of a success. Comparing payloads is too slow for that, so it's only made due.
+//! A success can change the base. Comparing payloads is too slow for its transaction, so that's only made due.
 
+use super::LoadedRequest;
 use crate::Error;
 use crate::store::database::json;
 use crate::store::entities::change_summaries::{Column as C, Entity};
 use crate::store::entities::requests;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
-use governance::comparison::Comparison;
+use governance::change_summary::ReleaseOutline;
+use governance::comparison::{BaseDoubt, Comparison};
 use governance::ids::{EnvironmentId, OrganizationId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Request;
@@ -16,15 +18,15 @@ use governance::{Action, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait, Query};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder,
-    QuerySelect, RelationDef, UpdateMany,
+    QuerySelect, RelationDef, Statement, UpdateMany,
 };
 use uuid::Uuid;
 
 /// Runs can end in another order than their requests were opened in, so the log decides. SQLite uses the partial index
 /// `events_succeeded` only if the query repeats its condition without parameters. `CROSS JOIN` makes it start there.
-const BASE_SQL: &str = "(SELECT events.request_id FROM events CROSS JOIN change_summaries AS summary \
-    WHERE events.environment_id = environments.id AND events.kind = 'request.succeeded' \
-    AND summary.request_id = events.request_id AND summary.is_release ORDER BY events.sequence DESC LIMIT 1)";
+const SUCCESSES_SQL: &str = "SELECT events.request_id, summary.outline FROM events CROSS JOIN change_summaries AS summary \
+    WHERE events.environment_id = $1 AND events.kind = 'request.succeeded' \
+    AND summary.request_id = events.request_id AND summary.is_release ORDER BY events.sequence DESC LIMIT $2";
 
 /// The states in which a request is, or can become, a part of what its run deploys.
 const COUNTING_STATES: [StateName; 4] =
@@ -38,6 +40,7 @@ struct RequestOfRun {
     action: String,
     state: String,
     is_release: bool,
+    outline: Option<String>,
 }
 
 /// A release whose comparison is due.
@@ -45,27 +48,56 @@ struct RequestOfRun {
 pub(crate) struct DueComparison {
     pub organization: OrganizationId,
     pub request: RequestId,
-    pub base: RequestId,
+    /// The newest success that can be its base.
+    pub newest: RequestId,
 }
 
-/// Returns the last release that succeeded in an environment, with a payload that describes a state.
-pub(crate) async fn find_base(tx: &Tx, environment: EnvironmentId) -> Result<Option<RequestId>, Error> {
-    use crate::store::entities::environments::{Column, Entity};
-    let query = Query::select().expr(Expr::cust(BASE_SQL)).from(Entity).and_where(Column::Id.eq(environment.0)).take();
-    let Some(row) = tx.query_one(&query).await? else { return Ok(None) };
-    Ok(row.try_get_by_index::<Option<Uuid>>(0)?.map(RequestId))
+/// A release that has succeeded.
+pub(crate) struct Success {
+    pub id: RequestId,
+    /// `None` if it was opened before 0.6.0.
+    pub outline: Option<ReleaseOutline>,
 }
 
-/// Returns the releases with another payload that the request's run opened for the same environment, as a matrix does.
+/// The result of comparing a release, if its target has had one before.
+pub(crate) type Compared = Result<Comparison, BaseDoubt>;
+
+/// Returns an environment's last releases with a payload that describes a state, the newest success first.
+pub(crate) async fn last_successes(tx: &Tx, environment: EnvironmentId, limit: u16) -> Result<Vec<Success>, Error> {
+    let values = [environment.0.into(), i64::from(limit).into()];
+    let query = Statement::from_sql_and_values(tx.get_database_backend(), SUCCESSES_SQL, values);
+    let mut found = Vec::new();
+    for row in tx.query_all_raw(query).await? {
+        let outline = parse_outline(row.try_get_by_index(1)?)?;
+        found.push(Success { id: RequestId(row.try_get_by_index(0)?), outline });
+    }
+    Ok(found)
+}
+
+pub(super) fn parse_outline(stored: Option<String>) -> Result<Option<ReleaseOutline>, Error> {
+    stored.as_deref().map(json::deserialize).transpose()
+}
+
+/// Joins a query of requests with their summaries.
+pub(super) fn summary_of_request() -> RelationDef {
+    requests::Entity::belongs_to(Entity).from(requests::Column::Id).to(C::RequestId).into()
+}
+
+/// Returns the releases with another payload that the request's run opened for the same part, leg and environment.
 /// An attempt that came to nothing isn't one, because a re-run can render another payload. Nor is a run's own rollback.
-pub(crate) async fn siblings(tx: &Tx, request: &Request, origin: Option<&Origin>) -> Result<Vec<Uuid>, Error> {
+pub(crate) async fn siblings(
+    tx: &Tx,
+    request: &Request,
+    outline: &ReleaseOutline,
+    origin: Option<&Origin>,
+) -> Result<Vec<Uuid>, Error> {
     use requests::Column as R;
     let Some(run_url) = origin.and_then(|origin| origin.run_url.as_ref()) else { return Ok(Vec::new()) };
     let rows = requests::Entity::find()
         .select_only()
         .columns([R::Id, R::EnvironmentId, R::Digest, R::Action, R::State])
-        .column(C::IsRelease)
-        .join(JoinType::InnerJoin, requests::Entity::belongs_to(Entity).from(R::Id).to(C::RequestId).into())
+        .columns([C::IsRelease, C::Outline])
+        .join(JoinType::InnerJoin, summary_of_request())
         .filter(R::Run.eq(run_url))
         .into_model::<RequestOfRun>()
         .all(&**tx)
@@ -78,34 +110,65 @@ pub(crate) async fn siblings(tx: &Tx, request: &Request, origin: Option<&Origin>
             && (other.action == Action::RollbackExecute.key()) == (request.action == Action::RollbackExecute)
             && COUNTING_STATES.iter().any(|state| state.word() == other.state)
     };
-    Ok(rows.into_iter().filter(is_sibling).map(|other| other.id).collect())
+    let mut found = Vec::new();
+    for other in rows.into_iter().filter(is_sibling) {
+        if parse_outline(other.outline)?.is_none_or(|other| outline.conflicts_with(&other)) {
+            found.push(other.id);
+        }
+    }
+    Ok(found)
 }
 
-fn update(base: Option<RequestId>, compare_at: Option<Timestamp>, comparison: Option<String>) -> UpdateMany<Entity> {
-    Entity::update_many()
+/// The state of a release's comparison.
+#[derive(Clone, Copy)]
+pub(crate) enum ComparisonState<'a> {
+    None,
+    /// Due since this time. No success after this one can be the base.
+    Due(Timestamp, RequestId),
+    Done(&'a Compared),
+}
+
+fn update(state: ComparisonState<'_>) -> Result<UpdateMany<Entity>, Error> {
+    let (base, due_at, comparison, doubt) = match state {
+        ComparisonState::None => (None, None, None, None),
+        ComparisonState::Due(at, newest) => (Some(newest), Some(at), None, None),
+        ComparisonState::Done(Ok(found)) => (Some(found.base.id), None, Some(json::serialize(found)?), None),
+        ComparisonState::Done(Err(doubt)) => (None, None, None, Some(json::serialize(doubt)?)),
+    };
+    Ok(Entity::update_many()
         .col_expr(C::BaseId, Expr::value(base.map(|id| id.0)))
-        .col_expr(C::CompareAt, Expr::value(compare_at))
+        .col_expr(C::CompareAt, Expr::value(due_at))
         .col_expr(C::Comparison, Expr::value(comparison))
+        .col_expr(C::BaseDoubt, Expr::value(doubt)))
 }
 
-/// Gives the releases among these requests a new base, and makes their comparisons due.
-pub(crate) async fn set_base(tx: &Tx, ids: &[Uuid], base: RequestId, now: Timestamp) -> Result<(), Error> {
+/// Makes the comparisons of the releases among these requests due, because `newest` has succeeded.
+pub(crate) async fn make_due(tx: &Tx, ids: &[Uuid], newest: RequestId, now: Timestamp) -> Result<(), Error> {
     for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
         let releases = C::RequestId.is_in(ids.iter().copied());
-        update(Some(base), Some(now), None).filter(releases).filter(C::IsRelease.eq(true)).exec(&**tx).await?;
+        update(ComparisonState::Due(now, newest))?.filter(releases).filter(C::IsRelease.eq(true)).exec(&**tx).await?;
     }
     Ok(())
 }
 
-/// Stores the result of comparing a release with `base`. The organization must be locked.
-pub(crate) async fn save(
+/// Stores the outline and the comparison of a release that was just inserted.
+pub(crate) async fn save_new(
     tx: &Tx,
-    id: RequestId,
-    base: RequestId,
-    comparison: Option<&Comparison>,
+    loaded: &mut LoadedRequest,
+    outline: &ReleaseOutline,
+    state: ComparisonState<'_>,
 ) -> Result<(), Error> {
-    let comparison = comparison.map(json::serialize).transpose()?;
-    Ok(tx.write_later(update(Some(base), None, comparison).filter(C::RequestId.eq(id.0))).await?)
+    loaded.hints.outline = Some(json::serialize(outline)?);
+    if let ComparisonState::Done(Err(doubt)) = state {
+        loaded.hints.base_doubt = Some(*doubt);
+    }
+    let update = update(state)?.col_expr(C::Outline, Expr::value(loaded.hints.outline.clone()));
+    Ok(tx.write_later(update.filter(C::RequestId.eq(loaded.request.id.0))).await?)
+}
+
+/// The organization must be locked.
+pub(crate) async fn save(tx: &Tx, id: RequestId, state: ComparisonState<'_>) -> Result<(), Error> {
+    Ok(tx.write_later(update(state)?.filter(C::RequestId.eq(id.0))).await?)
 }
 
 /// Removes the comparisons of these requests, and all that have one of them as their base. Returns whose they were.
@@ -114,13 +177,13 @@ pub(crate) async fn remove(tx: &Tx, ids: &[Uuid]) -> Result<Vec<Uuid>, Error> {
     for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
         let found = Entity::find().select_only().column(C::RequestId).filter(involves(ids));
         removed.extend(found.into_tuple::<Uuid>().all(&**tx).await?);
-        update(None, None, None).filter(involves(ids)).exec(&**tx).await?;
+        update(ComparisonState::None)?.filter(involves(ids)).exec(&**tx).await?;
     }
     Ok(removed)
 }
 
-/// Like [`remove`], but only for open requests. The others keep what their approvers saw.
-pub(crate) async fn remove_from_open(tx: &Tx, ids: &[Uuid]) -> Result<(), Error> {
+/// Like [`remove`], because a run has sent several payloads. Closed requests keep what their approvers saw.
+pub(crate) async fn mark_as_siblings(tx: &Tx, ids: &[Uuid]) -> Result<(), Error> {
     let is_open = Query::select()
         .expr(Expr::value(1))
         .from(requests::Entity)
@@ -128,7 +191,8 @@ pub(crate) async fn remove_from_open(tx: &Tx, ids: &[Uuid]) -> Result<(), Error>
         .and_where(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
         .take();
     for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
-        update(None, None, None).filter(involves(ids)).filter(Expr::exists(is_open.clone())).exec(&**tx).await?;
+        let update = update(ComparisonState::Done(&Err(BaseDoubt::SeveralPayloads)))?;
+        update.filter(involves(ids)).filter(Expr::exists(is_open.clone())).exec(&**tx).await?;
     }
     Ok(())
 }
@@ -157,10 +221,10 @@ async fn fetch_due(tx: &Tx, query: sea_orm::Select<Entity>) -> Result<Vec<DueCom
     let request: RelationDef = Entity::belongs_to(requests::Entity).from(C::RequestId).to(requests::Column::Id).into();
     let query = query.select_only().column(requests::Column::OrganizationId).columns([C::RequestId, C::BaseId]);
     let rows: Vec<(Uuid, Uuid, Uuid)> = query.join(JoinType::InnerJoin, request).into_tuple().all(&**tx).await?;
-    let due = |(organization, request, base)| DueComparison {
+    let due = |(organization, request, newest)| DueComparison {
         organization: OrganizationId(organization),
         request: RequestId(request),
-        base: RequestId(base),
+        newest: RequestId(newest),
     };
     Ok(rows.into_iter().map(due).collect())
 }

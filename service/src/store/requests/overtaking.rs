@@ -1,7 +1,8 @@
-//! Updates the open requests of a target when a release has succeeded there. They get a new base, and older ones are
-//! overtaken ([`Request::overtaken_by`]). That changes no state, so they get no event.
+//! Updates the open requests of a target when a release has succeeded there. They can get a new base, and older ones
+//! are overtaken ([`Request::overtaken_by`]). That changes no state, so they get no event.
 
 use super::{LoadedRequest, comparisons};
+use crate::store::entities::change_summaries;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::outgoing::notifications::{self, RequestKey};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
@@ -10,7 +11,7 @@ use governance::event::EventKind;
 use governance::ids::RequestId;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, JoinType, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
 #[derive(FromQueryResult)]
@@ -21,6 +22,7 @@ struct OpenRequest {
     supersede_key: Option<String>,
     overtaken_by_id: Option<Uuid>,
     run: Option<String>,
+    outline: Option<String>,
 }
 
 /// `release` has just succeeded, and `before` is that request as it was loaded.
@@ -35,6 +37,8 @@ pub(in crate::store) async fn after_success(
         .select_only()
         .columns([C::Id, C::Number, C::Action, C::OvertakenById, C::Run])
         .column_as(C::SupersedeKey, "supersede_key")
+        .column(change_summaries::Column::Outline)
+        .join(JoinType::LeftJoin, comparisons::summary_of_request())
         .filter(C::OrganizationId.eq(before.organization.0))
         .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
         // `COALESCE` keeps the database from using the index of the environment's whole past.
@@ -43,7 +47,15 @@ pub(in crate::store) async fn after_success(
         .all(&**tx)
         .await?;
     if before.hints.is_release {
-        comparisons::set_base(tx, &Vec::from_iter(open.iter().map(|request| request.id)), release.id, now).await?;
+        let outline = before.hints.outline()?;
+        let mut affected = Vec::new();
+        for other in &open {
+            let both = comparisons::parse_outline(other.outline.clone())?.zip(outline.as_ref());
+            if both.is_none_or(|(other, outline)| other.is_affected_by(outline)) {
+                affected.push(other.id);
+            }
+        }
+        comparisons::make_due(tx, &affected, release.id, now).await?;
     }
 
     let Some(key) = release.overtaken_key() else { return Ok(()) };

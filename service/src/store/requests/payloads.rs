@@ -4,7 +4,7 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{change_summaries, payloads, requests};
-use governance::change_summary::ChangeSummary;
+use governance::change_summary::{ChangeSummary, ReleaseOutline};
 use governance::comparison::Comparison;
 use governance::ids::{OrganizationId, RequestId};
 use sea_orm::sea_query::{Expr, Func};
@@ -16,6 +16,7 @@ use uuid::Uuid;
 pub(crate) struct StoredChanges {
     pub summary: ChangeSummary,
     pub comparison: Option<Comparison>,
+    pub outline: Option<ReleaseOutline>,
 }
 
 /// Returns the stored sizes of the payloads of a request, of the request that it resubmits, and of its base.
@@ -50,7 +51,9 @@ pub(crate) async fn changes(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reque
     let rows = query.filter(change_summaries::Column::RequestId.is_in(ids.iter().map(|id| id.0))).all(&**tx).await?;
     let parse = |row: change_summaries::Model| {
         let comparison = row.comparison.as_deref().map(json::deserialize).transpose()?;
-        Ok((RequestId(row.request_id), StoredChanges { summary: json::deserialize(&row.summary)?, comparison }))
+        let summary = json::deserialize(&row.summary)?;
+        let outline = super::comparisons::parse_outline(row.outline)?;
+        Ok((RequestId(row.request_id), StoredChanges { summary, comparison, outline }))
     };
     rows.into_iter().map(parse).collect()
 }

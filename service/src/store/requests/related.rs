@@ -10,8 +10,8 @@ use crate::store::entities::{
     change_summaries, executions, narrowed_doubts, payloads, request_origins, requests, reviews,
 };
 use governance::Timestamp;
-use governance::change_summary::ChangeSummary;
-use governance::comparison::Comparison;
+use governance::change_summary::{ChangeSummary, ReleaseOutline};
+use governance::comparison::{BaseDoubt, Comparison};
 use governance::danger::Dangers;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::pipelines::Origin;
@@ -52,6 +52,9 @@ pub struct RelatedRowHints {
     pub(crate) is_release: bool,
     /// The comparison with the last deployment, as JSON.
     pub(in crate::store) comparison: Option<String>,
+    /// The release's outline, as JSON.
+    pub(super) outline: Option<String>,
+    pub(crate) base_doubt: Option<BaseDoubt>,
     /// Whether the request has a base that it wasn't compared with yet.
     pub(crate) is_comparison_due: bool,
     /// The job's repository, commit and run, as JSON.
@@ -66,6 +69,11 @@ impl RelatedRowHints {
     /// Check who can see it before you show it.
     pub(crate) fn comparison(&self) -> Result<Option<Comparison>, Error> {
         self.comparison.as_deref().map(json::deserialize).transpose()
+    }
+
+    /// Returns `None` for other requests than releases, and for those from before 0.6.0.
+    pub(crate) fn outline(&self) -> Result<Option<ReleaseOutline>, Error> {
+        self.outline.as_deref().map(json::deserialize).transpose()
     }
 
     pub(crate) fn origin(&self) -> Result<Option<Origin>, Error> {
@@ -98,6 +106,8 @@ pub(in crate::store) fn select_one() -> SelectStatement {
         .column((change_summaries::Entity, change_summaries::Column::IsRelease))
         .column((change_summaries::Entity, change_summaries::Column::Comparison))
         .column((change_summaries::Entity, change_summaries::Column::CompareAt))
+        .column((change_summaries::Entity, change_summaries::Column::Outline))
+        .column((change_summaries::Entity, change_summaries::Column::BaseDoubt))
         .column((request_origins::Entity, request_origins::Column::Origin))
         .column((narrowed_doubts::Entity, narrowed_doubts::Column::RuledOut))
         .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
@@ -117,11 +127,14 @@ pub(in crate::store) fn parse_one(
     let row = requests::Model::from_query_result(first, "")?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
     let ruled_out: Option<String> = first.try_get_by("ruled_out")?;
+    let base_doubt: Option<String> = first.try_get_by("base_doubt")?;
     let hints = RelatedRowHints {
         media_type: first.try_get_by("media_type")?,
         summary: first.try_get_by("summary")?,
         is_release: first.try_get_by::<Option<bool>, _>("is_release")? == Some(true),
         comparison: first.try_get_by("comparison")?,
+        outline: first.try_get_by("outline")?,
+        base_doubt: base_doubt.as_deref().map(json::deserialize).transpose()?,
         is_comparison_due: first.try_get_by::<Option<Timestamp>, _>("compare_at")?.is_some(),
         origin: first.try_get_by("origin")?,
         has_execution: execution.is_some(),

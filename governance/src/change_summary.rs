@@ -171,7 +171,8 @@ impl ChangeSummary {
         }
         let Self { format, headline, notes, lines, more, .. } = self.truncated(max_lines);
         // A count of values adds nothing to the list of them.
-        let headline = (format != PayloadFormat::Values || lines.is_empty()).then_some(headline);
+        let is_count = format == PayloadFormat::Values && !lines.is_empty() && !headline.contains('→');
+        let headline = (!is_count).then_some(headline);
         let more = (more > 0 && !lines.is_empty()).then(|| t!(payloads.and_more, count = more));
         let lines = lines.iter().map(|line| line.to_text_in(format));
         headline.into_iter().chain(lines).chain(more).chain(notes.into_iter().next()).collect()

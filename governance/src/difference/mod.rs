@@ -23,8 +23,8 @@ pub use language::{Language, quoted_string_end};
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
 pub(crate) use reader::compare_states;
 pub use reader::{
-    ChangeAction, FieldChange, FieldValue, LineKind, ObjectChange, PayloadChanges, PayloadLine, PlanSign, SECRET_MASK,
-    Section, find_secrets, find_secrets_as, has_secrets, read_changes, secrets_in_line,
+    ChangeAction, FieldChange, FieldValue, LineKind, ObjectChange, PageSummary, PayloadChanges, PayloadLine, PlanSign,
+    SECRET_MASK, Section, find_secrets, find_secrets_as, has_secrets, read_changes, secrets_in_line,
 };
 pub use word_diff::changed_ranges;
 

@@ -5,7 +5,9 @@
 //! | parse a format into objects with an old and a new [`tree`] | [`documents`], [`plan`], [`diff`], and [`sql`] for statements |
 //! | mark the secrets in a tree | [`secrets`] |
 //! | compare the trees, field by field | [`fields`], with the [`known`] rules, which [`dangers`] applies |
-//! | describe the result with [`harmless`] values only | [`summary`] |
+//! | describe the result with [`harmless`] values only | [`summary`], with [`describe`] for a field and [`version`] for a release |
+//! | add the values that only the request's page can show | [`page`] |
+//! | find the workloads by which a release gets its base | [`outline`] |
 //! | tell new dangers from those that the last deployment had, too | [`states`] |
 //!
 //! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
@@ -14,6 +16,7 @@
 mod chat_command;
 mod command;
 mod dangers;
+mod describe;
 mod diff;
 mod documents;
 mod fields;
@@ -23,12 +26,14 @@ mod label;
 mod model;
 mod other_tools;
 mod outline;
+mod page;
 mod plan;
 mod secrets;
 mod sql;
 mod states;
 mod summary;
 mod tree;
+mod version;
 mod yaml;
 
 use std::borrow::Cow;
@@ -42,8 +47,11 @@ use crate::terminal::{strip_colours, style_code_len};
 
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
+pub use page::PageSummary;
 pub use secrets::{SECRET_MASK, secrets_in_line};
 pub(crate) use states::compare_states;
+
+const MAX_EDITED_LINES: usize = 10_000;
 
 /// Reads a payload. Line numbers refer to the text that the request's page shows, in which JSON is formatted.
 pub fn read_changes(payload: &Payload) -> PayloadChanges {
@@ -169,11 +177,22 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
         changes.notes.clear();
         changes.add_note(t!(reader.empty).to_owned());
     }
+    if let Some(before) = before.filter(|_| changes.format.describes_state()) {
+        changes.edited_lines = edited_lines(before, text);
+    }
     // In SQL, only the tokenizer can tell a string from the statements around it.
     if changes.format != PayloadFormat::Sql {
         secrets::find_inline(text, 0, &mut changes.secrets);
     }
     changes
+}
+
+fn edited_lines(before: &str, text: &str) -> Option<Vec<usize>> {
+    let (before, text) = (before.trim_end().lines(), text.trim_end().lines());
+    let has_as_many = before.clone().count() == text.clone().count();
+    let edited = (1..).zip(before.zip(text)).filter(|(_, (old, new))| old != new);
+    let numbers: Vec<usize> = edited.map(|(number, _)| number).take(MAX_EDITED_LINES + 1).collect();
+    (has_as_many && numbers.len() <= MAX_EDITED_LINES).then_some(numbers)
 }
 
 pub(super) use plan::is_text_plan;

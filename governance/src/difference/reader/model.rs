@@ -39,6 +39,10 @@ pub struct PayloadChanges {
     /// Whether the payload and `before` share an object or a top-level key.
     pub(super) has_common_part: bool,
     pub(super) outline: ReleaseOutline,
+    /// Whether the `notes` are about something that wasn't read, and not only about an unknown effect.
+    pub(super) is_partly_read: bool,
+    /// The lines that differ from `before`, if both texts have as many, and few of them differ.
+    pub(super) edited_lines: Option<Vec<usize>>,
     /// The objects that `counts` has as destroyed although nothing is lost: replaced revisions, and removed test pods.
     pub(super) revisions: usize,
     pub(super) retired: usize,
@@ -127,13 +131,35 @@ pub struct FieldChange {
     pub new: Option<FieldValue>,
     pub line: PayloadLine,
     pub dangers: Dangers,
-    /// The short name for the summary, or `None` if the name could be a secret.
+    /// The nearest key, or `None` if it could be a secret.
+    pub(super) key: Option<String>,
+    /// The key with as many parents as tell it from the rest of its document: `worker.replicas`.
     pub(super) name: Option<String>,
-    /// The name of the parent, to tell fields with the same name apart.
-    pub(super) parent: Option<String>,
     /// Whether the value is an item of the list `name`.
     pub(super) is_item: bool,
     pub(super) rank: FieldRank,
+    /// Whether the value stands inside of a string, such as a ConfigMap's file.
+    pub(super) is_embedded: bool,
+    /// Present for a label or an annotation that changes.
+    pub(super) label: Option<LabelChange>,
+    pub(super) private_values: PrivateValues,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct LabelChange {
+    /// Equal for labels that change in the same way.
+    pub hash: u64,
+    /// The old and the new value, if both are short and neither is secret.
+    pub texts: Option<(String, String)>,
+}
+
+/// Whether a summary names a field's [`FieldValue::Private`] values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum PrivateValues {
+    /// They're long, or stand under a key that suggests a secret.
+    Never,
+    OnPage,
+    Shown,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -209,6 +235,16 @@ impl PayloadChanges {
 
     /// Like [`Self::add_note`], for something that can have only these dangers.
     pub(super) fn add_doubt(&mut self, note: String, possible: Dangers) {
+        self.is_partly_read = true;
+        self.push_note(note, possible);
+    }
+
+    /// Records that a change was read in full, but that another tool decides what it does.
+    pub(super) fn add_unknown_effect(&mut self, note: String) {
+        self.push_note(note, Dangers::ALL);
+    }
+
+    fn push_note(&mut self, note: String, possible: Dangers) {
         self.in_doubt |= possible;
         if self.notes.len() < MAX_NOTES && !self.notes.contains(&note) {
             self.notes.push(note);
@@ -217,6 +253,7 @@ impl PayloadChanges {
 
     /// Like [`Self::add_note`], for a note that explains the others.
     pub(super) fn add_first_note(&mut self, note: &str) {
+        self.is_partly_read = true;
         self.in_doubt = Dangers::ALL;
         self.notes.insert(0, note.to_owned());
     }

@@ -2,32 +2,43 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::describe::shorten_to_tags;
 use super::harmless::is_image_key;
 use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges};
-use super::summary::{Style, shorten_to_tags};
+use super::summary::{Style, Summarized};
+use super::version::{DIGEST_DIGITS, Version};
 use super::{Goal, read_text, with_texts};
-use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine};
+use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
 use crate::danger::Dangers;
 use crate::payload::Payload;
-
-/// A digest is shown with this many digits, as `docker images` does.
-const DIGEST_DIGITS: usize = 12;
 
 pub(crate) struct StateChanges {
     pub summary: ChangeSummary,
     /// The dangers that both states have.
     pub unchanged_dangers: Vec<SummaryLine>,
     pub image: Option<ImageChange>,
+    pub version: Option<VersionChange>,
+    pub change_count: usize,
 }
 
 /// Reads a payload whose `before` is an earlier payload. Returns `None` unless they share an object or a top-level key.
 pub(crate) fn compare_states(payload: &Payload) -> Option<StateChanges> {
     with_texts(payload, |text, before, syntax| {
         let changes = read_text(text, before, syntax, Goal::Changes);
-        changes.has_common_part.then(|| StateChanges {
-            summary: changes.summarize(Style::Grouped),
+        if !changes.has_common_part {
+            return None;
+        }
+        let Summarized { mut summary, version, change_count } = changes.summarize(Style::Usual);
+        let has_equal_texts = changes.edited_lines.as_ref().is_some_and(Vec::is_empty);
+        if change_count == 0 && changes.notes.is_empty() && !has_equal_texts {
+            summary.headline = t!(reader.only_layout).to_owned();
+        }
+        Some(StateChanges {
+            summary,
             unchanged_dangers: unchanged_dangers(read_text(text, None, syntax, Goal::Changes), &changes),
-            image: only_image_change(&changes),
+            image: only_image_change(&changes, version.as_ref()),
+            version: version.map(|version| version.0),
+            change_count,
         })
     })
 }
@@ -45,7 +56,7 @@ fn unchanged_dangers(mut whole: PayloadChanges, changes: &PayloadChanges) -> Vec
         object.fields.iter_mut().for_each(|field| field.line.side = 'A');
         !object.all_dangers().is_empty()
     });
-    let mut lines = whole.summarize(Style::WithoutActions).lines;
+    let mut lines = whole.summarize(Style::WithoutActions).summary.lines;
     lines.retain(|line| !line.dangers.is_empty());
     lines
 }
@@ -60,7 +71,10 @@ fn remove_reported_dangers(object: &mut ObjectChange, change: &ObjectChange) {
         return;
     }
     let is_reported = |field: &mut FieldChange| {
-        let is_same = |other: &&FieldChange| other.path == field.path && other.line.number == field.line.number;
+        let is_same = |other: &&FieldChange| {
+            let is_in_file = other.is_embedded && other.path.starts_with(&format!("{}.", field.path));
+            is_in_file || other.path == field.path && other.line.number == field.line.number
+        };
         change.fields.iter().filter(is_same).any(|other| includes(other.dangers, field.dangers))
     };
     for field in object.fields.extract_if(.., is_reported) {
@@ -70,9 +84,12 @@ fn remove_reported_dangers(object: &mut ObjectChange, change: &ObjectChange) {
 }
 
 /// Returns the change that all changed images share. For several different images, that can only be their tags.
-fn only_image_change(changes: &PayloadChanges) -> Option<ImageChange> {
+fn only_image_change(changes: &PayloadChanges, version: Option<&Version>) -> Option<ImageChange> {
     let fields = changes.objects.iter().flat_map(|object| &object.fields);
-    let images = Vec::from_iter(fields.filter(|field| field.name.as_deref().is_some_and(is_image_key)));
+    let images = Vec::from_iter(fields.filter(|field| field.key.as_deref().is_some_and(is_image_key)));
+    if version.is_some_and(|version| !images.iter().all(|image| version.is_in(image))) {
+        return None;
+    }
     let mut pairs = BTreeSet::new();
     for field in &images {
         let (Some(FieldValue::Harmless(old)), Some(FieldValue::Harmless(new))) = (&field.old, &field.new) else {

@@ -3,26 +3,27 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::harmless::{is_always_safe, is_image_key, is_setting_name};
-use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadChanges, PayloadLine};
+use super::harmless::is_setting_name;
+use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine};
+use super::version::Version;
 use crate::change_summary::{ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, MAX_LINES, PayloadFormat, SummaryLine};
 use crate::danger::{Dangers, Doubt};
 use crate::letters::capital;
 use crate::people::summarize_names;
-use crate::visible::one_line;
-
-const MAX_VALUE_CHARS: usize = 60;
-/// The number of characters shown before the first difference between two long values.
-const CONTEXT_CHARS: usize = 8;
 
 /// The way in which lines are written.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Style {
     Usual,
-    /// Objects with the same harmless changes share a line, as when a release gives all of them a new version.
-    Grouped,
     /// Lines describe objects that stay as they are.
     WithoutActions,
+}
+
+pub(super) struct Summarized {
+    pub summary: ChangeSummary,
+    pub version: Option<Version>,
+    /// The objects that come or go, and the changes to those that stay.
+    pub change_count: usize,
 }
 
 impl PayloadChanges {
@@ -32,40 +33,60 @@ impl PayloadChanges {
     }
 
     pub fn summary(&self) -> ChangeSummary {
-        self.summarize(Style::Usual)
+        self.summarize(Style::Usual).summary
     }
 
-    pub(super) fn summarize(&self, style: Style) -> ChangeSummary {
+    /// Whether the changes are those between two states, such as two releases.
+    pub(super) const fn compares_states(&self) -> bool {
+        self.format.describes_state() && !self.lacks_before
+    }
+
+    pub(super) fn summarize(&self, style: Style) -> Summarized {
         let mut objects: Vec<&ObjectChange> = self.objects.iter().collect();
         // Only statements have an order that matters.
         if self.format != PayloadFormat::Sql {
             objects.sort_by_key(|object| (object.action, &object.name));
         }
-        let mut builder = SummaryBuilder {
-            format: self.format,
-            style,
-            lines: Vec::new(),
-            groups: BTreeMap::new(),
-            more: self.unlisted,
-        };
-        objects.into_iter().for_each(|object| builder.add_object(object));
-        builder.lines.sort_by_key(|line| (line.dangers.is_empty(), line.dangers.first()));
+        let version = Version::find(self);
+        let mut builder = SummaryBuilder::new(self.format, style, self.unlisted);
+        let mut version_line = version.as_ref().map(|version| version.line(self));
+        for object in objects {
+            if self.compares_states() && object.action == ChangeAction::Update {
+                // The version follows the objects that come or go, and leads the other changes.
+                if let Some(line) = version_line.take() {
+                    builder.lines.push((line, false));
+                    builder.updates += 1;
+                }
+                builder.add_update(object, version.as_ref());
+            } else {
+                builder.add_object(object);
+            }
+        }
+        builder.lines.sort_by_key(|(line, is_label)| (line.dangers.is_empty(), line.dangers.first(), *is_label));
+        let changes = if self.compares_states() { builder.updates + self.unlisted } else { self.counts.change };
         let no_before = self.lacks_before.then(|| t!(reader.no_before).to_owned());
+        let headline = match &version {
+            Some(version) if self.dangers.is_empty() && self.counts.destroy + self.counts.add == 0 => {
+                version.headline(self, changes - 1)
+            }
+            _ => self.headline(changes),
+        };
         let summary = ChangeSummary {
             format: self.format,
-            headline: self.headline(),
+            headline,
             counts: self.counts,
             dangers: self.dangers,
             doubt: self.doubt(),
             notes: self.notes.iter().cloned().chain(no_before).collect(),
-            lines: builder.lines,
+            lines: builder.lines.into_iter().map(|(line, _)| line).collect(),
             more: builder.more,
         };
-        summary.truncated(MAX_LINES)
+        let change_count = changes + self.counts.destroy + self.counts.add;
+        Summarized { summary: summary.truncated(MAX_LINES), version, change_count }
     }
 
-    fn headline(&self) -> String {
-        let ChangeCounts { destroy, add, change, apply, import, moves, forget } = self.counts;
+    fn headline(&self, change: usize) -> String {
+        let ChangeCounts { destroy, add, apply, import, moves, forget, .. } = self.counts;
         let has_values = self.format == PayloadFormat::Values;
         let (destroy, add) = (destroy - self.revisions - self.retired - self.rebuilds, add - self.revisions);
         let parts = [
@@ -88,8 +109,8 @@ impl PayloadChanges {
             parts[0] = t!(reader.only_changes, count = change);
         }
         match (parts.is_empty(), self.notes.is_empty()) {
-            (false, true) => capital(&parts.join(", ")),
-            (false, false) => t!(reader.partly_read, counts = capital(&parts.join(", "))),
+            (false, _) if self.is_partly_read => t!(reader.partly_read, counts = capital(&parts.join(", "))),
+            (false, _) => capital(&parts.join(", ")),
             (true, true) if self.objects.is_empty() => t!(reader.no_changes).to_owned(),
             (true, true) => t!(reader.no_objects_change).to_owned(),
             (true, false) => t!(reader.not_read).to_owned(),
@@ -100,9 +121,14 @@ impl PayloadChanges {
 struct SummaryBuilder {
     format: PayloadFormat,
     style: Style,
-    lines: Vec<SummaryLine>,
-    /// By the changes that their objects share.
+    /// Each with whether it's about labels, which come last.
+    lines: Vec<(SummaryLine, bool)>,
+    /// By the change that their objects share.
     groups: BTreeMap<String, LineGroup>,
+    /// The names and values of the labels that were counted.
+    labels: BTreeSet<(String, u64)>,
+    /// The number of changes that [`Self::add_update`] has counted.
+    updates: usize,
     more: usize,
 }
 
@@ -113,22 +139,87 @@ struct LineGroup {
 }
 
 impl SummaryBuilder {
-    /// Adds an object to the line of those that change in the same way.
-    fn add_to_group(&mut self, name: &str, changes: String, line: PayloadLine, count: usize) {
-        if !self.groups.contains_key(&changes) {
-            self.add_line(String::new(), Dangers::NONE, line, 0);
-        }
-        let group =
-            self.groups.entry(changes.clone()).or_insert(LineGroup { line: self.lines.len() - 1, names: Vec::new() });
-        group.names.push(name.to_owned());
-        let names = summarize_names(group.names.iter().map(String::as_str), group.names.len() as u64);
-        let line = &mut self.lines[group.line];
-        line.text = t!(reader.several_objects, names, changes);
-        line.count += count;
+    const fn new(format: PayloadFormat, style: Style, more: usize) -> Self {
+        Self { format, style, lines: Vec::new(), groups: BTreeMap::new(), labels: BTreeSet::new(), updates: 0, more }
     }
 
     fn add_line(&mut self, text: String, dangers: Dangers, line: PayloadLine, count: usize) {
-        self.lines.push(SummaryLine { text, dangers, line: line.to_string(), count });
+        self.lines.push((SummaryLine { text, dangers, line: line.to_string(), count }, false));
+    }
+
+    /// Adds an object that stays between two states. Each harmless change gets a line, and dangerous ones share theirs.
+    fn add_update(&mut self, object: &ObjectChange, version: Option<&Version>) {
+        for (&dangers, &count) in &object.field_counts {
+            let mut fields = fields_with(object, dangers);
+            let listed = fields.len();
+            fields.retain(|field| version.is_none_or(|version| !version.includes(field)));
+            let first_line = fields.first().map_or(object.line, |field| field.line);
+            let described = self.describe_fields(&fields, false, dangers.is_empty());
+            let named: usize = described.iter().map(|one| one.times).sum();
+            let unnamed = count - (listed - fields.len()) - named;
+            self.updates += unnamed + described.iter().map(|one| one.count).sum::<usize>();
+
+            if dangers.is_empty() {
+                for one in described {
+                    self.add_to_group(&object.name, one);
+                }
+            } else {
+                let per_line = if object.name.is_empty() { 1 } else { MAX_FIELDS_PER_LINE };
+                for part in described.chunks(per_line) {
+                    let count = part.iter().map(|one| one.count).sum();
+                    self.add_line(with_subject(&object.name, join(part, None)), dangers, part[0].line, count);
+                }
+            }
+            match describe_rest(unnamed, true) {
+                Some(rest) if !object.name.is_empty() && (named == 0 || !dangers.is_empty()) => {
+                    self.add_line(with_subject(&object.name, rest), dangers, first_line, unnamed);
+                }
+                _ => self.more += unnamed,
+            }
+        }
+        // The trees differ in a way that no field shows.
+        if object.field_counts.is_empty() && !object.name.is_empty() {
+            self.add_line(t!(reader.change, name = object.name), object.dangers, object.line, 1);
+            self.updates += 1;
+        }
+    }
+
+    /// Adds an object to the line of those that change in the same way.
+    fn add_to_group(&mut self, name: &str, change: Described) {
+        let Described { text, line, count, is_label, .. } = change;
+        if name.is_empty() || !self.groups.contains_key(&text) {
+            let line = SummaryLine { text: text.clone(), dangers: Dangers::NONE, line: line.to_string(), count: 0 };
+            self.groups.insert(text.clone(), LineGroup { line: self.lines.len(), names: Vec::new() });
+            self.lines.push((line, is_label));
+        }
+        let Some(group) = self.groups.get_mut(&text) else { return };
+        group.names.push(name.to_owned());
+        let names = summarize_names(group.names.iter().map(String::as_str), group.names.len() as u64);
+        let (line, _) = &mut self.lines[group.line];
+        line.text = with_subject(&names, text);
+        line.count += count;
+    }
+
+    /// Describes each distinct change that can be named. With `counts_labels_once`, a label that changes in the same way
+    /// in several places is one change.
+    fn describe_fields(&mut self, fields: &[&FieldChange], is_new: bool, counts_labels_once: bool) -> Vec<Described> {
+        let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
+        let mut described: Vec<Described> = Vec::new();
+        for field in fields {
+            let Some(text) = field.describe(is_new) else { continue };
+            let label = field.label.as_ref().filter(|_| counts_labels_once);
+            let is_counted = label.is_none_or(|label| self.labels.insert((text.clone(), label.hash)));
+            let index = *indexes.entry(text.clone()).or_insert(described.len());
+            if index == described.len() {
+                described.push(Described { text, line: field.line, times: 0, count: 0, is_label: label.is_some() });
+            }
+            described[index].times += 1;
+            described[index].count += usize::from(is_counted);
+        }
+        for one in described.iter_mut().filter(|one| one.count > 1) {
+            one.text = t!(payloads.repeated, change = one.text, count = one.count);
+        }
+        described
     }
 
     /// Adds one line for the action, and one for the fields of each set of dangers.
@@ -138,14 +229,12 @@ impl SummaryBuilder {
             object.action == ChangeAction::Update && object.moved_from.is_none() && !object.is_imported;
         let action = self.describe_action(object);
         let mut is_listed = false;
-        let ambiguous = ambiguous_names(object);
         for (dangers, count) in object.field_counts.iter().map(|(dangers, count)| (*dangers, *count)) {
-            let mut fields: Vec<&FieldChange> = object.fields.iter().filter(|field| field.dangers == dangers).collect();
-            fields.sort_by_key(|field| (field.rank, !matches!(field.new, Some(FieldValue::Harmless(_)))));
-            let described = describe_fields(&fields, &ambiguous, is_new);
+            let fields = fields_with(object, dangers);
+            let described = self.describe_fields(&fields, is_new, false);
             if object.name.is_empty() {
-                self.more += count - described.iter().map(|(.., times)| times).sum::<usize>();
-                described.into_iter().for_each(|(text, line, times)| self.add_line(text, dangers, line, times));
+                self.more += count - described.iter().map(|one| one.times).sum::<usize>();
+                described.into_iter().for_each(|one| self.add_line(one.text, dangers, one.line, one.times));
                 continue;
             }
             // A new object is one change, unless it has dangerous fields.
@@ -153,29 +242,17 @@ impl SummaryBuilder {
                 continue;
             }
             let named = &described[..described.len().min(MAX_FIELDS_PER_LINE)];
-            let rest = count - named.iter().map(|(.., times)| times).sum::<usize>();
-            let rest = match rest {
-                0 => None,
-                count if named.is_empty() => Some(t!(reader.unnamed_changes, count)),
-                count => Some(t!(payloads.and_more, count)),
-            };
-            let parts = named.iter().map(|(text, ..)| text.clone()).chain(rest).collect::<Vec<_>>().join(", ");
-            let line = named
-                .first()
-                .map(|(_, line, _)| *line)
-                .or(fields.first().map(|field| field.line))
-                .unwrap_or(object.line);
+            let rest = count - named.iter().map(|one| one.times).sum::<usize>();
+            let parts = join(named, describe_rest(rest, named.is_empty()));
+            let line =
+                named.first().map(|one| one.line).or(fields.first().map(|field| field.line)).unwrap_or(object.line);
             let subject = action.as_ref().filter(|_| is_new).unwrap_or(&object.name);
             let has_other_line = !is_plain_update || object.field_counts.len() > 1;
             if has_other_line && named.is_empty() && dangers.is_empty() {
                 self.more += count;
                 continue;
             }
-            if self.style == Style::Grouped && is_plain_update && dangers.is_empty() {
-                self.add_to_group(subject, parts, line, count);
-            } else {
-                self.add_line(format!("{subject}: {parts}"), dangers, line, count);
-            }
+            self.add_line(with_subject(subject, parts), dangers, line, count);
             is_listed |= is_plain_update || is_new && dangers & object.dangers == object.dangers;
         }
         if !is_listed && !object.name.is_empty() {
@@ -211,113 +288,37 @@ impl SummaryBuilder {
     }
 }
 
-/// Returns the names that occur under several parents, and so need their parent to be understood.
-fn ambiguous_names(object: &ObjectChange) -> BTreeSet<&str> {
-    let mut parents: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for field in &object.fields {
-        if let (Some(name), Some(parent)) = (&field.name, &field.parent) {
-            parents.entry(name).or_default().insert(parent);
-        }
-    }
-    let is_vague = |name: &str| matches!(name, "enabled" | "name" | "path" | "Type" | "days");
-    parents
-        .into_iter()
-        .filter(|(name, parents)| parents.len() > 1 || is_vague(name) || parents.contains("tags"))
-        .map(|(name, _)| name)
-        .collect()
+/// One description, for all fields of an object that it fits.
+struct Described {
+    text: String,
+    line: PayloadLine,
+    /// The number of fields.
+    times: usize,
+    /// The number of changes. A label that was counted elsewhere is none.
+    count: usize,
+    is_label: bool,
 }
 
-/// Returns the description, the first line and the number of each distinct change that can be named.
-fn describe_fields(
-    fields: &[&FieldChange],
-    ambiguous: &BTreeSet<&str>,
-    is_new: bool,
-) -> Vec<(String, PayloadLine, usize)> {
-    let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
-    let mut described: Vec<(String, PayloadLine, usize)> = Vec::new();
-    for field in fields {
-        let Some(text) = describe_field(field, ambiguous, is_new) else { continue };
-        let index = *indexes.entry(text.clone()).or_insert(described.len());
-        match described.get_mut(index) {
-            Some((.., times)) => *times += 1,
-            None => described.push((text, field.line, 1)),
-        }
-    }
-    for (text, _, times) in described.iter_mut().filter(|(.., times)| *times > 1) {
-        *text = t!(payloads.repeated, change = text, count = *times);
-    }
-    described
+/// Returns the fields with these dangers, the most telling first.
+fn fields_with(object: &ObjectChange, dangers: Dangers) -> Vec<&FieldChange> {
+    let mut fields: Vec<&FieldChange> = object.fields.iter().filter(|field| field.dangers == dangers).collect();
+    fields.sort_by_key(|field| (field.rank, !matches!(field.new, Some(FieldValue::Harmless(_)))));
+    fields
 }
 
-fn describe_field(field: &FieldChange, ambiguous: &BTreeSet<&str>, is_new: bool) -> Option<String> {
-    fn harmless(value: &FieldValue) -> Option<&str> {
-        if let FieldValue::Harmless(text) = value { Some(text) } else { None }
-    }
-    let key = field.name.as_deref().filter(|_| field.rank != FieldRank::Computed)?;
-    let name = match &field.parent {
-        Some(parent) if ambiguous.contains(key) => format!("{parent}.{key}"),
-        _ => key.to_owned(),
-    };
-    Some(match (&field.old, &field.new) {
-        _ if field.rank == FieldRank::Reordered => t!(payloads.reordered, name),
-        (Some(old), Some(new)) => match (harmless(old), harmless(new)) {
-            (Some(from), Some(to)) if is_image_key(key) => format!("{name} {}", format_image_change(from, to)),
-            (Some(from), Some(to)) => format!("{name} {}", format_value_change((from, to))),
-            (_, Some(value)) if is_always_safe(value) || !field.dangers.is_empty() => {
-                t!(payloads.changed_to, name, value = format_value(value))
-            }
-            _ => t!(payloads.changed, name),
-        },
-        (old, new) => {
-            let value = harmless(old.as_ref().or(new.as_ref())?).map(format_value);
-            let item = || value.clone().unwrap_or_else(|| t!(payloads.an_item).to_owned());
-            let setting = value.as_ref().map_or_else(|| name.clone(), |value| format!("{name}: {value}"));
-            match (field.is_item, new.is_some()) {
-                _ if is_new => setting,
-                (true, true) => t!(payloads.added_to, item = item(), name),
-                (true, false) => t!(payloads.removed_from, item = item(), name),
-                (false, true) => t!(payloads.added, setting),
-                (false, false) => t!(payloads.removed, setting),
-            }
-        }
-    })
+fn join(described: &[Described], rest: Option<String>) -> String {
+    described.iter().map(|one| one.text.clone()).chain(rest).collect::<Vec<_>>().join(", ")
 }
 
-/// Names a new registry or path on its own if the references are too long, because cutting them would lose the tags.
-fn format_image_change(from: &str, to: &str) -> String {
-    let (from, to) = shorten_to_tags(from, to);
-    match (from.rsplit_once('/'), to.rsplit_once('/')) {
-        (Some((old_path, old)), Some((new_path, new)))
-            if old_path != new_path && from.len().max(to.len()) > MAX_VALUE_CHARS =>
-        {
-            let tags = format_value_change(shorten_to_tags(old, new));
-            t!(payloads.image_moved, tags, paths = format_value_change((old_path, new_path)))
-        }
-        _ => format_value_change((from, to)),
+/// Counts the changes that follow the named ones on a line.
+fn describe_rest(count: usize, is_alone: bool) -> Option<String> {
+    match count {
+        0 => None,
+        count if is_alone => Some(t!(reader.unnamed_changes, count)),
+        count => Some(t!(payloads.and_more, count)),
     }
 }
 
-/// Returns only the tags if both images have the same name. Otherwise returns the full references.
-pub(super) fn shorten_to_tags<'a>(from: &'a str, to: &'a str) -> (&'a str, &'a str) {
-    let parts = |image: &'a str| image.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
-    match (parts(from), parts(to)) {
-        (Some((name, from)), Some((same, to))) if name == same => (from, to),
-        _ => (from, to),
-    }
-}
-
-/// Formats "1.5.0 → 1.5.1". Truncates long values but keeps their first difference visible. Slicing by bytes is safe
-/// because harmless values are ASCII.
-fn format_value_change((from, to): (&str, &str)) -> String {
-    let common = from.bytes().zip(to.bytes()).take_while(|(from, to)| from == to).count();
-    let is_long = from.len().max(to.len()) > MAX_VALUE_CHARS;
-    let cut = |value: &str| match common.saturating_sub(CONTEXT_CHARS) {
-        skipped @ 1.. if is_long => format_value(&format!("…{}", &value[skipped..])),
-        _ => format_value(value),
-    };
-    format!("{} → {}", cut(from), cut(to))
-}
-
-fn format_value(value: &str) -> String {
-    if value.is_empty() { t!(payloads.empty_value).to_owned() } else { one_line(value, MAX_VALUE_CHARS) }
+fn with_subject(subject: &str, changes: String) -> String {
+    if subject.is_empty() { changes } else { t!(reader.several_objects, names = subject, changes) }
 }

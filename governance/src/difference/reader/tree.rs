@@ -24,6 +24,8 @@ pub(super) struct Node<'a> {
     pub is_secret: bool,
     /// Whether the span has the lines of both sides of a plan's multi-line string, and so doesn't match the value.
     pub is_heredoc: bool,
+    /// Whether the value is a literal block of YAML, in which each of its lines is a line of the text.
+    pub is_block: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -39,7 +41,7 @@ pub(super) enum Value<'a> {
 
 pub(super) type Entry<'a> = (Cow<'a, str>, Node<'a>);
 
-fn hash_of(value: impl Hash) -> u64 {
+pub(super) fn hash_of(value: impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     hasher.finish()
@@ -51,18 +53,34 @@ impl<'a> Node<'a> {
         // Quotes matter only where they turn another type into a string.
         let is_typed = || matches!(&*text, "true" | "false" | "null") || text.parse::<f64>().is_ok();
         let hash = hash_of((&text, is_quoted && is_typed()));
-        Self { value: Value::Scalar { text, is_quoted }, span, line, hash, is_secret: false, is_heredoc: false }
+        Self {
+            value: Value::Scalar { text, is_quoted },
+            span,
+            line,
+            hash,
+            is_secret: false,
+            is_heredoc: false,
+            is_block: false,
+        }
     }
 
     pub fn list(items: Vec<Self>, line: usize) -> Self {
         let hash = items.iter().fold(1, |hash: u64, item| hash_of((hash, item.hash)));
-        Self { value: Value::List(items), span: 0..0, line, hash, is_secret: false, is_heredoc: false }
+        Self { value: Value::List(items), span: 0..0, line, hash, is_secret: false, is_heredoc: false, is_block: false }
     }
 
     pub fn map(mut entries: Vec<Entry<'a>>, line: usize) -> Self {
         entries.sort_by(|(one, _), (other, _)| one.cmp(other));
         let hash = entries.iter().fold(2, |hash: u64, (key, node)| hash_of((hash, key, node.hash)));
-        Self { value: Value::Map(entries), span: 0..0, line, hash, is_secret: false, is_heredoc: false }
+        Self {
+            value: Value::Map(entries),
+            span: 0..0,
+            line,
+            hash,
+            is_secret: false,
+            is_heredoc: false,
+            is_block: false,
+        }
     }
 
     /// Makes the node differ from one with the same text, for example because it has a YAML tag.

@@ -131,7 +131,8 @@ impl<'a> TreeBuilder<'a> {
             Event::Scalar { value, style, anchor_id, tag, .. } => {
                 let bytes = span.byte_range().unwrap_or_default();
                 let bytes = self.offset + bytes.start..self.offset + bytes.end;
-                let node = Node::scalar(value, !matches!(style, ScalarStyle::Plain { .. }), bytes, line);
+                let mut node = Node::scalar(value, !matches!(style, ScalarStyle::Plain { .. }), bytes, line);
+                node.is_block = matches!(style, ScalarStyle::Literal { .. });
                 let node = match tag {
                     Some(tag) => node.salted(tag.suffix()),
                     None => node,

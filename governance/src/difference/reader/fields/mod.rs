@@ -1,21 +1,35 @@
 //! Compares the old and the new tree of an object, and records each changed value with its dangers.
+//!
+//! Every value is judged on its own, so dangers and doubts don't depend on how changes are listed.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | [`listing`] | lists a changed value, or a whole subtree as one change |
+//! | [`items`] | lists the changed items of a list, with the names of variables and arguments |
+//! | [`files`] | lists the changed settings of a file inside of a string |
+//! | [`names`] | gives a name the parents that it needs |
+
+mod files;
+mod items;
+mod listing;
+mod names;
 
 use std::collections::{BTreeMap, HashMap};
 
 use super::dangers::{FieldEffect, ObjectKind, Scope, field_effect, without_exposure};
-use super::harmless::{self, is_always_safe, is_harmless, is_secret_list, is_setting_name, may_hold_secrets};
+use super::harmless::{self, is_secret_list, may_hold_secrets};
 use super::known::{Key, Values, normalize_key};
-use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
+use super::model::{ChangeAction, FieldRank, ObjectChange};
 use super::other_tools::{is_cloud_template, is_patch};
 use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
 use super::sql;
-use super::tree::{COMPUTED, Node, Value};
+use super::tree::{COMPUTED, Node};
 use super::yaml::{self, UNKNOWN_PARENT};
 use crate::change_summary::defaults_to_one_replica;
 use crate::danger::{Danger, Dangers};
+use listing::Subtree;
+use names::{AlikeEntries, PendingName, Step};
 
-/// Further fields with the same dangers and rank are only counted.
-const MAX_LISTED_FIELDS: usize = 25;
 /// Longer keys are cut, because the rules look at a key once for each value below it.
 const MAX_KEY_BYTES: usize = 128;
 
@@ -57,7 +71,7 @@ pub(super) fn compare_fields(
 ) -> Certainty {
     let mut comparison = Comparison::new(object, subject, false);
     comparison.compare(old, new, Context::default());
-    comparison.certainty
+    comparison.finish(old, new)
 }
 
 /// Pairs the items of two lists. Equal items cancel out, and the others are paired in their order.
@@ -82,8 +96,24 @@ struct Comparison<'o> {
     /// Whether the trees were parsed from a string within a tree.
     is_in_string: bool,
     path: String,
+    /// The keys and the names of items in `path`.
+    steps: Vec<Step>,
+    /// Present below a key or an item that comes or goes as a whole.
+    subtree: Option<Subtree>,
     listed: BTreeMap<(Dangers, FieldRank), usize>,
+    names: Vec<PendingName>,
+    /// The number of changed values so far.
+    judged: usize,
     certainty: Certainty,
+}
+
+/// The verdict on one changed value.
+#[derive(Clone, Copy)]
+struct Finding {
+    dangers: Dangers,
+    rank: FieldRank,
+    /// Whether a workload loses its number of replicas.
+    is_unscaled: bool,
 }
 
 /// The state that a value inherits from its parent keys.
@@ -100,6 +130,9 @@ struct Context<'k> {
     /// The nearest key or item name and the one above it, as written.
     name: &'k str,
     parent_name: &'k str,
+    /// The number of steps up to `name`, and up to `secret_list`.
+    name_depth: usize,
+    secret_depth: usize,
     is_item: bool,
     may_hold_secrets: bool,
     /// The outermost key, such as `apiKeys`, whose child keys can be secrets themselves.
@@ -120,9 +153,19 @@ impl<'o> Comparison<'o> {
             subject,
             is_in_string,
             path: String::new(),
+            steps: Vec::new(),
+            subtree: None,
             listed: BTreeMap::new(),
+            names: Vec::new(),
+            judged: 0,
             certainty: Certainty::Known,
         }
+    }
+
+    /// Names the listed fields. `old` and `new` are the whole trees.
+    fn finish(self, old: Option<&Node<'_>>, new: Option<&Node<'_>>) -> Certainty {
+        names::resolve(self.names, [old, new], &mut self.object.fields);
+        self.certainty
     }
 
     fn compare(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
@@ -142,9 +185,17 @@ impl<'o> Comparison<'o> {
                     self.compare(Some(old), None, context);
                     self.compare(None, Some(new), context);
                 }
-                (old, new) if old.or(new).is_some_and(Node::is_map) => self.compare_maps(old, new, context),
-                (old, new) => self.compare_lists(old, new, context),
+                (old, new) if self.starts_subtree(old, new) => self.compare_subtree(old, new, context),
+                (old, new) => self.compare_children(old, new, context),
             },
+        }
+    }
+
+    fn compare_children(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
+        if old.or(new).is_some_and(Node::is_map) {
+            self.compare_maps(old, new, context);
+        } else {
+            self.compare_lists(old, new, context);
         }
     }
 
@@ -166,11 +217,15 @@ impl<'o> Comparison<'o> {
         if matches!(old, Some(None)) || matches!(new, Some(None)) {
             return false;
         }
-        let known = self.object.field_count();
+        let known = self.judged;
+        // The name of a file says where its settings are.
+        if let Some(file) = self.steps.last_mut().filter(|step| step.key.contains('.')) {
+            file.is_needed = true;
+        }
         self.is_in_string = true;
         self.compare(old.flatten().as_ref(), new.flatten().as_ref(), context);
         self.is_in_string = false;
-        self.object.field_count() > known
+        self.judged > known
     }
 
     fn compare_maps(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
@@ -181,6 +236,7 @@ impl<'o> Comparison<'o> {
         let context = Context { scope: context.scope.in_map(self.subject.kind, old, new), ..context };
         let is_named_item = context.is_item && context.name != context.parent_name;
         let has_value = is_named_item && keys.iter().any(|key| VALUE_KEYS.contains(key));
+        let alike = AlikeEntries::new(new.or(old));
         for full_key in keys {
             let (old, new) = (old.and_then(|map| map.get(full_key)), new.and_then(|map| map.get(full_key)));
             let key = &full_key[..full_key.floor_char_boundary(MAX_KEY_BYTES)];
@@ -195,10 +251,13 @@ impl<'o> Comparison<'o> {
             }
             let normalized = normalize_key(key);
             let is_open_data = self.subject.kind.name() == "ConfigMap" && key == "data";
-            let (name, parent_name) = match key {
-                _ if VALUE_KEYS.contains(&key) && key != "default" && !context.name.is_empty() => (context.name, ""),
-                "name" if is_named_item => (context.parent_name, ""),
-                _ => (key, context.name),
+            let depth = self.steps.len() + 1;
+            let (name, parent_name, name_depth) = match key {
+                _ if VALUE_KEYS.contains(&key) && key != "default" && !context.name.is_empty() => {
+                    (context.name, "", context.name_depth)
+                }
+                "name" if is_named_item => (context.parent_name, "", context.name_depth.saturating_sub(1)),
+                _ => (key, context.name, depth),
             };
             let below = Context {
                 scope: context
@@ -211,13 +270,17 @@ impl<'o> Comparison<'o> {
                 parent_key: context.key,
                 name,
                 parent_name,
+                name_depth,
+                secret_depth: if context.secret_list.is_some() { context.secret_depth } else { depth },
                 is_item: is_named_item && key == "name",
                 may_hold_secrets: context.may_hold_secrets || may_hold_secrets(key) && !is_open_data,
                 secret_list: context.secret_list.or(Some(key).filter(|key| is_secret_list(key))),
             };
             let length = self.path.len();
             self.path.extend([if length > 0 { "." } else { "" }, key]);
+            self.steps.push(Step::new(key, alike.includes(new.or(old))));
             self.compare(old, new, below);
+            self.steps.pop();
             self.path.truncate(length);
         }
     }
@@ -231,13 +294,16 @@ impl<'o> Comparison<'o> {
                 groups.entry((!item.has_children(), name)).or_default()[side].push(item);
             }
         }
-        let (old_items, has_siblings) = (old.map(Node::items).unwrap_or_default(), new.is_some_and(Node::has_children));
+        let lists = [old, new].map(|list| list.map(Node::items).unwrap_or_default());
+        let (old_items, has_siblings) = (lists[0], new.is_some_and(Node::has_children));
+        let has_several = lists.iter().any(|items| items.len() > 1);
         let mut is_reordered = true;
         for ((is_scalar, name), [old, new]) in groups {
             let name = &name[..name.floor_char_boundary(MAX_KEY_BYTES)];
             let below = Context {
                 name: if name.is_empty() { context.name } else { name },
                 parent_name: context.name,
+                name_depth: if name.is_empty() { context.name_depth } else { self.steps.len() + 1 },
                 is_item: true,
                 has_siblings,
                 may_hold_secrets: context.may_hold_secrets || may_hold_secrets(name),
@@ -245,6 +311,10 @@ impl<'o> Comparison<'o> {
             };
             let length = self.path.len();
             self.path.extend(["[", name, "]"]);
+            if !name.is_empty() {
+                self.steps.push(Step::new(name, has_several));
+            }
+            let mut changed_items = Vec::new();
             for (old, new) in pair_unequal(old, new) {
                 is_reordered = false;
                 // A document for another tool is compared with the one that it replaces.
@@ -256,8 +326,17 @@ impl<'o> Comparison<'o> {
                 for (old, new) in sides {
                     let item = Values { old, new, has_siblings, is_existing: true, is_first: old_items.is_empty() };
                     let scope = below.scope.below_item(self.subject.kind, below.as_key(), &item, old_items);
-                    self.compare(old, new, Context { scope, ..below });
+                    let context = Context { scope, ..below };
+                    if items::is_one_line(old, new) {
+                        changed_items.push(((old, new), self.assess(old, new, context, false)));
+                    } else {
+                        self.compare(old, new, context);
+                    }
                 }
+            }
+            self.list_items(changed_items, lists, below);
+            if !name.is_empty() {
+                self.steps.pop();
             }
             self.path.truncate(length);
         }
@@ -267,6 +346,21 @@ impl<'o> Comparison<'o> {
     }
 
     fn record(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>, is_reordered: bool) {
+        let finding = self.assess(old, new, context, is_reordered);
+        if !self.list_file(old, new, context, finding) {
+            self.list(old, new, context, finding);
+        }
+    }
+
+    /// Judges a changed value, and notes how much is known about its effect.
+    fn assess(
+        &mut self,
+        old: Option<&Node<'_>>,
+        new: Option<&Node<'_>>,
+        context: Context<'_>,
+        is_reordered: bool,
+    ) -> Finding {
+        self.judged += 1;
         let effect = self.judge(old, new, context);
         let text = new.and_then(Node::text);
         // Kubernetes gives a workload one replica if their number is removed.
@@ -297,11 +391,6 @@ impl<'o> Comparison<'o> {
         let is_secret_set = new.is_some_and(|node| node.is_secret && !node.is_null() && node.text().is_some());
         let (inner_dangers, inner_certainty) = self.read_within_text(context, old.and_then(Node::text), text, effect);
         let dangers = effect.dangers | Dangers::when(is_secret_set, Danger::Secret) | inner_dangers;
-        let line = match (new, old) {
-            (None, Some(old)) if self.subject.is_old_in_before => PayloadLine { side: 'B', number: old.line },
-            _ => PayloadLine { number: new.or(old).map_or(1, |node| node.line), ..self.object.line },
-        };
-        *self.object.field_counts.entry(dangers).or_default() += 1;
         let is_known = effect.is_routine || is_secret_set || !effect.dangers.is_empty();
         let lacks_key = self.subject.is_fragment && context.key.is_empty() && dangers.is_empty();
         let is_routine = effect.is_routine && rank == FieldRank::Value || context.scope.is_label;
@@ -311,27 +400,7 @@ impl<'o> Comparison<'o> {
             _ if is_known || !effect.is_input => Certainty::Known,
             inner => inner.unwrap_or(Certainty::DependsOnTool),
         });
-        let listed = self.listed.entry((dangers, rank)).or_default();
-        *listed += 1;
-        if *listed > MAX_LISTED_FIELDS {
-            return;
-        }
-        let setting_name = |name: &str| is_setting_name(name).then(|| name.to_owned());
-        // Show quotes where only they changed, as from the string "80" to the number 80.
-        let shows_quotes = old.and_then(Node::text) == text;
-        let value = |node: &Node<'_>| describe_value(node, context, dangers, shows_quotes);
-        let default = is_unscaled.then(|| FieldValue::Harmless("1".to_owned()));
-        self.object.fields.push(FieldChange {
-            path: short_name(&self.path),
-            old: old.map(value),
-            new: new.map(value).or(default),
-            line,
-            dangers,
-            name: setting_name(context.secret_list.unwrap_or(context.name)),
-            parent: setting_name(context.parent_name).filter(|_| context.secret_list.is_none() && !context.is_item),
-            is_item: context.is_item,
-            rank,
-        });
+        Finding { dangers, rank, is_unscaled }
     }
 
     fn judge(&self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) -> FieldEffect {
@@ -430,27 +499,4 @@ fn has_same_object<'n>(old: &'n [Node<'_>], new: &'n [Node<'_>]) -> bool {
 
 fn secrets_in<'t>(text: &'t str, key: &str) -> Vec<&'t str> {
     secrets::within(text, key).into_iter().filter_map(|range| text.get(range)).collect()
-}
-
-fn describe_value(node: &Node<'_>, context: Context<'_>, dangers: Dangers, shows_quotes: bool) -> FieldValue {
-    let (text, is_quoted) = match &node.value {
-        Value::Scalar { text, is_quoted } => (&**text, *is_quoted),
-        Value::List(items) => (if items.is_empty() { "[]" } else { "[…]" }, false),
-        Value::Map(entries) => (if entries.is_empty() { "{}" } else { "{…}" }, false),
-    };
-    let is_about_access = !(dangers & (Dangers::from(Danger::Privilege) | Danger::Exposure.into())).is_empty();
-    let can_be_shown = !node.is_secret && !context.may_hold_secrets && context.secret_list.is_none();
-    if let Some(name) = harmless::policy_name(text).filter(|_| can_be_shown && is_about_access) {
-        FieldValue::Harmless(name.to_owned())
-    } else if is_always_safe(text)
-        || can_be_shown && context.is_item && context.key == "name" && is_setting_name(text)
-        || can_be_shown
-            && (is_harmless(context.name, text) || is_about_access && harmless::is_permission(context.key, text))
-    {
-        FieldValue::Harmless(if shows_quotes && is_quoted { format!("'{text}'") } else { text.to_owned() })
-    } else if node.is_secret || !secrets_in(text, context.written_key).is_empty() {
-        FieldValue::Secret
-    } else {
-        FieldValue::Private(short_name(text))
-    }
 }

@@ -274,7 +274,11 @@ function replacePart(old, fresh) {
 /** Copies the open state of each <details> to the replacement. @param {Element} old @param {Element} fresh */
 function copyOpenDetails(old, fresh) {
   const [oldDetails, freshDetails] = [old.querySelectorAll("details"), fresh.querySelectorAll("details")];
-  if (oldDetails.length === freshDetails.length) freshDetails.forEach((details, index) => (details.open = oldDetails[index]?.open ?? false));
+  freshDetails.forEach((details, index) => {
+    const byPosition = oldDetails.length === freshDetails.length ? oldDetails[index] : undefined;
+    const previous = details.id ? [...oldDetails].find(({ id }) => id === details.id) : byPosition;
+    if (previous) details.open = previous.open;
+  });
 }
 
 /** @param {Element} part */

@@ -5,7 +5,7 @@ use app::components::break_glass::{
     BypassNotice, EndSessionForm, FollowUps, OtherSessionsLine, RequestedSession, SessionBadge, SessionBar,
     StartRefusalNotice, was_ended_by_holder,
 };
-use app::components::requests::policies::PoliciesCard;
+use app::components::requests::policies::PolicyList;
 use app::moment::Moment;
 use app::pages::break_glass::SessionsTable;
 use chrono::TimeDelta;
@@ -94,7 +94,8 @@ fn sessions_line_shows_the_holder_and_end_time_of_each_active_session() {
 fn bypass_notice_lists_what_was_skipped_and_shows_the_session_state() {
     let notice = |until, bypassed: Vec<BypassedView>| {
         let bypass = BypassView { session: SESSION_ID, until, bypassed };
-        html(|| view! { <BypassNotice bypass moment=moment() /> })
+        let session = service::requests::BypassSession::new("Bo".into(), "Checkout is down".into());
+        html(|| view! { <BypassNotice bypass session moment=moment() /> })
     };
     let step = |step, policies: &[(&str, u32)], freezes: &[&str]| BypassedView {
         step,
@@ -121,9 +122,9 @@ fn bypass_notice_lists_what_was_skipped_and_shows_the_session_state() {
         ]
     );
     let ended = notice(None, vec![step(BypassStep::Opening, &[], &["production is frozen"])]);
-    assert!(ended.contains("Freeze of production") && ended.contains("The session has ended."), "{ended}");
-    let none = html(|| view! { <PoliciesCard policies=Vec::new() observed=Vec::new() pending=false bypassed=true /> });
-    assert!(none.contains("No policy applies"), "{none}");
+    assert!(ended.contains("Freeze of production") && ended.contains("no one has reviewed it yet"), "{ended}");
+    let none = html(|| view! { <PolicyList policies=Vec::new() observed=Vec::new() pending=false bypassed=true /> });
+    assert!(none.contains("needs no approval"), "{none}");
 }
 
 #[test]

@@ -4,11 +4,12 @@ use crate::html::html;
 use app::components::markdown::Markdown;
 use app::components::payload::{PayloadCard, RenderedPayload, ViewerOptions};
 use app::components::requests::changes_requested::find_change_request;
+use app::components::requests::checks::{CheckFacts, Checks};
 use app::components::requests::decision::DecisionCard;
 use app::components::requests::outcome::OutcomeCard;
-use app::components::requests::policies::PoliciesCard;
+use app::components::requests::policies::PolicyList;
 use app::components::requests::preview_result::RequestPreviewResult;
-use app::components::requests::progress::{ApprovalProgress, ApprovalsLine};
+use app::components::requests::progress::ApprovalProgress;
 use app::components::requests::row::RequestRow;
 use app::components::requests::upcoming::NextReminderLine;
 use app::form::FormState;
@@ -24,8 +25,8 @@ use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::events::EventView;
 use governance::wire::requests::{
-    PolicyProgress, RequestContext, RequestProgress, RequestRef, RequestView, RequestWithContext, UncountedApproval,
-    UpcomingView, Viewer,
+    RequestContext, RequestProgress, RequestRef, RequestView, RequestWithContext, UncountedApproval, UpcomingView,
+    Viewer,
 };
 use governance::{Gate, Payload, Request, Violation};
 use leptos::prelude::*;
@@ -40,6 +41,12 @@ fn moment() -> Moment {
 /// Returns the sample member El's request for production, as `member` sees it after `approvals`.
 fn request_view_for(member: MemberId, approvals: &[MemberId]) -> RequestView {
     with_progress(member, approvals).view
+}
+
+fn render_checks(request: RequestWithContext, can_run: bool) -> String {
+    let mut facts = CheckFacts::new(request, ANA, moment());
+    facts.rights.can_run = can_run;
+    html(|| view! { <Checks facts /> })
 }
 
 /// Like [`request_view_for`], with the progress in its context.
@@ -139,7 +146,7 @@ fn inbox_row_explains_why_the_viewer_cannot_approve() {
 #[test]
 fn policy_card_shows_why_it_applies_its_progress_and_approvers() {
     let request = request_view_for(ANA, &[BO]);
-    let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
+    let card = html(|| view! { <PolicyList policies=request.policies observed=request.observed pending=true /> });
     insta::assert_snapshot!(card);
 }
 
@@ -150,7 +157,7 @@ fn policy_card_warns_if_the_policy_is_unsatisfiable() {
     let request = Request::open(request_input(), &facts, noon()).unwrap().request;
     let viewer = Viewer { member: DI, token: false };
     let request = RequestView::new(&request, None, &facts, viewer, "", moment().now);
-    let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
+    let card = html(|| view! { <PolicyList policies=request.policies observed=request.observed pending=true /> });
     assert!(card.contains("Not enough people can approve this: needs 1 more member of data"), "{card}");
 }
 
@@ -162,7 +169,7 @@ fn superseded_request_with_full_quorum_needs_a_new_approval() {
         for policy in &mut request.view.policies {
             policy.satisfied = satisfied;
         }
-        html(|| view! { <ApprovalsLine request /> }).contains("needs a new approval")
+        render_checks(request, false).contains("needs a new approval")
     };
     assert!(needs_new_approval(true, true));
     assert!(!needs_new_approval(false, true) && !needs_new_approval(true, false));
@@ -176,7 +183,7 @@ fn policy_card_shows_who_can_complete_the_quorum() {
     let view =
         RequestView::new(&request, None, &facts, viewer, "", moment().now).with_finish(&request, DI, &facts.roster);
     let card = html(|| {
-        view! { <PoliciesCard policies=view.policies observed=view.observed pending=true finish=view.finish /> }
+        view! { <PolicyList policies=view.policies observed=view.observed pending=true finish=view.finish /> }
     });
     assert!(card.contains("Can be completed by:") && card.contains("Ana, and one of Bo, Cy or Di"), "{card}");
 }
@@ -197,39 +204,19 @@ fn enough_approvals_without_a_required_role_are_not_shown_as_done() {
     let request = with_progress(ANA, &[BO, DI]);
     let standing = ApprovalProgress::from_request(&request).unwrap();
     assert_eq!((standing.done, standing.total), (1, 2), "only one of the two brought it closer");
-    assert_eq!(standing.needs, "needs 1 approval from a tech-lead");
-    let slots = Vec::from_iter(standing.slots.iter().map(|slot| (slot.name.as_str(), slot.met)));
-    assert_eq!(slots, [("SRE", true), ("tech-lead", false)]);
+    assert_eq!((standing.met, standing.waiting), (vec!["SRE".to_owned()], vec!["tech-lead".to_owned()]));
     assert!(!request.policies[0].satisfied);
 }
 
 #[test]
-fn missing_approvals_are_listed_per_policy() {
-    let request = with_progress(ANA, &[]);
-    let policy = |name: &str, missing: Option<&str>| PolicyProgress {
-        name: name.into(),
-        missing: missing.map(str::to_owned).into_iter().collect(),
-        satisfied: missing.is_none(),
-        ..request.policies[0].clone()
-    };
-    let needs = |policies| {
-        let mut request = request.clone();
-        request.view.policies = policies;
-        ApprovalProgress::from_request(&request).unwrap().needs
-    };
-    let sre = Some("2 approvals, including 1 from SRE");
-    let same = "needs 2 approvals, including 1 from SRE";
-    assert_eq!(needs(vec![policy("Deploys", sre), policy("Hours", None)]), same);
-    assert_eq!(needs(vec![policy("Deploys", sre), policy("Night", sre)]), same);
-    let (security, one) = (policy("Security", Some("1 approval from security")), policy("Night", Some("1 approval")));
-    assert_eq!(
-        needs(vec![policy("Deploys", sre), security.clone()]),
-        "needs 2 approvals, including 1 from SRE (Deploys) and 1 approval from security (Security)"
-    );
-    assert_eq!(
-        needs(vec![policy("Deploys", sre), security, one]),
-        "needs 2 approvals, including 1 from SRE (Deploys), 1 approval from security (Security) and 1 more"
-    );
+fn what_is_missing_stands_above_warnings_and_notes() {
+    let mut request = with_progress(ANA, &[BO]);
+    request.context.co_requester = Some(Ref::new(DI.0, "Di"));
+    request.context.warnings = vec!["You started this job.".to_owned()];
+    let checks = render_checks(request, false);
+    let positions =
+        ["tech-lead: waiting", "You started this job.", "Di also counts"].map(|text| checks.find(text).unwrap());
+    assert!(positions.is_sorted(), "{checks}");
 }
 
 #[test]
@@ -284,7 +271,8 @@ fn blocked_request_for_an_executor_says_that_the_executor_runs_it() {
 fn blocked_approved_request_shows_the_violation_instead_of_success() {
     let card = |violation, can_cancel| {
         let request = RequestView { blocked_by: vec![violation], can_cancel, ..request_view_for(EL, &[BO, ANA]) };
-        html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> })
+        let checks = render_checks(request.clone().into(), can_cancel);
+        html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> }) + &checks
     };
     let gone = card(Violation::target_gone(), true);
     assert!(gone.contains("can&#39;t run now") || gone.contains("can't run now"), "{gone}");
@@ -300,19 +288,16 @@ fn policy_card_shows_which_approvals_do_not_count_and_why() {
     let mut request = request_view_for(ANA, &[BO]);
     let uncounted = UncountedApproval { by: Ref::new(BO.0, "Bo"), reason: "is deactivated".into() };
     request.policies[0].uncounted = vec![uncounted];
-    let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
+    let card = html(|| view! { <PolicyList policies=request.policies observed=request.observed pending=true /> });
     assert!(card.contains("Bo approved, but is deactivated."), "{card}");
 }
 
 #[test]
-fn policy_card_is_expanded_if_no_one_else_can_approve() {
-    let is_expanded = |request: RequestView| {
-        let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
-        card.split('>').next().is_some_and(|start| start.contains(" open"))
-    };
-    let mut request = request_view_for(ANA, &[BO]);
+fn approvals_are_expanded_if_no_one_else_can_approve() {
+    let is_expanded = |request| render_checks(request, false).contains(r#"<details id="check-approvals" open"#);
+    let mut request = with_progress(ANA, &[BO]);
     assert!(!is_expanded(request.clone()));
-    request.policies[0].eligible.clear();
+    request.view.policies[0].eligible.clear();
     assert!(is_expanded(request));
 }
 

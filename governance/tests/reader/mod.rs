@@ -1,5 +1,6 @@
 //! Tests of the reader of payloads. `tests/payloads` has the output of real tools.
 
+mod bases;
 mod comparison;
 mod diffs;
 mod documents;
@@ -7,10 +8,12 @@ mod doubts;
 mod limits;
 mod losses;
 mod messages;
+mod names;
 mod plans;
 mod properties;
 mod secrets;
 mod sql;
+mod versions;
 
 use governance::Payload;
 use governance::change_summary::ChangeSummary;

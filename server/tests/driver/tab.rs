@@ -81,8 +81,19 @@ impl Tab {
         response
     }
 
+    /// Opens each `<details>` around a link's target, as browsers do.
+    fn reveal(&self, id: &str) {
+        let document = self.document.borrow();
+        for details in document.select(&format!("details:has([id='{id}'])")).nodes() {
+            details.set_attr("open", "");
+        }
+    }
+
     fn show(&self, url: Url, response: Option<TestResponse>) {
         self.document.replace(Document::from(response.as_ref().map(TestResponse::text).unwrap_or_default()));
+        if let Some(id) = url.fragment() {
+            self.reveal(id);
+        }
         self.response.replace(response);
         self.url.replace(url);
     }

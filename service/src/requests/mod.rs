@@ -38,6 +38,7 @@ pub use opening::open::{OpenedRequest, Submission, SubmittedRequest, open, open_
 pub use reading::approvers::approvers;
 pub use reading::bound_inputs::bound_inputs;
 pub(crate) use reading::brief::{ShownChanges, load_brief, load_brief_without_changes, load_session_brief};
+pub use reading::bypass::{BypassReview, BypassSession};
 pub use reading::context::show_with_context;
 pub use reading::large_payload::{has_large_payload, reserve_for_payload};
 pub use reading::overview::{RequestOverview, overview};

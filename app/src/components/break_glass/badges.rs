@@ -1,10 +1,14 @@
 //! Badges and notices for break-glass sessions and bypassed requests.
 
+use governance::ids::BreakGlassSessionId;
 use governance::wire::break_glass::{BypassView, Debt, SessionState, SessionView};
 use leptos::prelude::*;
+use service::requests::BypassSession;
 use words::view;
 
 use super::BypassedList;
+use crate::components::plain_text::PlainText;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Badge, Glyph, Notice, Tone};
 use crate::moment::Moment;
 
@@ -18,23 +22,37 @@ pub fn BypassBadge(
     view! { <Badge tone=Tone::Hazard icon=Glyph::Siren large>{t!(break_glass.title)}</Badge> }
 }
 
-/// The notice at the top of a bypassed request's page, which lists the bypassed policies and freezes.
+pub fn session_link(session: BreakGlassSessionId) -> AnyView {
+    view! { <a class="link" href=format!("/break-glass/{session}")>{t!(break_glass_use.session_link)}</a> }.into_any()
+}
+
+/// Says who let a request through and why, what that skipped, and what the session's review found.
 #[component]
-pub fn BypassNotice(bypass: BypassView, moment: Moment) -> impl IntoView {
-    let session_end = match bypass.until {
-        Some(until) => view! { {rich!(break_glass.session_ends, when = moment.relative_time(until))} }.into_any(),
-        None => view! { {t!(break_glass.session_ended)} }.into_any(),
-    };
+pub fn BypassNotice(bypass: BypassView, session: BypassSession, moment: Moment) -> impl IntoView {
+    let BypassSession { holder, reason, review, .. } = session;
+    let name = reveal_hidden(&holder).0;
     let title = match bypass.bypassed.iter().any(|step| !step.policies.is_empty()) {
-        true => t!(break_glass.skipped_title),
-        false => t!(break_glass.skipped_wait_title),
+        true => t!(break_glass.skipped_title, name),
+        false => t!(break_glass.skipped_wait_title, name),
+    };
+    let state = match (review, bypass.until) {
+        (Some(review), _) => {
+            let (name, when) = (reveal_hidden(&review.reviewer).0, moment.ago(review.at));
+            let badge = view! { <ReviewBadge review_status=Debt::Reviewed justified=Some(review.is_justified) /> };
+            view! { {badge} " " {rich!(break_glass.bypass_reviewed, name, when)} }.into_any()
+        }
+        (None, Some(until)) => {
+            view! { {rich!(break_glass.session_ends, when = moment.relative_time(until))} }.into_any()
+        }
+        (None, None) => t!(break_glass.session_ended).into_any(),
     };
     view! {
         <Notice tone=Tone::Hazard title>
+            <div class="quote"><PlainText text=reason /></div>
             <p>{t!(break_glass.skipped_text)}</p>
             <BypassedList bypassed=bypass.bypassed />
             <p>
-                {session_end} " "
+                {state} " "
                 <a class="link" href=format!("/break-glass/{}", bypass.session)>{t!(break_glass.whole_session)}</a>
             </p>
         </Notice>

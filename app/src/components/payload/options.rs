@@ -141,6 +141,12 @@ impl ViewerOptions {
         Self { part, line: None, ..self.clone() }
     }
 
+    /// Whether the URL asks for nothing about this payload.
+    pub fn is_default(&self) -> bool {
+        let has_switch = self.folded || self.show_all_lines || self.reveal_secrets;
+        self.view == PayloadLayout::Changes && !has_switch && self.part == 0 && self.line.is_none()
+    }
+
     /// Returns the query parameters for these options, except `part` and `line`.
     pub fn query_params(&self) -> Vec<(String, String)> {
         let view = match self.view {

@@ -1,14 +1,14 @@
 //! Prepares one part (page) of a payload for display. The result has a bounded size, however large the payload is.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use governance::Payload;
 use governance::change_summary::{ChangeSummary, PayloadFormat};
 use governance::difference::{
-    Language, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch, pretty_print_json,
-    read_changes, secrets_in_line,
+    Language, PageSummary, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch,
+    pretty_print_json, read_changes, secrets_in_line,
 };
 use governance::terminal::{TerminalStyle, strip_colours};
 
@@ -47,6 +47,10 @@ pub struct RenderedPayload {
     pub has_secrets: bool,
     /// The summary of the payload as it reads now. `None` for a diff between two payloads.
     pub summary: Option<ChangeSummary>,
+    /// The same with the values that only this page can name.
+    pub page_summary: Option<PageSummary>,
+    /// The names of the objects with a danger.
+    pub dangerous_objects: HashSet<String>,
 }
 
 /// The content of one part.
@@ -80,8 +84,19 @@ pub struct RenderedLine {
 /// Consecutive diff rows that are either all folded or all visible.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DiffRowGroup {
+    /// The name of the object that starts with this group.
+    pub heading: Option<String>,
     pub folded: bool,
     pub rows: Vec<RenderedDiffRow>,
+}
+
+impl DiffRowGroup {
+    /// A folded group takes one row, and a changed line can take two.
+    pub fn visible_rows(&self) -> usize {
+        let height =
+            |row: &RenderedDiffRow| if matches!(row, RenderedDiffRow::Changed(Some(_), Some(_))) { 2 } else { 1 };
+        if self.folded { 1 } else { self.rows.iter().map(height).sum() }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,8 +107,6 @@ pub enum RenderedDiffRow {
     Note(DiffCell),
     /// The number of omitted unchanged lines, and the URL that shows them.
     Gap(usize, String),
-    /// The name of the object that the following rows belong to.
-    Heading(String),
 }
 
 impl RenderedDiffRow {
@@ -107,7 +120,7 @@ impl RenderedDiffRow {
             Self::Same(one, other) => is(one) || is(other),
             Self::Changed(one, other) => one.iter().chain(other).any(is),
             Self::Note(cell) => is(cell),
-            Self::Gap(..) | Self::Heading(_) => false,
+            Self::Gap(..) => false,
         }
     }
 }
@@ -124,6 +137,8 @@ pub struct DiffCell {
     pub is_target: bool,
 }
 
+/// A longer text would push the checks off the first screen.
+const MAX_UNFOLDED_ROWS: usize = 12;
 /// Longer texts aren't diffed, because that would take too much memory.
 const MAX_DIFF_LINES: usize = 400_000;
 /// The time to search for a minimal diff before accepting a larger one.
@@ -167,8 +182,10 @@ impl RenderedPayload {
         }
         let changes = read_changes(payload);
         let find_secrets = |text: &str, language| find_secrets_as(text, payload.media_type(), language);
+        let dangerous = changes.objects.iter().filter(|object| !object.all_dangers().is_empty());
         let empty = Self {
             summary: Some(changes.summary()),
+            dangerous_objects: dangerous.map(|object| object.name.clone()).collect(),
             invisible_chars: count_hidden_chars(text) + before.map_or(0, count_hidden_chars),
             layouts: views,
             has_before: before.is_some(),
@@ -178,8 +195,9 @@ impl RenderedPayload {
         // The reader's line numbers don't fit JSON that is formatted in another way.
         let is_reformatted = empty.options.view == PayloadLayout::AsSubmitted
             || empty.options.view == PayloadLayout::Whole && language == Language::Json;
-        let changes = &if is_reformatted { PayloadChanges::default() } else { changes };
-        match (empty.options.view, before, patch) {
+        let (read, unread) = (changes, PayloadChanges::default());
+        let changes = if is_reformatted { &unread } else { &read };
+        let rendered = match (empty.options.view, before, patch) {
             (PayloadLayout::Changes | PayloadLayout::Split, Some(before), _) => {
                 empty.with_diff(before, text, language, changes)
             }
@@ -194,6 +212,25 @@ impl RenderedPayload {
                 let text = laid_out.as_deref().unwrap_or(if has_own_colours { &plain } else { text });
                 empty.with_lines(text, language, &find_secrets(text, read_as), changes)
             }
+        };
+        Self { page_summary: Some(read.into_page_summary(payload)), ..rendered }
+    }
+
+    /// Whether the request's page starts with the text unfolded. It stays folded if the summary has every change, or if
+    /// the summary has some and the text is long. It's never folded over a warning.
+    pub fn starts_open(&self) -> bool {
+        let Some(page) = &self.page_summary else { return true };
+        let is_unread = page.summary.lines.is_empty() || page.summary.format == PayloadFormat::Text;
+        let is_asked_for = !self.options.is_default();
+        let is_short = self.part_count == 1 && self.visible_rows() <= MAX_UNFOLDED_ROWS;
+        is_asked_for || is_unread || self.invisible_chars > 0 || is_short && !page.is_complete
+    }
+
+    fn visible_rows(&self) -> usize {
+        match &self.body {
+            RenderedPayloadBody::Same { .. } => 0,
+            RenderedPayloadBody::Lines(lines) => lines.len(),
+            RenderedPayloadBody::Rows(groups) => groups.iter().map(DiffRowGroup::visible_rows).sum(),
         }
     }
 
@@ -230,6 +267,8 @@ impl RenderedPayload {
             line_ends: None,
             has_secrets: false,
             summary: None,
+            page_summary: None,
+            dangerous_objects: HashSet::new(),
             options,
         }
     }
@@ -350,10 +389,12 @@ impl RenderedPayload {
                 DiffEntry::Folded(row) => (true, renderer.render_piece(rows, row, at.piece)),
             };
             let heading = headings.get(&at.line).filter(|_| at.piece == 0);
-            let drawn = heading.map(|title| RenderedDiffRow::Heading((*title).to_owned())).into_iter().chain([drawn]);
-            match groups.last_mut().filter(|group| group.folded == folded) {
-                Some(group) => group.rows.extend(drawn),
-                None => groups.push(DiffRowGroup { folded, rows: drawn.collect() }),
+            match groups.last_mut().filter(|group| group.folded == folded && heading.is_none()) {
+                Some(group) => group.rows.push(drawn),
+                None => {
+                    let heading = heading.map(|title| (*title).to_owned());
+                    groups.push(DiffRowGroup { heading, folded, rows: vec![drawn] });
+                }
             }
         }
         let lines = (at.first().map_or(0, |at| at.line + 1), at.last().map_or(0, |at| at.line + 1), displayed.len());

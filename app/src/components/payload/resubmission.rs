@@ -13,7 +13,8 @@ use super::rendered::RenderedPayload;
 use super::view::PayloadViewer;
 use crate::actions;
 use crate::components::plain_text::PlainText;
-use crate::kit::{Card, Fact, Facts};
+use crate::components::requests::collapsible::CollapsibleCard;
+use crate::kit::{Fact, Facts};
 
 /// The differences from the earlier request. Its size is bounded, like that of a rendered payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,12 +70,7 @@ pub fn ResubmissionCard(diff: RenderedResubmissionDiff) -> impl IntoView {
         view! { <a class="link" href=format!("/approvals/{}", diff.earlier.id)>{t!(payload.earlier_link, number)}</a> };
     let title = t!(payload.since_title, number);
     if diff.is_empty() {
-        return view! {
-            <Card title id="since-payload">
-                <p>{rich!(payload.nothing_changed, link)}</p>
-            </Card>
-        }
-        .into_any();
+        return view! { <p id="since-payload" class="zone-line">{rich!(payload.nothing_changed, link)}</p> }.into_any();
     }
     let facts: Vec<_> = diff
         .changed_fields
@@ -97,6 +93,7 @@ pub fn ResubmissionCard(diff: RenderedResubmissionDiff) -> impl IntoView {
         view! { <Fact term=t!(payload.policies_term)><ul>{lines}</ul></Fact> }
     });
     let same = diff.payload.is_none();
+    let open = diff.payload.as_ref().is_some_and(|payload| !payload.options.is_default());
     let payload =
         diff.payload.map(|shown| view! { <PayloadViewer rendered=shown label=t!(payload.payload_changes_label) /> });
     let any = !facts.is_empty() || reason.is_some() || policies.is_some() || same;
@@ -112,8 +109,9 @@ pub fn ResubmissionCard(diff: RenderedResubmissionDiff) -> impl IntoView {
             </div>
         }
     });
-    let footer = view! { <span>{rich!(payload.compared_with, link)}</span> }.into_any();
-    view! { <Card title id="since-payload" flush=true footer>{facts} {payload}</Card> }.into_any()
+    let footer = view! { <p class="card-footer">{rich!(payload.compared_with, link)}</p> };
+    view! { <CollapsibleCard title id="since-payload" flush=true open>{facts} {payload} {footer}</CollapsibleCard> }
+        .into_any()
 }
 
 /// Describes a policy change, such as "Production Deploy Gate applies in version 4 (was: 3)."

@@ -107,6 +107,6 @@ pub fn ApprovalStatus(is_last: bool, cannot_help: bool, comments: usize) -> impl
     let last = is_last.then(|| view! { <strong>{t!(decision.last_approval)}</strong> });
     let unneeded = cannot_help.then(|| view! { <span>{t!(decision.not_needed)}</span> });
     let comments =
-        (comments > 0).then(|| view! { <a class="link" href="#comments">{t!(inbox.comments, count = comments)}</a> });
+        (comments > 0).then(|| view! { <a class="link" href="#activity">{t!(inbox.comments, count = comments)}</a> });
     view! { <p id="approval-status" class="decision-status" data-live="">{last} {unneeded} {comments}</p> }
 }

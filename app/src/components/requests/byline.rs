@@ -8,10 +8,14 @@ use super::hidden_chars::reveal_hidden;
 use crate::kit::Code;
 use crate::moment::Moment;
 
-/// Renders a line such as "Ethan Brooks via Deploy pipeline · 5 minutes ago · resubmits #47".
+/// Renders a line such as "Deploy api / production · Ethan Brooks via Deploy pipeline · 5 minutes ago".
 #[component]
 pub fn Byline(
     request: RequestView,
+    /// The action and its target, unless they're the title.
+    action: Option<String>,
+    /// Whether the summary of changes names the version, so that the artifact would repeat it.
+    has_version: bool,
     /// The name of the API token that opened the request.
     token: Option<String>,
     /// Later requests that resubmit this one.
@@ -42,9 +46,10 @@ pub fn Byline(
     let tickets = request.tickets.into_iter().map(ticket).collect_view();
     view! {
         <p class="row-meta request-by">
+            {action.map(|action| view! { <span class="request-action">{action}</span> })}
             <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {via}</span>
             <span>{moment.ago(request.created_at)}</span>
-            {request.artifact.map(|text| view! { <span><Code>{reveal_hidden(&text).0}</Code></span> })}
+            {request.artifact.filter(|_| !has_version).map(|text| view! { <span><Code>{reveal_hidden(&text).0}</Code></span> })}
             {(!has_payload).then(|| view! { <span>{t!(request.no_details)}</span> })}
             {tickets}
             {earlier}

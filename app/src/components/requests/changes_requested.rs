@@ -1,17 +1,15 @@
-//! The notice that an approver has requested changes.
+//! Finds the comments of a request, and among them an approver's request for changes.
 
 use governance::StateName;
-use governance::event::{EventKind, to_plain_text};
-use governance::ids::MemberId;
+use governance::event::EventKind;
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
-use leptos::prelude::*;
-use words::view;
 
-use super::hidden_chars::reveal_hidden;
-use super::is_in_request_form;
-use crate::kit::{Glyph, LinkButton, Notice, Size, Tone};
-use crate::moment::Moment;
+/// Whether the event is a comment, with or without a review.
+pub fn is_comment(event: &EventView) -> bool {
+    matches!(event.kind, Some(EventKind::RequestCommented | EventKind::RequestReviewed))
+        && event.text.as_ref().is_some_and(|text| !text.is_empty())
+}
 
 pub fn requests_changes(event: &EventView) -> bool {
     event.kind == Some(EventKind::RequestCommented) && event.detail["changesRequested"] == true
@@ -25,30 +23,4 @@ pub fn find_change_request<'a>(request: &RequestView, timeline: &'a [EventView])
     };
     let pending = request.state == StateName::Pending;
     timeline.iter().rev().filter(|event| requests_changes(event)).find(|event| pending && !has_reviewed(event))
-}
-
-/// Shows who requested changes, and offers the requester a button to resubmit.
-#[component]
-pub fn ChangesRequestedNotice(
-    request: RequestView,
-    /// The comment event that requested the changes.
-    comment: EventView,
-    me: MemberId,
-    can_open_requests: bool,
-    moment: Moment,
-) -> impl IntoView {
-    let resubmit = (can_open_requests && request.requester.id == me.0 && is_in_request_form(request.action)).then(|| {
-        let form = format!("/requests/new?from={}", request.id);
-        view! { <div class="actions"><LinkButton href=form size=Size::Small icon=Glyph::RotateCcw>{t!(request.resubmit_with_changes)}</LinkButton></div> }
-    });
-    let text = comment.text.as_deref().map(|text| reveal_hidden(&to_plain_text(comment.kind, text)).0);
-    let name = reveal_hidden(&comment.actor_name()).0;
-    let event = format!("#event-{}", comment.sequence);
-    view! {
-        <Notice tone=Tone::Warn icon=Glyph::MessageSquare title=t!(request.changes_requested_title, name)>
-            {text.map(|text| view! { <p class="line-clamp-3" dir="auto">{text}</p> })}
-            <p class="text-sm"><a class="link inline-block py-1" href=event>{moment.ago(comment.at)}</a></p>
-            {resubmit}
-        </Notice>
-    }
 }

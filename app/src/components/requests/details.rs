@@ -90,6 +90,7 @@ pub fn RequestFacts(
                 }}
             </Fact>
             {source}
+            {request.artifact.map(|text| view! { <Fact term=t!(timing.artifact_label)><Code>{reveal_hidden(&text).0}</Code></Fact> })}
             {ends.map(|(term, at)| view! { <Fact term>{moment.relative_time(at)}</Fact> })}
             {gate.map(|gate| view! { <Fact term=t!(request.policies_term)>{gate}</Fact> })}
             <Fact term=t!(request.execution_term)>{execution}</Fact>

@@ -3,12 +3,12 @@
 use governance::gate::Gate;
 use governance::request::{Basis, Verdict};
 use governance::wire::requests::{RequestView, ReviewView};
-use governance::{Executor, StateName, Timestamp};
+use governance::{Executor, StateName, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;
 
 use super::access::{is_access, start_instructions};
-use super::blocked::BlockedNotice;
+use super::badges::state_appearance;
 use super::executor::{self, ExecutionFacts};
 use super::hidden_chars::reveal_hidden;
 use super::run::{ReportForm, StartForm};
@@ -108,13 +108,15 @@ pub fn OutcomeCard(
     let is_repeated = approvers.is_some() && state == StateName::Approved && executor_status.is_none();
     let status = (!is_repeated)
         .then(|| view! { <p>{summary} " " <span class="text-muted">{moment.ago(request.since)}</span></p> });
+    let held = held_line(&request, moment);
+    let class = format!("outcome {}", state_appearance(state).0.class());
     view! {
-        <Card title=t!(request_run.outcome_title) id="outcome">
+        <Card title=t!(request_run.outcome_title) id="outcome" class>
             <div class="grid gap-3">
                 {approvers}
                 {status}
                 {quoted.map(|text| view! { <div class="quote">{text}</div> })}
-                <BlockedNotice request=request.clone() can_run moment />
+                {held}
                 {match (executor_status, state) {
                     (Some(_), _) => {
                         let end = (state == StateName::Executing && can_manage).then(|| stopped_form(&request));
@@ -131,6 +133,16 @@ pub fn OutcomeCard(
             </div>
         </Card>
     }
+}
+
+/// Says that a claim would be refused, and links to the checks that say why.
+fn held_line(request: &RequestView, moment: Moment) -> Option<AnyView> {
+    request.blocked_by.first()?;
+    let only_waits = request.blocked_by.iter().all(Violation::is_wait);
+    let title = if only_waits { t!(timing.waiting_title) } else { t!(request_run.blocked_title) };
+    let expiry = request.expires_at.filter(|_| only_waits);
+    let expiry = expiry.map(|at| view! { " " {rich!(timing.waiting_expiry, when = moment.full_date(at))} });
+    Some(view! { <p><a class="link font-medium" href="#checks">{title}</a> "." {expiry}</p> }.into_any())
 }
 
 /// Renders "Approved by Ana and Bo on 23 Dec 2026, 14:05 UTC", if people approved the request.

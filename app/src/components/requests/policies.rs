@@ -9,18 +9,17 @@ use governance::wire::requests::{BindingRef, FinishView, PolicyProgress};
 use leptos::prelude::*;
 use words::view;
 
-use super::collapsible::CollapsibleCard;
 use super::hidden_chars::reveal_hidden;
 use super::progress::approval_counts;
 use super::suggested_approvers::SuggestedApproversLine;
-use crate::kit::{Badge, EmptyState, Glyph, Icon, Tone, VisuallyHidden};
+use crate::kit::{Badge, Glyph, Icon, Tone, VisuallyHidden};
 
 /// Approvers beyond this number are shown only as a count, such as "and 4 more".
 const MAX_LISTED_NAMES: usize = 6;
 
 /// Lists the enforced policies, followed by the policies in observe mode.
 #[component]
-pub fn PoliciesCard(
+pub fn PolicyList(
     policies: Vec<PolicyProgress>,
     /// Policies in observe mode, which would have required approval if they were enforced.
     observed: Vec<PolicyProgress>,
@@ -34,22 +33,13 @@ pub fn PoliciesCard(
     finish: Option<FinishView>,
 ) -> impl IntoView {
     if policies.is_empty() && observed.is_empty() {
-        return view! {
-            <CollapsibleCard title=t!(request.policies_title)>
-                <EmptyState icon=Glyph::ShieldCheck title=t!(request.no_policy_title) text=t!(request.no_policy_text) />
-            </CollapsibleCard>
-        }
-        .into_any();
+        return view! { <p>{t!(request.no_policy_text)}</p> }.into_any();
     }
-    // Expand the card if a policy can't currently be satisfied, because the card explains why.
-    let stuck = |policy: &PolicyProgress| !policy.infeasible.is_empty() || policy.eligible.is_empty();
-    let open = pending && policies.iter().any(|policy| !policy.satisfied && stuck(policy));
     let enforced =
         policies.into_iter().map(|policy| view! { <EnforcedPolicy policy pending bypassed /> }).collect_view();
     let observed = observed.into_iter().map(|policy| view! { <ObservedPolicy policy /> }).collect_view();
     let finish = finish.map(|finish| view! { <div class="policy"><SuggestedApproversLine finish /></div> });
-    view! { <CollapsibleCard title=t!(request.policies_title) open>{finish} {enforced} {observed}</CollapsibleCard> }
-        .into_any()
+    view! { <div class="policies">{finish} {enforced} {observed}</div> }.into_any()
 }
 
 /// Shows one enforced policy with its requirements and eligible approvers.

@@ -1,4 +1,4 @@
-//! Badge and notices for a request that a newer request supersedes.
+//! The badge and the notice for a request that a newer request supersedes.
 
 use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
@@ -27,27 +27,15 @@ pub fn ApproveOlderField(
         let value = newer.number.to_string();
         view! {
             <Notice tone=Tone::Warn icon=Glyph::Layers>
-                {newer_request_link(&newer)}
+                <p>{replaced_by(&newer)}</p>
                 <Checkbox name="supersededBy" value label=t!(decision.approve_older, number) />
             </Notice>
         }
     })
 }
 
-/// Links to the newer request, for users who can't review the superseded one.
-#[component]
-pub fn SupersededNotice(newer: RequestRef) -> impl IntoView {
-    view! { <Notice tone=Tone::Warn icon=Glyph::Layers>{newer_request_link(&newer)}</Notice> }
-}
-
-/// Says why a pending request is in no one's "Needs you".
-#[component]
-pub fn OvertakenNotice(newer: RequestRef) -> impl IntoView {
-    let link = view! { <a class="link" href=format!("/approvals/{}", newer.id)>{format!("#{}", newer.number)}</a> };
-    view! { <Notice tone=Tone::Warn icon=Glyph::Layers><p>{rich!(release.overtaken, link)}</p></Notice> }
-}
-
-fn newer_request_link(newer: &RequestRef) -> impl IntoView + use<> {
+/// Renders "Replaced by request #12."
+pub fn replaced_by(newer: &RequestRef) -> impl IntoView + use<> {
     let href = format!("/approvals/{}", newer.id);
-    view! { <p>{rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)}</p> }
+    view! { {rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)} }
 }

@@ -2,7 +2,6 @@
 
 mod bulk;
 mod detail;
-mod detail_data;
 mod draft;
 mod empty_state;
 mod filter_form;

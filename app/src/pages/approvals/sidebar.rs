@@ -104,8 +104,7 @@ fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_a
     let emergency = line.bypass.is_some() || line.action == Action::BreakGlassInitiate;
     let action_summary = headline(&line);
     let status = match line.state {
-        StateName::Pending => ApprovalProgress::from_request(&line)
-            .map(|ApprovalProgress { done, total, .. }| t!(request.approvals_progress, done, count = total)),
+        StateName::Pending => ApprovalProgress::from_request(&line).map(|progress| progress.describe_count()),
         state => Some(state_appearance(state).2.to_owned()),
     };
     let reason = one_line(&line.reason);

@@ -134,12 +134,18 @@ fn version_in(field: &FieldChange) -> Option<VersionChange> {
     let key = field.key.as_deref()?.to_ascii_lowercase();
     let (from, to) = if is_image_key(&key) {
         image_versions(old, new)?
-    } else if key.ends_with("tag") || VERSION_KEYS.contains(&&*key) {
+    } else if (key.ends_with("tag") || VERSION_KEYS.contains(&&*key)) && !selects_pods(field) {
         (old.clone(), new.clone())
     } else {
         return None;
     };
     (!from.is_empty() && !to.is_empty() && from != to).then_some(VersionChange { from, to })
+}
+
+/// The `version` of a selector decides where traffic goes, so it's a change of its own.
+fn selects_pods(field: &FieldChange) -> bool {
+    let path = field.path.to_ascii_lowercase();
+    path.contains("selector") || path.contains("labels")
 }
 
 /// Returns the tags of two images from one repository, or else their digests.

@@ -4,6 +4,7 @@ pub(super) mod approvers;
 mod base;
 pub(super) mod bound_inputs;
 pub(super) mod brief;
+pub(super) mod bypass;
 pub(super) mod comparison;
 pub(super) mod context;
 pub(super) mod large_payload;

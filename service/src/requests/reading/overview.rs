@@ -1,5 +1,6 @@
 //! Reads all that a request's page shows, and loads the request once for that.
 
+use super::bypass::{BypassSession, load_bypass_session};
 use super::comparison::update_if_due;
 use super::context::{load_context, progress};
 use super::large_payload::reserve;
@@ -17,7 +18,7 @@ use governance::payload::Payload;
 use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
-use governance::wire::requests::RequestContext;
+use governance::wire::requests::{EarlierRejection, RequestContext};
 use governance::{StateName, Timestamp};
 
 /// A request with its payload, its timeline and its context.
@@ -33,6 +34,10 @@ pub struct RequestOverview {
     /// The members whom the requester can ask for an approval, by name. Empty for other callers.
     pub askable: Vec<Ref>,
     pub break_glass: Option<LetThroughOffer>,
+    /// Present if break-glass let the request through.
+    pub bypass_session: Option<BypassSession>,
+    /// The rejection of the request that this one resubmits, while this one is open.
+    pub resubmitted_rejection: Option<EarlierRejection>,
     /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
     pub can_reveal_secrets: bool,
     /// The same for the request that this one resubmits.
@@ -49,11 +54,19 @@ pub struct RequestOverview {
 #[operation]
 pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result<RequestOverview, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
-    update_if_due(system, caller, id).await?;
-    let memory = reserve(system, caller.organization, id).await?;
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
-    let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+    let read = async || {
+        let memory = reserve(system, caller.organization, id).await?;
+        let tx = system.store.read().await?;
+        tx.permissions(caller).await?;
+        let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+        Ok::<_, Error>((memory, tx, current))
+    };
+    let (mut memory, mut tx, mut current) = read().await?;
+    if current.loaded.hints.is_comparison_due {
+        drop((memory, tx));
+        update_if_due(system, caller, id).await?;
+        (memory, tx, current) = read().await?;
+    }
     let view_parts = ViewContext::load(&tx, system, caller, &current).await?;
     let (now, member) = (view_parts.now, caller.member);
     let detail_parts = DetailParts::load(&tx, caller, &current, now).await?;
@@ -63,12 +76,15 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         None => None,
     };
     let break_glass = find_offer(&tx, caller, &current, now).await?;
+    let bypass_session =
+        load_bypass_session(&tx, caller.organization, &current.loaded.request, &current.facts.roster).await?;
     drop(tx);
 
     let build = move || {
         let (request, facts) = (&current.loaded.request, &current.facts);
         let approvers = view_parts.history.approvers(request, facts);
         let can_reveal_earlier_secrets = detail_parts.can_reveal_earlier_secrets;
+        let resubmitted_rejection = detail_parts.rejection.clone().filter(|_| request.state_at(now).is_open());
         let detail = detail_parts.build(view_parts, &current);
         context.progress = progress(request, &detail.request, member, &facts.roster);
         let ready_since = ready_for_job_since(&detail);
@@ -82,6 +98,8 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             base_payload,
             approvers,
             break_glass,
+            bypass_session,
+            resubmitted_rejection,
             can_reveal_earlier_secrets,
             memory,
         }

@@ -28,7 +28,9 @@ use governance::wire::delegations::Absence;
 use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
 use governance::wire::executors::ExecutorRef;
-use governance::wire::requests::{FinishView, RequestContext, RequestRef, RequestView, RequestWithContext, TargetBody};
+use governance::wire::requests::{
+    EarlierRejection, FinishView, RequestContext, RequestRef, RequestView, RequestWithContext, TargetBody,
+};
 use governance::{Action, Facts, Policy, StateName, Target, Timestamp, Violation};
 use std::collections::BTreeSet;
 
@@ -118,6 +120,8 @@ pub(in crate::requests) struct DetailParts {
     timeline: Vec<EventView>,
     earlier: Option<ResubmittedRequest>,
     pub can_reveal_earlier_secrets: bool,
+    /// The rejection of the request that this one resubmits.
+    pub rejection: Option<EarlierRejection>,
     resubmissions: Vec<(RequestId, u64)>,
     silent_since: Option<Timestamp>,
 }
@@ -136,6 +140,7 @@ impl DetailParts {
             can_reveal_earlier_secrets: earlier
                 .as_ref()
                 .is_some_and(|one| one.can_reveal_secrets(caller.member, roster)),
+            rejection: earlier.as_ref().and_then(|earlier| EarlierRejection::new(earlier, roster)),
             earlier: match earlier {
                 Some(earlier) => Some(load_resubmitted_request(tx, request, earlier).await?),
                 None => None,

@@ -4,6 +4,7 @@ mod asking;
 mod comparing;
 mod doubts;
 mod jobs;
+mod legs;
 mod matrix;
 mod origin;
 mod overtaking;

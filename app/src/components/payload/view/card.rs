@@ -13,6 +13,7 @@ use super::notes::render_notices;
 use super::rows::DiffTable;
 use super::toolbar::{render_line_form, render_pagination, render_toolbar};
 use super::viewer_link;
+use crate::components::requests::collapsible::CollapsibleCard;
 use crate::kit::{Badge, Card, Code, EmptyState, Glyph, non_empty};
 
 /// Shows the payload as a diff if it has an earlier text or is a patch, and as plain content otherwise.
@@ -29,6 +30,9 @@ pub fn PayloadCard(
     /// The request's state. Once the request has ended, the card no longer speaks of the future.
     #[prop(optional)]
     state: Option<StateName>,
+    /// Whether a summary stands above the card, so that it can start folded.
+    #[prop(optional)]
+    follows_summary: bool,
 ) -> impl IntoView {
     let (title, download_before) = match state {
         Some(StateName::Succeeded) => (t!(payload.title_succeeded), t!(payload.download_previous)),
@@ -51,7 +55,7 @@ pub fn PayloadCard(
         view! { <a class="link" href=format!("{download_url}?side=before")>{download_before}</a> }
     });
     let footer = view! {
-        <div class="reader-footer">
+        <div class="card-footer reader-footer">
             {can_download.then(|| view! { <a class="link" href=download_url>{t!(payload.download)}</a> })}
             {before}
             <span class="reader-digest">{rich!(payload.digest, digest = <Code>{digest.to_string()}</Code>)}</span>
@@ -67,11 +71,13 @@ pub fn PayloadCard(
         .options
         .base
         .map(|number| view! { <span class="text-sm text-muted">{t!(release.compared_with, number)}</span> });
-    let badge = view! { {compared} <Badge>{format}</Badge> };
+    let suffix = view! { <span class="fold-suffix">{compared} <Badge>{format}</Badge></span> }.into_any();
+    let open = !follows_summary || rendered.starts_open();
     view! {
-        <Card title id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>
+        <CollapsibleCard title id="payload" flush=true open title_suffix=Some(suffix)>
             <PayloadViewer rendered label=title />
-        </Card>
+            {footer}
+        </CollapsibleCard>
     }
     .into_any()
 }
@@ -114,11 +120,11 @@ pub fn PayloadViewer(
             view! { <EmptyState icon=Glyph::FileText title text /> }.into_any()
         }
         RenderedPayloadBody::Lines(lines) => {
-            let lines = view! { <FoldableLines lines options=rendered.options /> };
+            let lines = view! { <FoldableLines lines options=rendered.options dangerous=rendered.dangerous_objects /> };
             view! { <div class="reader" tabindex="0" role="region" aria-label=label>{lines}</div> }.into_any()
         }
         RenderedPayloadBody::Rows(groups) => {
-            let rows = view! { <DiffTable groups split={view == PayloadLayout::Split} /> };
+            let rows = view! { <DiffTable groups split={view == PayloadLayout::Split} dangerous=rendered.dangerous_objects /> };
             view! { <div class="reader diff" tabindex="0" role="region" aria-label=label>{rows}</div> }.into_any()
         }
     };

@@ -1,15 +1,12 @@
-//! The summary of a release's changes since the last deployment: "Since #35, deployed yesterday: image 1.0 → 1.1."
+//! The summary of a release's changes since the last deployment: "1.0.0 → 1.1.0. Nothing else changed."
 
-use governance::StateName;
-use governance::change_summary::ImageChange;
 use governance::comparison::Comparison;
-use governance::wire::requests::RunView;
 use leptos::prelude::*;
 use words::view;
 
 use super::super::rendered::RenderedPayload;
-use super::summary::{card_class, change_list, line_list, link_lines, note, note_list};
-use crate::kit::{Code, Glyph, Icon, VisuallyHidden};
+use super::summary::{VersionFollowers, card_class, change_list, folded_lines, link_lines, link_summary, note_list};
+use crate::kit::VisuallyHidden;
 use crate::moment::Moment;
 
 /// More than in a summary of a whole payload, because these lines are all that changes.
@@ -17,64 +14,45 @@ const MIN_LINES: usize = 6;
 
 /// A comparison with the URL of each line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LinkedComparison(Comparison);
+pub struct LinkedComparison {
+    comparison: Comparison,
+    followers: VersionFollowers,
+}
 
 impl LinkedComparison {
     pub fn new(mut comparison: Comparison, payload: &RenderedPayload) -> Self {
-        link_lines(&mut comparison.summary.lines, payload);
+        let followers = link_summary(&mut comparison.summary, payload);
         link_lines(&mut comparison.unchanged_dangers, payload);
-        Self(comparison)
+        Self { comparison, followers }
     }
 }
 
 #[component]
 pub fn ComparisonCard(
     comparison: LinkedComparison,
-    later_runs: Vec<RunView>,
-    /// The line that says where the release comes from.
-    source: AnyView,
+    /// The links to the commit and the run.
+    source: Option<AnyView>,
     /// Whether the user is the requester.
     is_own: bool,
     moment: Moment,
 ) -> impl IntoView {
-    let LinkedComparison(comparison) = comparison;
+    let LinkedComparison { comparison, followers } = comparison;
     let (summary, base) = (comparison.shown_summary(), &comparison.base);
     let link = view! { <a class="link" href=format!("/approvals/{}", base.id)>{format!("#{}", base.number)}</a> };
-    let (when, changes) = (moment.ago(base.deployed_at), describe(&comparison));
-    let heading = view! { {rich!(release.since, base = link, when, changes)} };
-    let unapproved =
-        (!base.approved_by_others).then(|| note(t!(release.base_unapproved, number = base.number).into_any(), true));
-    let later_run = |run: RunView| {
-        let text = view! { <a class="link" href=format!("/approvals/{}", run.id)>{run.describe_as_later()}</a> };
-        note(text.into_any(), run.state != StateName::Succeeded)
-    };
+    let since = view! { <span>{rich!(release.since, base = link, when = moment.ago(base.deployed_at))}</span> };
+    let same = comparison.same_as.map(|number| view! { <p class="changes-note">{t!(release.same_as, number)}</p> });
     let unchanged = Vec::from_iter(&comparison.unchanged_dangers);
-    let unchanged = (comparison.folds_unchanged_dangers() && !unchanged.is_empty()).then(|| {
-        view! {
-            <details>
-                <summary><Icon glyph=Glyph::ChevronRight /><span>{t!(release.unchanged_dangers, count = unchanged.len())}</span></summary>
-                {line_list(&unchanged, summary.format)}
-            </details>
-        }
-    });
+    let unchanged = (comparison.folds_unchanged_dangers() && !unchanged.is_empty())
+        .then(|| folded_lines(t!(release.unchanged_dangers, count = unchanged.len()), &unchanged, summary.format));
     view! {
         <section id="summary" class=card_class(&summary)>
-            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {heading}</h2>
-            {source}
-            {unapproved}
-            {later_runs.into_iter().map(later_run).collect_view()}
+            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()}</h2>
+            <p class="row-meta changes-source">{since} {source}</p>
             {change_list(&summary, MIN_LINES)}
+            {same}
             {note_list(&summary, is_own)}
+            {followers.render(summary.format)}
             {unchanged}
         </section>
     }
-}
-
-fn describe(comparison: &Comparison) -> AnyView {
-    let Some(ImageChange { from, to, .. }) = comparison.leading_image().cloned() else {
-        let (first, rest) = comparison.summary.headline.split_at_checked(1).unwrap_or_default();
-        return format!("{}{rest}", first.to_lowercase()).into_any();
-    };
-    let more = Some(comparison.further_changes()).filter(|count| *count > 0).map(|count| t!(release.and_more, count));
-    view! { {rich!(release.image, from = <Code>{from}</Code>, to = <Code>{to}</Code>)} {more} }.into_any()
 }

@@ -1,5 +1,6 @@
 //! Renders a single text as lines with nested folds.
 
+use std::collections::HashSet;
 use std::ops::Range;
 
 use governance::difference::PlanSign;
@@ -7,6 +8,7 @@ use leptos::prelude::*;
 
 use super::super::options::ViewerOptions;
 use super::super::rendered::RenderedLine;
+use super::objects::{ObjectRows, render_objects};
 use super::{format_line_count, line_number_link, render_segments};
 
 /// Lines that are nested deeper don't fold.
@@ -14,10 +16,30 @@ const MAX_FOLD_DEPTH: usize = 24;
 
 /// Renders lines, with indented lines in a collapsible block under their parent.
 #[component]
-pub fn FoldableLines(lines: Vec<RenderedLine>, options: ViewerOptions) -> impl IntoView {
-    let whole = 0..lines.len();
-    let views = render_line_range(&lines, whole, 0, &options);
-    view! { <div class="lines">{views}</div> }
+pub fn FoldableLines(lines: Vec<RenderedLine>, options: ViewerOptions, dangerous: HashSet<String>) -> impl IntoView {
+    let object = |range: Range<usize>| ObjectRows {
+        name: lines[range.start].heading.clone(),
+        rows: range.len(),
+        has_target: lines[range.clone()].iter().any(|line| line.is_target),
+        content: render_line_range(&lines, range, 0, &options).into_any(),
+    };
+    let objects = render_objects(object_ranges(&lines).into_iter().map(object).collect(), &dangerous);
+    view! { <div class="lines">{objects}</div> }
+}
+
+/// Splits the lines where an object starts. The objects in a list fold with that list instead.
+fn object_ranges(lines: &[RenderedLine]) -> Vec<Range<usize>> {
+    let mut ranges: Vec<Range<usize>> = Vec::new();
+    let mut at = 0;
+    while at < lines.len() {
+        let end = lines[at].fold_end.clamp(at + 1, lines.len());
+        match ranges.last_mut().filter(|_| lines[at].heading.is_none()) {
+            Some(range) => range.end = end,
+            None => ranges.push(at..end),
+        }
+        at = end;
+    }
+    ranges
 }
 
 fn render_line_range(
@@ -29,9 +51,9 @@ fn render_line_range(
     let mut views = Vec::new();
     let mut at = range.start;
     while at < range.end {
-        views.extend(
-            lines[at].heading.clone().map(|title| view! { <h3 class="object-heading">{title}</h3> }.into_any()),
-        );
+        if let Some(title) = lines[at].heading.clone().filter(|_| level > 0) {
+            views.push(view! { <h3 class="object-heading">{title}</h3> }.into_any());
+        }
         let end = lines[at].fold_end.min(range.end);
         if end <= at + 1 || level >= MAX_FOLD_DEPTH {
             let (number, code) = (number_link(&lines[at], options), line_code(&lines[at]));

@@ -5,6 +5,7 @@ mod card;
 mod comparison;
 mod lines;
 mod notes;
+mod objects;
 mod rows;
 mod summary;
 mod toolbar;

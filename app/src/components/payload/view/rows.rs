@@ -1,28 +1,42 @@
 //! Renders a diff as a unified or side-by-side table.
 
+use std::collections::HashSet;
+
 use leptos::prelude::*;
 use words::view;
 
 use super::super::rendered::{DiffCell, DiffRowGroup, RenderedDiffRow};
+use super::objects::{ObjectRows, render_objects};
 use super::{format_thousands, line_number_link, render_segments};
 use crate::kit::{classes, non_empty};
 
 /// Renders the diff in one column, or side by side if `split` is set.
 #[component]
-pub fn DiffTable(groups: Vec<DiffRowGroup>, split: bool) -> impl IntoView {
-    let mut first = true;
-    let views = groups.into_iter().map(|DiffRowGroup { folded, rows }| {
-        let (count, open) = (rows.len(), rows.iter().any(RenderedDiffRow::contains_target));
-        let head = std::mem::take(&mut first) || !folded;
-        let table = if split { split_table(rows, head) } else { unified_table(rows) };
-        if !folded {
-            return table;
+pub fn DiffTable(groups: Vec<DiffRowGroup>, split: bool, dangerous: HashSet<String>) -> impl IntoView {
+    let mut by_object: Vec<Vec<DiffRowGroup>> = Vec::new();
+    for group in groups {
+        match by_object.last_mut().filter(|_| group.heading.is_none()) {
+            Some(object) => object.push(group),
+            None => by_object.push(vec![group]),
         }
-        let summary_text = t!(payload.unchanged_lines, count, number = format_thousands(count));
-        view! { <details class="diff-folded" open=open><summary>{summary_text}</summary>{table}</details> }.into_any()
-    });
-    let views: Vec<_> = views.collect();
-    views.into_view()
+    }
+    let object = |groups: Vec<DiffRowGroup>| ObjectRows {
+        name: groups[0].heading.clone(),
+        rows: groups.iter().map(DiffRowGroup::visible_rows).sum(),
+        has_target: groups.iter().flat_map(|group| &group.rows).any(RenderedDiffRow::contains_target),
+        content: groups.into_iter().map(|group| render_group(group, split)).collect_view().into_any(),
+    };
+    render_objects(by_object.into_iter().map(object).collect(), &dangerous)
+}
+
+fn render_group(DiffRowGroup { folded, rows, .. }: DiffRowGroup, split: bool) -> AnyView {
+    let (count, open) = (rows.len(), rows.iter().any(RenderedDiffRow::contains_target));
+    let table = if split { split_table(rows) } else { unified_table(rows) };
+    if !folded {
+        return table;
+    }
+    let summary_text = t!(payload.unchanged_lines, count, number = format_thousands(count));
+    view! { <details class="diff-folded" open=open><summary>{summary_text}</summary>{table}</details> }.into_any()
 }
 
 /// Renders a unified diff. In each run of changes, removed lines come before added lines.
@@ -47,7 +61,6 @@ fn unified_table(rows: Vec<RenderedDiffRow>) -> AnyView {
                     RenderedDiffRow::Same(old, new) => unified_row("", Some(old), Some(new), " ", ""),
                     RenderedDiffRow::Note(cell) => note_row(4, cell),
                     RenderedDiffRow::Gap(count, href) => gap_row(4, count, href),
-                    RenderedDiffRow::Heading(title) => heading_row(title),
                     RenderedDiffRow::Changed(..) => ().into_any(),
                 });
             }
@@ -92,7 +105,7 @@ fn unified_row(
 }
 
 /// Renders the old text on the left and the new text on the right.
-fn split_table(rows: Vec<RenderedDiffRow>, with_header: bool) -> AnyView {
+fn split_table(rows: Vec<RenderedDiffRow>) -> AnyView {
     let views: Vec<_> = rows
         .into_iter()
         .map(|row| match row {
@@ -100,13 +113,10 @@ fn split_table(rows: Vec<RenderedDiffRow>, with_header: bool) -> AnyView {
             RenderedDiffRow::Changed(old, new) => split_row("diff-removed", old, "diff-added", new),
             RenderedDiffRow::Note(cell) => note_row(4, cell),
             RenderedDiffRow::Gap(count, href) => gap_row(4, count, href),
-            RenderedDiffRow::Heading(title) => heading_row(title),
         })
         .collect();
-    let with_header = with_header.then(|| {
-        view! { <thead class="sr-only"><tr><th scope="col" colspan="2">{t!(payload.before_column)}</th><th scope="col" colspan="2">{t!(payload.after_column)}</th></tr></thead> }
-    });
-    view! { <table class="diff-sides">{column_group(&["diff-col", "", "diff-col", ""])}{with_header}<tbody>{views}</tbody></table> }
+    let header = view! { <thead class="sr-only"><tr><th scope="col" colspan="2">{t!(payload.before_column)}</th><th scope="col" colspan="2">{t!(payload.after_column)}</th></tr></thead> };
+    view! { <table class="diff-sides">{column_group(&["diff-col", "", "diff-col", ""])}{header}<tbody>{views}</tbody></table> }
         .into_any()
 }
 
@@ -134,10 +144,6 @@ fn split_row(
 fn note_row(columns: usize, cell: DiffCell) -> AnyView {
     view! { <tr class="diff-note"><td colspan=columns.to_string() id=cell.id>{render_segments(cell.segments)}</td></tr> }
         .into_any()
-}
-
-fn heading_row(title: String) -> AnyView {
-    view! { <tr><td colspan="4" class="object-heading"><h3>{title}</h3></td></tr> }.into_any()
 }
 
 fn gap_row(columns: usize, count: usize, href: String) -> AnyView {

@@ -25,12 +25,42 @@ pub struct LinkedSummary {
     summary: ChangeSummary,
     /// The requests that have this summary, on a page that shows several: "#4, #5".
     requests: Option<String>,
+    followers: VersionFollowers,
+}
+
+/// The labels and annotations that follow a release's new version.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct VersionFollowers {
+    lines: Vec<SummaryLine>,
+    count: usize,
+}
+
+impl VersionFollowers {
+    pub fn render(&self, format: PayloadFormat) -> Option<AnyView> {
+        let title = t!(release.followers, count = self.count);
+        (self.count > 0).then(|| folded_lines(title, &Vec::from_iter(&self.lines), format))
+    }
+}
+
+/// Links the lines of a stored summary to the payload. If that still reads as it did, they also get the values that only
+/// the page can name, and the labels that follow the version are returned.
+pub(super) fn link_summary(summary: &mut ChangeSummary, payload: &RenderedPayload) -> VersionFollowers {
+    let is_current = payload.summary.as_ref().is_some_and(|current| current.lines == summary.lines);
+    let mut followers = VersionFollowers::default();
+    if let Some(page) = payload.page_summary.as_ref().filter(|_| is_current) {
+        summary.lines.clone_from(&page.summary.lines);
+        summary.more = page.summary.more;
+        followers = VersionFollowers { lines: page.followers.clone(), count: page.follower_count };
+    }
+    link_lines(&mut summary.lines, payload);
+    link_lines(&mut followers.lines, payload);
+    followers
 }
 
 impl LinkedSummary {
     pub fn new(mut summary: ChangeSummary, payload: &RenderedPayload) -> Self {
-        link_lines(&mut summary.lines, payload);
-        Self { summary, requests: None }
+        let followers = link_summary(&mut summary, payload);
+        Self { summary, requests: None, followers }
     }
 
     /// Returns the distinct summaries of several requests. Each links to the page of its first request.
@@ -50,7 +80,7 @@ impl LinkedSummary {
         }
         let link = |(mut summary, id, numbers): (ChangeSummary, RequestId, Vec<String>)| {
             summary.lines.iter_mut().for_each(|line| line.line = format!("/approvals/{id}?line={0}#{0}", line.line));
-            Self { summary, requests: Some(numbers.join(", ")) }
+            Self { summary, requests: Some(numbers.join(", ")), followers: VersionFollowers::default() }
         };
         groups.into_iter().map(link).collect()
     }
@@ -66,19 +96,29 @@ pub fn ChangeSummaryCard(
     /// Whether the user is the requester, who gets advice on sending a better payload.
     #[prop(optional)]
     is_own: bool,
+    /// The line below the headline, with the links to the commit and the run.
+    #[prop(optional_no_strip)]
+    source: Option<AnyView>,
+    /// Why the release isn't compared with the last deployment.
+    #[prop(optional_no_strip)]
+    not_compared: Option<String>,
 ) -> impl IntoView {
-    let LinkedSummary { summary, requests } = summary;
+    let LinkedSummary { summary, requests, followers } = summary;
+    let source = source.map(|links| view! { <p class="row-meta changes-source">{links}</p> });
     let id = requests.is_none().then_some("summary");
     let requests = requests.map(|numbers| view! { " " <span class="font-normal text-muted">{numbers}</span> });
     let notes = note_list(&summary, is_own);
     if summary.format == PayloadFormat::Text {
-        return view! { <div id=id>{notes}</div> }.into_any();
+        return view! { <div id=id class="changes-unread">{source} {notes}</div> }.into_any();
     }
     view! {
         <section id=id class=card_class(&summary)>
             <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()} {requests}</h2>
-            {notes}
+            {source}
             {change_list(&summary, MIN_LINES)}
+            {not_compared.map(|text| note(text.into_any(), true))}
+            {notes}
+            {followers.render(summary.format)}
         </section>
     }
     .into_any()
@@ -98,7 +138,7 @@ pub(super) fn note_list(summary: &ChangeSummary, is_own: bool) -> Vec<AnyView> {
     summary.notes.iter().map(render).collect()
 }
 
-pub(super) fn note(text: AnyView, is_warning: bool) -> AnyView {
+fn note(text: AnyView, is_warning: bool) -> AnyView {
     let (class, glyph) =
         if is_warning { ("changes-note changes-warning", Glyph::CircleAlert) } else { ("changes-note", Glyph::Info) };
     view! { <p class=class><Icon glyph /><span class="min-w-0 wrap-anywhere">{text}</span></p> }.into_any()
@@ -126,6 +166,16 @@ pub(super) fn change_list(summary: &ChangeSummary, min_lines: usize) -> AnyView 
     view! { {line_list(&first, summary.format)} {more} }.into_any()
 }
 
+pub(super) fn folded_lines(title: String, lines: &[&SummaryLine], format: PayloadFormat) -> AnyView {
+    view! {
+        <details>
+            <summary><Icon glyph=Glyph::ChevronRight /><span>{title}</span></summary>
+            {line_list(lines, format)}
+        </details>
+    }
+    .into_any()
+}
+
 /// Counts the folded lines. The headline counts objects, so fields are called that.
 fn describe_rest(summary: &ChangeSummary, rest: &[&SummaryLine]) -> String {
     let is_object = |line: &&&SummaryLine| LineKind::of(line, summary.format) == LineKind::Object;
@@ -151,14 +201,14 @@ fn danger_label(danger: Danger, line: &SummaryLine, format: PayloadFormat) -> &'
     }
 }
 
-pub(super) fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option<impl IntoView + use<>> {
+fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option<impl IntoView + use<>> {
     let item = |line: &&SummaryLine| {
         let label = |danger: Danger| danger_mark(danger, danger_label(danger, line, format));
         let labels: Vec<_> = line.dangers.iter().map(label).collect();
         // The label "Destroy" serves as the verb of "Destroy aws_s3_bucket.reports".
         let after_label = line.text.strip_prefix(Danger::Destroy.title()).and_then(|rest| rest.strip_prefix(' '));
         let text = after_label.filter(|_| line.dangers == Danger::Destroy.into()).unwrap_or(&line.text).to_owned();
-        let link = view! { <a href=line.line.clone()>{labels} <bdi>{text}</bdi></a> };
+        let link = view! { <a href=line.line.clone()>{labels} <bdi>{emphasize_change(text, format)}</bdi></a> };
         match line.line.starts_with('#') {
             true => view! { <li>{link}</li> }.into_any(),
             false => view! { <li><KeepsDraft href=line.line.clone() label=line.text.clone()>{link}</KeepsDraft></li> }
@@ -167,6 +217,17 @@ pub(super) fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option
     };
     let items: Vec<_> = lines.iter().map(item).collect();
     (!items.is_empty()).then(|| view! { <ul>{items}</ul> })
+}
+
+/// Sets an object's name back, so that its changes stand out: "Deployment api: replicas 2 → 3".
+fn emphasize_change(text: String, format: PayloadFormat) -> AnyView {
+    let names_object = !matches!(format, PayloadFormat::Values | PayloadFormat::Sql);
+    match text.split_once(": ").filter(|_| names_object) {
+        Some((object, changes)) => {
+            view! { <span class="changes-object">{format!("{object}: ")}</span> {changes.to_owned()} }.into_any()
+        }
+        None => text.into_any(),
+    }
 }
 
 /// Renders the mark that stands before a dangerous change.

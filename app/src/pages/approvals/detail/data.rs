@@ -8,7 +8,7 @@ use governance::{Action, Permission};
 use service::notifications;
 use service::requests::{self, RequestOverview};
 
-use super::sidebar::InboxSidebar;
+use super::super::sidebar::InboxSidebar;
 use crate::components::payload::{RenderedPayload, RenderedResubmissionDiff, ViewerOptions, render_cached};
 use crate::moment::Moment;
 use crate::onboarding::open_invitations;

@@ -1,0 +1,32 @@
+//! The last zone of a request's page: its events and comments, and the details that approvers rarely need.
+
+use leptos::prelude::*;
+use words::view;
+
+use super::data::RequestPageData;
+use crate::components::events::EventItem;
+use crate::components::requests::details::RequestFacts;
+use crate::components::requests::executor;
+use crate::kit::{Disclosure, Timeline};
+
+pub(super) fn render(data: &RequestPageData) -> AnyView {
+    let (timeline, context, moment) = (&data.overview.detail.timeline, &data.overview.context, data.moment);
+    let events = timeline.iter().cloned().map(|event| view! { <EventItem event moment /> }).collect_view();
+    let facts = view! {
+        <RequestFacts
+            request=data.request().clone()
+            given_up=executor::given_up_message(timeline)
+            origin=context.origin.clone()
+            credentials=context.credentials.clone()
+            moment
+        />
+    };
+    view! {
+        <section id="activity" class="request-activity">
+            <h2>{t!(request.activity_title)}</h2>
+            <div id="timeline" data-live=""><Timeline>{events}</Timeline></div>
+            <Disclosure summary=t!(request.details_title)><div id="details" data-live="">{facts}</div></Disclosure>
+        </section>
+    }
+    .into_any()
+}

@@ -1,0 +1,90 @@
+//! The second zone of a request's page: the summary of its changes, the payload, and all else that an approval covers.
+
+use governance::request::RELEASE_ACTIONS;
+use governance::{Action, Executor};
+use leptos::prelude::*;
+use words::view;
+
+use super::data::RequestPageData;
+use crate::components::break_glass::RequestedSession;
+use crate::components::payload::{
+    ChangeSummaryCard, ComparisonCard, LinkedComparison, LinkedSummary, PayloadCard, ResubmissionCard,
+};
+use crate::components::requests::access::is_access;
+use crate::components::requests::bound_inputs::BoundInputsCard;
+use crate::components::requests::policy_changes::PolicyChangesCard;
+use crate::components::requests::source::source_links;
+use crate::kit::Disclosure;
+
+/// Takes the payloads out of `data`, because they can be large.
+pub(super) fn render(data: &mut RequestPageData) -> AnyView {
+    let summary = summary(data);
+    let payload = payload(data);
+    let request = data.request().clone();
+    // Live updates replace the changes only if another run has changed their base, which keeps what the user unfolded.
+    let comparison = data.overview.context.comparison.as_ref();
+    let base_key = format!("base {:?}", comparison.map(|comparison| (comparison.base.number, comparison.same_as)));
+    let follows_runs = (request.state.is_open() && RELEASE_ACTIONS.contains(&request.action)).then_some("");
+    let since = data.changes_since_earlier.take().map(|diff| view! { <ResubmissionCard diff /> });
+    let options = Some(data.viewer_options.clone());
+    let detail = &mut data.overview.detail;
+    let earlier = detail.earlier.take().map(|earlier| earlier.bound);
+    view! {
+        <div id="changes" class="card zone" data-live=base_key data-live-runs=follows_runs>
+            {summary}
+            <PolicyChangesCard changes=std::mem::take(&mut detail.changes) />
+            <RequestedSession request payload=detail.payload.take() />
+            <BoundInputsCard bound=std::mem::take(&mut detail.bound) earlier options />
+            {since}
+            {payload}
+        </div>
+    }
+    .into_any()
+}
+
+/// Renders the changes since the last deployment, or else those of the whole payload, with where they come from.
+fn summary(data: &RequestPageData) -> AnyView {
+    let (request, context) = (data.request(), &data.overview.context);
+    let source = source_links(context);
+    let is_own = data.is_own();
+    let payload = data.payload.as_ref().filter(|_| request.action.executor() != Executor::Countersign);
+    if let Some((payload, comparison)) = payload.zip(context.comparison.clone()) {
+        let comparison = LinkedComparison::new(comparison, payload);
+        return view! { <ComparisonCard comparison source is_own moment=data.moment /> }.into_any();
+    }
+    // A request of an earlier release has no stored summary.
+    let stored = payload.and_then(|payload| request.payload.summary.clone().or_else(|| payload.summary.clone()));
+    let Some((payload, summary)) = payload.zip(stored) else {
+        return source.map(|links| view! { <p class="row-meta zone-line">{links}</p> }).into_any();
+    };
+    let summary = LinkedSummary::new(summary, payload);
+    view! { <ChangeSummaryCard summary is_own source not_compared=context.not_compared.clone() /> }.into_any()
+}
+
+fn payload(data: &mut RequestPageData) -> Option<AnyView> {
+    let rendered = data.payload.take();
+    let request = data.request();
+    let removed = request.payload.removed.map(|removed| {
+        let day = data.moment.local(removed.at).format("%-d %B %Y").to_string();
+        t!(request.payload_removed, day, count = removed.after_months)
+    });
+    if rendered.is_none() && removed.is_none() {
+        return None;
+    }
+    // Other parts of the page put these payloads into words.
+    let is_technical = request.action == Action::BreakGlassInitiate || is_access(request);
+    let card = view! {
+        <PayloadCard
+            rendered
+            digest=request.payload.digest
+            download_url=format!("/approvals/{}/payload", request.id)
+            removed=removed.unwrap_or_default()
+            state=request.state
+            follows_summary={!is_technical && request.action.executor() != Executor::Countersign}
+        />
+    };
+    Some(match is_technical {
+        true => view! { <Disclosure summary=t!(request.show_payload) class="zone-line">{card}</Disclosure> }.into_any(),
+        false => card.into_any(),
+    })
+}

@@ -104,3 +104,17 @@ fn unknown_system_or_missing_variable_opens_nothing() {
         .expect(2, &["GIT_COMMIT"]);
     assert!(server.stub.calls().is_empty());
 }
+
+#[test]
+fn server_gets_the_leg_except_from_jenkins() {
+    let sandbox = Sandbox::new();
+    let leg = |host: Variables<'_>, option: &str| {
+        let server = FakeServer::new(|_, _| None);
+        sandbox.run(&server, &[option, "--no-wait"], "true").envs(host.to_vec()).finish().expect(20, &[]);
+        server.stub.calls_to("POST", "/requests")[0].header("countersign-leg").map(str::to_owned)
+    };
+    assert_eq!(leg(GITHUB, r#"--ci={"region": "eu"}"#).as_deref(), Some("eu"));
+    assert_eq!(leg(GITLAB, "--ci=deploy: [eu]").as_deref(), Some("deploy: [eu]"));
+    assert_eq!(leg(GITHUB, "--ci=Zürich").map(|hash| hash.len()), Some(64));
+    assert_eq!((leg(GITHUB, "--ci=null"), leg(JENKINS, "--ci=2")), (None, None));
+}

@@ -50,7 +50,8 @@ async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
     bo.open(&next.page).await;
     let summary = bo.find("#summary");
     summary.assert_shows(&format!("Since #{}, deployed just now", base.number));
-    summary.assert_shows(": image queue:1.0 → queue:1.1.");
+    summary.assert_shows("1.0 → 1.1. Nothing else changed.");
+    bo.find(".reader").shown().assert_absent();
     summary.assert_shows("1 unchanged danger");
     assert_eq!(summary.link(&format!("#{}", base.number)).attribute("href"), base.page);
     bo.save_for_axe();
@@ -166,4 +167,43 @@ async fn self_approval_stays_visible_after_the_run() {
     acme.protect_production(merged(one_approval(), json!({ "requesterCanApprove": true }))).await;
     let request = deploy(&acme, &acme.owner().await, "1.0").await;
     assert_eq!(acme.rest.get(&format!("/requests/{}", request.id)).await["approvalBasis"], "self_approved");
+}
+
+#[tokio::test]
+async fn second_region_shows_what_the_first_one_changed() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let bo = acme.join("Bo").await;
+    let before = deploy(&acme, &bo, "1.0").await;
+    let first = deploy(&acme, &bo, "1.1").await;
+    let second = open_request(&acme.rest, release("1.1")).await;
+
+    bo.open(&second.page).await;
+    let summary = bo.find("#summary");
+    summary.assert_shows("1.0 → 1.1");
+    summary.assert_shows(&format!("Since #{}", before.number));
+    summary.assert_shows(&format!("#{} has deployed the same payload", first.number));
+    bo.save_for_axe();
+}
+
+#[tokio::test]
+async fn large_object_starts_folded_unless_it_has_a_danger_and_its_line_opens_it() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let object = |kind: &str, name: &str, value: u32| {
+        let entries: String = (0..30).map(|key| format!("  key-{key}: value-{value}\n")).collect();
+        format!("---\napiVersion: v1\nkind: {kind}\nmetadata: {{ name: {name} }}\ndata:\n{entries}")
+    };
+    let [before, text] = [1, 2].map(|value| object("ConfigMap", "settings", value) + &object("Secret", "keys", value));
+    let payload = json!({ "mediaType": "application/yaml", "text": text, "before": before });
+    let request = open_request(&acme.rest, merged(deployment(), json!({ "payload": payload }))).await;
+
+    let bo = acme.join("Bo").await;
+    bo.open(&format!("{}#payload", request.page)).await;
+    let is_open = |name: &str| bo.find("details.object").containing(name).has_attribute("open");
+    assert_eq!((is_open("ConfigMap settings"), is_open("Secret keys")), (false, true));
+    bo.save_for_axe();
+    let line = bo.find("#summary a").containing("ConfigMap settings: key-0 ").attribute("href");
+    bo.open(&format!("{}{line}", request.page)).await;
+    assert!(is_open("ConfigMap settings"));
 }

@@ -43,7 +43,7 @@ test("every danger of each sample is on the first screen, and links to its line"
     await expect(main(bo)).not.toContainText("S3CR");
     if (path === "samples/manifest-new.yaml" || path === "samples/tofu-plan.txt") await axe(bo);
     await dangers.first().click();
-    await expect(card(bo, "What will change").locator(":target"), path).toBeInViewport();
+    await expect(bo.locator("#changes :target"), path).toBeInViewport();
   }
 });
 
@@ -68,7 +68,7 @@ test("a second tap never approves the next request", { tag: "@also-without-scrip
   await expectNotice(bo, `You approved #${next.number}.`);
 });
 
-test("warnings stand above the change, and one that arrives on an open page makes approving ask once more", async ({ rest, join, visit }) => {
+test("a comment is on the first screen, and a warning that arrives on an open page makes approving ask once more", async ({ rest, join, visit }) => {
   await createApiProject(rest);
   await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const { id, number } = await rest.post("/requests", deployRequest({ payload: { text: read("tofu/aws.txt") } }));
@@ -76,7 +76,7 @@ test("warnings stand above the change, and one that arrives on an open page make
   await expect(await ana.request.post(`/api/v1/requests/${id}/comments`, { data: { comment: "Careful: this drops the reports." } })).toBeOK();
   await bo.setViewportSize(WIDE);
   await visit(bo, `/approvals/${id}`);
-  await expect(bo.getByRole("list", { name: "Latest comments" })).toBeInViewport();
+  await expect(bo.locator("#check-comment")).toBeInViewport();
   await field(card(bo, "Your review"), "Comment").fill("Checked the backup.");
 
   await visit(ana, `/approvals/${id}`);

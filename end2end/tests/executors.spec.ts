@@ -37,11 +37,11 @@ test("an approved request is sent to the executor once, which reports the result
   await expectLiveText("reported success");
   await expect(main(ana)).not.toContainText("Countersign reported");
   await visit(ana, `/approvals/${request.id}`);
-  // On a phone too, the outcome appears between the reason and the payload.
+  // On a phone too, the outcome appears right after the title.
   await ana.setViewportSize({ width: 390, height: 844 });
   const topOf = async (id: string) => (await ana.locator(id).boundingBox())!.y;
-  expect(await topOf("#asked")).toBeLessThan(await topOf("#outcome"));
-  expect(await topOf("#outcome")).toBeLessThan(await topOf("#policies"));
+  expect(await topOf("#request-head")).toBeLessThan(await topOf("#outcome"));
+  expect(await topOf("#outcome")).toBeLessThan(await topOf("#checks"));
   await axe(ana);
   expect(receiver.received).toHaveLength(1);
   await receiver.close();

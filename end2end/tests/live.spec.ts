@@ -110,6 +110,7 @@ test("a live update preserves text that came back with a validation error", asyn
   await createBoundPolicy(rest, TWO_APPROVALS, { environment: "api/production" });
   const { id } = await rest.post("/requests", deployRequest());
   await visit(owner, `/approvals/${id}`);
+  await owner.getByRole("button", { name: "More actions" }).click();
   const dialog = await openDialog(owner, owner.getByRole("button", { name: "Cancel request…" }), /^Cancel request #/);
   const long = "Not needed. ".repeat(2000);
   await field(dialog, "Why").fill(long);

@@ -30,7 +30,7 @@ test("a long reason offers to show all, and then to show less", async ({ rest, o
   const reason = Array.from({ length: 400 }, (_, line) => `- note ${line}`).join("\n");
   const { id } = await rest.post("/requests", deployRequest({ reason }));
   await visit(owner, `/approvals/${id}`);
-  const reasonSection = main(owner).locator("#asked");
+  const reasonSection = main(owner).locator(".request-why");
   await expect(reasonSection.getByText("- note 399")).toBeHidden();
   await reasonSection.getByText("Show all").click();
   await expect(reasonSection.getByText("- note 399")).toBeVisible();

@@ -209,7 +209,7 @@ test("--ask-again opens one new request after one that ran, and none after one t
 test.describe("on a phone", () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });
 
-  test("a responder lets a service account's run through a freeze in four taps @also-without-script", async ({ pipeline, owner, join, rest, production, axe }) => {
+  test("a responder lets a service account's run through a freeze in five taps @also-without-script", async ({ pipeline, owner, join, rest, production, axe }) => {
     const ana = await join({ name: "Ana" });
     const account = await rest.post("/service-accounts", { name: "Deployments", scopes: ["requests.open", "requests.read", "requests.claim"] });
     const { secret } = await rest.post(`/service-accounts/${account.id}/tokens`, { name: "runner" });
@@ -220,9 +220,10 @@ test.describe("on a phone", () => {
     const running = pipeline.start(`exec countersign run ${flags} --triggered-by ana@acme.example --not-before next-window -- ./deploy.sh`, { COUNTERSIGN_TOKEN: secret });
     const path = await waitForRequestPath(running);
     await ana.goto(path);
-    await expect(ana.getByRole("link", { name: "Use break-glass…" })).toHaveCount(0);
+    await expect(main(ana)).not.toContainText("Use break-glass…");
 
     await owner.goto(path);
+    await owner.getByRole("button", { name: "More actions" }).tap();
     await owner.getByRole("link", { name: "Use break-glass…" }).tap();
     await expect(main(owner)).toContainText(/api \/ production.*Hotfix.*Ana.*Weekend freeze.*planned start/s);
     await axe(owner);

@@ -38,6 +38,12 @@ pub struct Comparison {
     /// comparison then shows what that one changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub same_as: Option<u64>,
+    /// The leg of a matrix that the base and the release have in common.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leg: Option<String>,
+    /// Whether it was made after the request opened, so that an approver can have seen another one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_updated: bool,
     /// The number of changes. A new version counts once, with the labels that follow it. Absent before 0.6.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_count: Option<usize>,

@@ -36,6 +36,10 @@ impl ReleaseOutline {
         Self { leg, ..self }
     }
 
+    pub fn leg(&self) -> Option<&str> {
+        self.leg.as_deref()
+    }
+
     /// Whether both have the same payload.
     pub const fn has_same_content(&self, other: &Self) -> bool {
         self.content == other.content

@@ -43,6 +43,8 @@ impl Comparison {
             unchanged_dangers: changes.unchanged_dangers,
             compare_url: None,
             same_as: None,
+            leg: None,
+            is_updated: false,
             change_count: Some(changes.change_count),
             version: changes.version,
         })

@@ -37,6 +37,7 @@ pub enum BaseDoubt {
     OtherPart,
     SeveralParts,
     OtherLeg,
+    WithoutLeg,
     SamePayload,
     SeveralPayloads,
     OtherFormat,
@@ -48,6 +49,7 @@ impl BaseDoubt {
             Self::OtherPart => t!(comparison.other_part),
             Self::SeveralParts => t!(comparison.several_parts),
             Self::OtherLeg => t!(comparison.other_leg),
+            Self::WithoutLeg => t!(comparison.without_leg),
             Self::SamePayload => t!(comparison.same_payload),
             Self::SeveralPayloads => t!(comparison.several_payloads),
             Self::OtherFormat => t!(comparison.other_format),
@@ -63,7 +65,7 @@ pub fn choose_base(release: &ReleaseOutline, past: &[PastRelease]) -> Result<Cho
         return Err(BaseDoubt::OtherPart);
     }
     let same_part: Vec<&PastRelease> = past.iter().filter(|other| release.overlap(&other.outline) == overlap).collect();
-    let candidates = of_same_leg(release, same_part);
+    let candidates = of_same_leg(release, same_part.clone());
     let last = *candidates.first().ok_or(BaseDoubt::OtherLeg)?;
 
     // Without a leg, an equal payload can have gone to `eu`, while this one goes to `us`. Its approvers must still see
@@ -72,6 +74,13 @@ pub fn choose_base(release: &ReleaseOutline, past: &[PastRelease]) -> Result<Cho
     let base = *candidates.iter().find(|other| !can_be_other_leg(other)).ok_or(BaseDoubt::SamePayload)?;
     if candidates.iter().any(|other| is_further_part(release, &base.outline, &other.outline)) {
         return Err(BaseDoubt::SeveralParts);
+    }
+    // A later rollback or hotfix without a leg may or may not have gone to this leg.
+    let is_new_content =
+        |other: &ReleaseOutline| !other.has_same_content(release) && !other.has_same_content(&base.outline);
+    let mut since_base = same_part.iter().take_while(|other| other.id != base.id);
+    if since_base.any(|other| other.outline.leg.is_none() && is_new_content(&other.outline)) {
+        return Err(BaseDoubt::WithoutLeg);
     }
     Ok(ChosenBase {
         id: base.id,

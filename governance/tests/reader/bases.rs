@@ -50,10 +50,23 @@ fn base_is_the_last_success_of_the_same_part_and_leg() {
         (&["web v1", "web v2", "web v2"], "web v2", Ok((0, Some(2)))),
         (&["web v1", "web v2"], "us: web v2", Ok((0, Some(1)))),
         (&["eu: web v1", "web v2"], "web v2", Err(BaseDoubt::SamePayload)),
+        (&["eu: web v2", "web v1"], "eu: web v2", Err(BaseDoubt::WithoutLeg)),
+        (&["eu: web v1", "web v2"], "eu: web v2", Ok((0, None))),
     ] {
         let chosen = choose(past.iter().copied().map(release).collect(), &release(new));
         assert_eq!(chosen, expected, "{new} after {past:?}");
     }
+}
+
+#[test]
+fn a_renamed_workload_is_known_by_its_service() {
+    let shop = |kind: &str| {
+        outline(
+            YAML,
+            &format!("kind: Service\nmetadata: {{ name: shop }}\n---\nkind: {kind}\nmetadata: {{ name: shop }}\n"),
+        )
+    };
+    assert_eq!(choose(vec![shop("Deployment")], &shop("StatefulSet")), Ok((0, None)));
 }
 
 #[test]

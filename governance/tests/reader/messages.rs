@@ -34,7 +34,12 @@ fn new_values_come_first_and_labels_last() {
     let region = "      env:\n        - REGION: eu\n";
     assert_eq!(
         yaml_summary(&deployment("1.5.0", 3, ""), &deployment("1.5.1", 5, region)),
-        ["image 1.5.0 → 1.5.1", "replicas 3 → 5", "added REGION", "app.kubernetes.io/version 1.5.0 → 1.5.1"]
+        ["1.5.0 → 1.5.1, and 2 other changes", "image 1.5.0 → 1.5.1", "replicas 3 → 5", "added env.REGION"]
+    );
+    let other_label = deployment("1.5.0", 5, "").replace("version: 1.5.0", "version: 1.6.0");
+    assert_eq!(
+        yaml_summary(&deployment("1.5.0", 3, ""), &other_label),
+        ["replicas 3 → 5", "app.kubernetes.io/version 1.5.0 → 1.6.0"]
     );
 }
 
@@ -59,7 +64,10 @@ fn repeated_keys_are_disambiguated() {
 fn json_is_compared_by_its_values_in_any_order() {
     let before = json!({ "image": "shop:5.11.3", "env": { "CURRENCY": "EUR" }, "jobs": [] });
     let after = json!({ "env": { "CURRENCY": "EUR", "REGION": "eu" }, "image": "shop:5.12.1", "jobs": ["a1"] });
-    assert_eq!(json_summary(before, after), ["image 5.11.3 → 5.12.1", "added REGION", "added an item to jobs"]);
+    assert_eq!(
+        json_summary(before, after),
+        ["5.11.3 → 5.12.1, and 2 other changes", "image 5.11.3 → 5.12.1", "added REGION", "added an item to jobs"]
+    );
 }
 
 /// Payload templates with a secret at `@`, in forms that a denylist of key names would miss.
@@ -126,7 +134,7 @@ fn changed_secret_is_named_without_its_value() {
     assert_eq!(yaml_summary("user: a\n", "user: a\napiToken: abc\n"), ["[secret] added apiToken"]);
     assert_eq!(yaml_summary("requireToken: True\n", "requireToken: False\n"), ["requireToken True → False"]);
     assert_eq!(yaml_summary("id-token: none\n", "id-token: write\n"), ["id-token none → write"]);
-    assert_eq!(yaml_summary("ghp_A1b2C3d4E5f6: a\n", "ghp_A1b2C3d4E5f6: b\n"), ["Changes 1 value, and maybe more"]);
+    assert_eq!(yaml_summary("ghp_A1b2C3d4E5f6: a\n", "ghp_A1b2C3d4E5f6: b\n"), ["Changes 1 value"]);
 }
 
 #[test]
@@ -146,7 +154,7 @@ fn every_change_is_described_or_counted() {
     assert_eq!(yaml_summary("allow: null\n", "allow: []\n"), ["allow null → []"]);
     assert_eq!(
         yaml_summary("a:\n  b: 1\n  debug: true\n", "a:\n  b: 1\ndebug: true\n"),
-        ["added debug: true", "removed debug: true"]
+        ["added debug: true", "removed a.debug: true"]
     );
     assert_eq!(yaml_summary("a: [1, 2]\n", "a: [2, 1]\n"), ["a reordered"]);
     let many = |value: u32| (0..9).map(|index| format!("n{index}: {value}\n")).collect::<String>();

@@ -81,6 +81,15 @@ fn a_name_has_the_parents_that_its_document_needs() {
 }
 
 #[test]
+fn many_images_follow_the_other_settings() {
+    let images = |tag: u32, debug| {
+        format!("a: {{ image: a:{tag} }}\nb: {{ image: b:{tag}.1 }}\nc: {{ image: c:{tag}.2 }}\ndebug: {debug}\n")
+    };
+    let found = summary(YAML, Some(&images(1, false)), &images(2, true));
+    assert_eq!((found.lines[0].text.as_str(), found.lines.len()), ("debug false → true", 4));
+}
+
+#[test]
 fn variables_and_arguments_are_named() {
     assert_eq!(lines(COMPOSE, "LEVEL=info", "LEVEL=debug"), ["web LOG_LEVEL info → debug"]);
     assert_eq!(lines(COMPOSE, "made-up-1", "made-up-2"), ["[secret] web POSTGRES_PASSWORD changed"]);
@@ -93,9 +102,24 @@ fn variables_and_arguments_are_named() {
 
 #[test]
 fn an_argument_that_can_be_a_secret_is_no_name() {
-    for arguments in ["-pletmein", "--password, letmein=now", "--token=letmein", "--user, letmein"] {
+    for arguments in ["-pletmein", "--password, letmein=now", "--token=letmein", "--user, letmein", "--salt, letmein=="]
+    {
         let found = lines(COMPOSE, "serve,", &format!("serve, {arguments},")).concat();
         assert!(!found.is_empty() && !found.contains("letmein"), "{found}");
+    }
+}
+
+#[test]
+fn an_item_that_a_plan_hides_is_no_name() {
+    let users = |users: &str| format!(r#"{{"users": [{{"name": "admin", "role": "a"}}{users}]}}"#);
+    for after in ["", r#", {"name": "letmein", "role": "c"}"#] {
+        let (before, after) = (users(r#", {"name": "letmein", "role": "b"}"#), users(after));
+        let hidden = r#""before_sensitive": {"users": true}, "after_sensitive": {"users": true}"#;
+        let change = format!(r#"{{"actions": ["update"], "before": {before}, "after": {after}, {hidden}}}"#);
+        let resource = format!(r#"{{"address": "mq.main", "type": "mq", "name": "main", "change": {change}}}"#);
+        let plan = format!(r#"{{"format_version": "1.2", "resource_changes": [{resource}]}}"#);
+        let found = String::from_iter(summary(super::JSON, None, &plan).lines.iter().map(|line| line.to_text()));
+        assert!(found.contains("mq.main") && !found.contains("letmein"), "{found}");
     }
 }
 

@@ -94,7 +94,8 @@ fn a_label_follows_only_if_the_new_version_gives_its_value() {
     let values = |tag: u32, size: u32| format!("image:\n  tag: {tag}\nannotations:\n  body-size: {size}m\n");
     assert_eq!(summary(YAML, Some(&values(1, 10)), &values(2, 20)).headline, "1 → 2, and 1 other change");
     // A selector decides where traffic goes.
-    for selector in ["selector:\n  version:", "selector:\n  matchLabels:\n    version:"] {
+    for selector in ["selector:\n  version:", "selector:\n  matchLabels:\n    version:", "selectorLabels:\n  version:"]
+    {
         let values = |version: &str| format!("image: shop:{version}\n{selector} {version}\n");
         assert_eq!(
             summary(YAML, Some(&values("1.0.0")), &values("1.1.0")).headline,
@@ -109,6 +110,14 @@ fn a_comment_is_no_value_but_withholds_the_promise() {
     let commented = chart("1.0.0").replace("kind: Secret", "kind: Secret # Rotated yearly");
     assert_eq!(compare(&chart("1.0.0"), &commented).summary.headline, "Only comments or formatting changed");
     assert_eq!(compare(&chart("1.0.0"), &chart("1.0.0")).summary.headline, "No changes");
+}
+
+#[test]
+fn other_edits_on_the_line_of_the_version_withhold_the_promise() {
+    assert_eq!(headline("example/shop:1.1.0", "example/shop:1.1.0 # New"), "1.0.0 → 1.1.0. No other value changed.");
+    let before = "args: [--image=app:1.0.0, --min, '1', --max, '9']\n";
+    let found = summary(YAML, Some(before), "args: [--image=app:1.1.0, --min, '9', --max, '1']\n");
+    assert_eq!(found.headline, "1.0.0 → 1.1.0, and 1 other change");
 }
 
 #[derive(Clone, Debug)]
@@ -131,7 +140,7 @@ fn edit() -> impl Strategy<Value = Edit> {
     prop_oneof![
         Just(Edit::Remove),
         Just(Edit::Repeat),
-        prop::sample::select(vec!["x", "0", "-1.1.0", "@sha256:0123456789abcdef"]).prop_map(Edit::Append),
+        prop::sample::select(vec!["x", "0", " # Note", "-1.1.0", "@sha256:0123456789abcdef"]).prop_map(Edit::Append),
         prop::sample::select(vec!["extra: 1.1.0", "extra: {}", "extra: null", "image: shop:1.1.0"])
             .prop_map(Edit::Insert),
         prop::sample::select(replacements).prop_map(|(from, to)| Edit::Replace(from, to)),

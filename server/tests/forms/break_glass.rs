@@ -72,7 +72,8 @@ async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and
     let request_page = format!("/approvals/{}", request["id"].as_str().unwrap());
     owner.open(&request_page).await;
     bar(&owner).assert_shown();
-    owner.main().assert_shows("Break-glass skipped the approvals of this request");
+    owner.main().assert_shows("Olivia let this request through with break-glass, without its approvals");
+    owner.find("#bypassed").assert_shows(REASON);
     owner.main().assert_contains("One approval (version 1), Project gate (version 1)");
     owner.main().assert_contains("the freeze of production");
     let skipped = ["One approval (version 1)", "Project gate (version 1)", "Freeze of production: Black Friday"];
@@ -100,6 +101,7 @@ async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and
     owner.open(&request_page).await;
     bar(&owner).assert_absent();
     owner.main().assert_contains("its break-glass session ended");
+    owner.find("#bypassed").assert_shows("no one has reviewed it yet");
     owner.open(&session).await;
     owner.button("Submit review").assert_absent();
 
@@ -133,6 +135,8 @@ async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and
     ruth.save_for_axe();
     ruth.open("/break-glass").await;
     row.assert_shows("Justified");
+    ruth.open(&request_page).await;
+    ruth.find("#bypassed").assert_shows("Justified Ruth reviewed the session");
 
     // The audit log groups the events under their session.
     ruth.open("/audit").await;
@@ -297,6 +301,7 @@ async fn holder_finds_a_waiting_request_and_adds_a_second_one_to_the_session() {
     let staging = merged(deployment(), json!({ "target": { "project": "api", "environment": "staging" } }));
     let staging = bo.rest().post("/requests", staging).await;
     owner.open(&format!("/approvals/{}", staging["id"].as_str().unwrap())).await;
+    owner.press("More actions").await;
     owner.follow("Use break-glass…").await;
     owner.fill("Reason", "Staging first");
     owner.check("I understand");

@@ -72,8 +72,9 @@ async fn approving_despite_a_request_for_changes_asks_once_more() {
     ana.open(&page).await;
     ana.fill("Comment", "Careful: this drops the reports.");
     ana.press("Comment").await;
-    ana.find("ul").named("Latest comments").assert_contains("Careful");
+    ana.find("#check-comment").assert_absent();
     bo.open(&page).await;
+    bo.find("#check-comment").assert_shows("Ana commented Careful");
     bo.card("Your review").fill("Comment", "Checked the backup.");
 
     let rejection = ana.open_dialog("Reject…", "Reject ");

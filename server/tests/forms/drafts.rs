@@ -16,7 +16,7 @@ async fn one_box_comments_and_approves() {
     bo.fill("Comment", "Is the migration in?");
     bo.press("Comment").await;
     bo.assert_notice("Comment added.");
-    bo.find("ul").named("Latest comments").assert_contains("Is the migration in?");
+    bo.card("Activity").assert_shows("Is the migration in?");
     assert_eq!(bo.field("Comment").value(), "");
     assert_eq!(acme.rest.get(&format!("/requests/{}", request.id)).await["reviews"], json!([]));
 }

@@ -131,7 +131,7 @@ async fn long_reason_is_folded_and_opens_without_a_script() {
     acme.create_api_project().await;
     let notes: String = (0..400).map(|line| format!("\n- note {line}")).collect();
     let (_, owner) = show_deployment(&acme, json!({ "reason": format!("Bump 2*3*4{notes}") })).await;
-    let reason = owner.main().find("#asked");
+    let reason = owner.main().find(".request-why");
     reason.assert_shows("Bump 2*3*4");
     let end = reason.find(".plain-text").containing("- note 399");
     end.shown().assert_absent();
@@ -145,7 +145,6 @@ async fn comments_support_a_safe_subset_of_markdown() {
     let acme = acme().await;
     acme.protect_production(one_approval()).await;
     let (_, owner) = show_deployment(&acme, json!({ "payload": { "mediaType": "text/plain", "text": "x" } })).await;
-    owner.main().expand("Activity");
     let comment = "See **this**: https://ci.example/1 and [that](javascript:alert(1)) <b data-sneaked>x</b>";
     owner.fill("Add a comment", comment);
     owner.press("Add comment").await;

@@ -74,7 +74,7 @@ async fn page_links_the_matrix_says_to_rerun_and_ends_a_run_whose_job_stopped() 
     let path = format!("/requests/{}", request.id);
     let approved = bo.rest().post(&format!("{path}/reviews"), json!({ "verdict": "approve" })).await;
     bo.open(&request.page).await;
-    assert_eq!(bo.find("#same-run").link(&format!("#{}", other.number)).attribute("href"), other.page);
+    assert_eq!(bo.find("#check-same-run").link(&format!("#{}", other.number)).attribute("href"), other.page);
     bo.main().assert_lacks("No job is waiting");
 
     acme.site.clock.advance(TimeDelta::seconds(20));

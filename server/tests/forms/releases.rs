@@ -73,7 +73,7 @@ async fn overtaken_release_leaves_needs_you_and_says_why() {
     bo.main().assert_lacks(&format!("#{}", older.number));
     bo.open(&older.page).await;
     bo.main().assert_shows(&format!("#{} is newer and has succeeded", newer.number));
-    bo.find("#standing").assert_lacks("waiting for");
+    bo.find("#check-approvals").assert_lacks("Waiting:");
     assert_eq!(acme.rest.get(&format!("/requests/{}", older.id)).await["overtakenBy"]["number"], newer.number);
 }
 
@@ -85,12 +85,13 @@ async fn approver_sees_the_description_with_its_link_and_an_earlier_rejection() 
     let bo = acme.join("Bo").await;
     let first = open_request(&acme.rest, release("1.0")).await;
     bo.open(&first.page).await;
-    assert_eq!(bo.find("#descriptions").link("the checklist").attribute("href"), "https://wiki.example/release");
+    bo.find("#checks").expand("One approval Follow the checklist");
+    assert_eq!(bo.find("#checks").link("the checklist").attribute("href"), "https://wiki.example/release");
     reject(&bo, "Not before the sale.").await;
 
     bo.open(&open_request(&acme.rest, release("1.0")).await.page).await;
-    bo.find("#warnings").assert_shows(&format!("Bo rejected the same payload in #{}.", first.number));
-    bo.find("#warnings").assert_shows("Not before the sale.");
+    bo.find("#checks").assert_shows(&format!("Bo rejected the same payload in #{}.", first.number));
+    bo.find("#checks").assert_shows("Not before the sale.");
 }
 
 #[tokio::test]
@@ -103,15 +104,15 @@ async fn progress_names_the_teams_and_says_whose_approval_is_not_needed() {
     acme.join_as("Di", &["member"], &["platform"]).await;
     let request = open_request(&acme.rest, deployment()).await;
     cy.open(&request.page).await;
-    cy.find("#standing").assert_contains("0 of 2 approvals");
+    cy.find("#check-approvals").assert_contains("0 of 2 approvals");
     cy.main().assert_shows("Your approval isn't needed");
 
     bo.open(&request.page).await;
     bo.main().assert_lacks("Your approval isn't needed");
     bo.press("Approve #").await;
     cy.reload().await;
-    cy.find("#standing").assert_contains("1 of 2 approvals");
-    cy.find("#standing").assert_contains("platform: waiting");
+    cy.find("#check-approvals").assert_contains("1 of 2 approvals");
+    cy.find("#check-approvals").assert_contains("platform: waiting");
 }
 
 #[tokio::test]
@@ -126,6 +127,7 @@ async fn requester_asks_one_approver_and_cannot_ask_them_again_at_once() {
     let olivia = acme.owner().await;
     let ask = async || {
         olivia.open(&request.page).await;
+        olivia.expand("0 of 1");
         olivia.expand("Ask an approver");
         olivia.select("Approver", "Cy");
         olivia.save_for_axe();
@@ -153,7 +155,7 @@ async fn page_rest_and_command_give_the_same_warning_and_comparison() {
     let warning = shown["warnings"][0].as_str().unwrap();
     assert!(warning.contains("Cy"), "{warning}");
     bo.open(&request.page).await;
-    bo.find("#warnings").assert_shows(warning);
+    bo.find("#checks").assert_shows(warning);
     let printed =
         countersign(&acme.listen().await, OWNER_TOKEN, &["request", "show", &request.id]).await.unwrap().expect(0);
     for part in [warning, &format!("Since #{}", base.number), "image 1.0 → 1.1"] {

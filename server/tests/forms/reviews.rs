@@ -138,14 +138,16 @@ async fn after_the_requester_cancels_no_one_can_approve() {
     let OpenedRequest { number, page, .. } = request_under(&acme, one_approval()).await;
     let bo = acme.join("Bo").await;
     bo.open(&page).await;
-    bo.button("Cancel request…").assert_absent();
+    bo.main().assert_lacks("Cancel request…");
 
     let owner = acme.owner().await;
     owner.open(&page).await;
+    owner.press("More actions").await;
     let dialog = owner.open_dialog("Cancel request…", &format!("Cancel request #{number}?"));
     owner.save_for_axe();
     dialog.press("Keep request").await;
     dialog.assert_absent();
+    owner.press("More actions").await;
     owner.press("Cancel request…").await;
     dialog.fill("Why", "Another release comes first.");
     dialog.press(&format!("Cancel request #{number}")).await;

@@ -62,6 +62,7 @@ async fn request_without_an_enforced_policy_is_approved_at_once_and_test_mode_bl
     owner.assert_notice("needed no approval: no policy applies.");
     owner.main().assert_contains("Would have required approval.");
 
+    owner.press("More actions").await;
     owner.open_dialog("Cancel request…", "Cancel request #").press("Cancel request #").await;
     owner.assert_notice("is cancelled.");
 }

@@ -8,7 +8,7 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
     /// The metric's id: an organization, policy, project or team, or a member who approved within seconds. For expired
-    /// requests and requester-approver pairs, see `expired_metric_id` and `pair_metric_id` in `store::insights`.
+    /// requests and requester-approver pairs, see `expired_metric_id` and `pair_metric_id` in `store::requests::insights`.
     #[sea_orm(primary_key, auto_increment = false)]
     pub part_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]

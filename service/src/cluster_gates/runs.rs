@@ -151,16 +151,14 @@ impl Run<'_> {
     }
 
     /// Returns the deployment that the request is compared with, if each approver could see that comparison. One that
-    /// succeeded after the request opened can have become the base after an approval.
+    /// was chosen after the request opened can have become the base after an approval.
     async fn find_seen_base(&self) -> Result<Option<RequestId>, Error> {
         let Enforcement { tx, blank, facts, now, .. } = self.step;
         let reader = Reader::system(blank.organization);
         let LoadedRequest { request, hints, .. } = requests::read_loaded(tx, reader, self.id, *now).await?;
         let Some(comparison) = hints.comparison()? else { return Ok(None) };
-        // With `same_as`, this cluster can be past the base already. And a request from before 0.6.0 can have got an
-        // older base after its approvals.
-        let has_changed_rules = comparison.change_count.is_some() && hints.outline()?.is_none();
-        if comparison.same_as.is_some() || has_changed_rules {
+        // With `same_as`, this cluster can be past the base already.
+        if comparison.same_as.is_some() || comparison.is_updated {
             return Ok(None);
         }
         let base = requests::read(tx, reader, comparison.base.id, *now).await?;

@@ -1,4 +1,4 @@
-//! Operations on environments. Freezing goes through the gate: see [`crate::requests::opening::gated::freeze`].
+//! Operations on environments. Freezing goes through the gate: see [`crate::requests::gated::freeze`].
 //!
 //! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]). An environment can't
 //! move to another project.

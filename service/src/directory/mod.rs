@@ -10,7 +10,7 @@
 //! | [`import`], [`production`] | create projects from a list, and let environments count as production | `resources.manage` |
 //!
 //! Every member can read the directory, and so can tokens with the scope `requests.read`. Freezing, unfreezing and
-//! deleting a project go through the gate: see [`crate::requests::opening::gated`].
+//! deleting a project go through the gate: see [`crate::requests::gated`].
 //!
 //! Two rules prevent directory changes from bypassing approvals:
 //!

@@ -1,4 +1,4 @@
-//! Operations on projects. Deleting one goes through the gate: see [`crate::requests::opening::gated::delete_project`].
+//! Operations on projects. Deleting one goes through the gate: see [`crate::requests::gated::delete_project`].
 
 use super::additions::Additions;
 use super::naming::RequestedNames;

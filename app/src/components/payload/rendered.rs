@@ -223,7 +223,8 @@ impl RenderedPayload {
         let is_unread = page.summary.lines.is_empty() || page.summary.format == PayloadFormat::Text;
         let is_asked_for = !self.options.is_default();
         let is_short = self.part_count == 1 && self.visible_rows() <= MAX_UNFOLDED_ROWS;
-        is_asked_for || is_unread || self.invisible_chars > 0 || is_short && !page.is_complete
+        let has_warning = page.needs_reading || self.too_large_to_diff || self.invisible_chars > 0;
+        is_asked_for || is_unread || has_warning || is_short && !page.is_complete
     }
 
     fn visible_rows(&self) -> usize {

@@ -14,8 +14,8 @@ pub fn Byline(
     request: RequestView,
     /// The action and its target, unless they're the title.
     action: Option<String>,
-    /// Whether the summary of changes names the version, so that the artifact would repeat it.
-    has_version: bool,
+    /// The new version that the summary of changes names. An artifact with it would only repeat it.
+    version: Option<String>,
     /// The name of the API token that opened the request.
     token: Option<String>,
     /// Later requests that resubmit this one.
@@ -44,12 +44,13 @@ pub fn Byline(
         None => view! { <span>{reference}</span> }.into_any(),
     };
     let tickets = request.tickets.into_iter().map(ticket).collect_view();
+    let is_news = |artifact: &String| version.as_ref().is_none_or(|version| !artifact.ends_with(version));
     view! {
         <p class="row-meta request-by">
             {action.map(|action| view! { <span class="request-action">{action}</span> })}
             <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {via}</span>
             <span>{moment.ago(request.created_at)}</span>
-            {request.artifact.filter(|_| !has_version).map(|text| view! { <span><Code>{reveal_hidden(&text).0}</Code></span> })}
+            {request.artifact.filter(is_news).map(|text| view! { <span><Code>{reveal_hidden(&text).0}</Code></span> })}
             {(!has_payload).then(|| view! { <span>{t!(request.no_details)}</span> })}
             {tickets}
             {earlier}

@@ -51,7 +51,7 @@ pub use page::PageSummary;
 pub use secrets::{SECRET_MASK, secrets_in_line};
 pub(crate) use states::compare_states;
 
-const MAX_EDITED_LINES: usize = 10_000;
+const MAX_EDITED_BYTES: usize = 512 * 1024;
 
 /// Reads a payload. Line numbers refer to the text that the request's page shows, in which JSON is formatted.
 pub fn read_changes(payload: &Payload) -> PayloadChanges {
@@ -187,12 +187,15 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
     changes
 }
 
-fn edited_lines(before: &str, text: &str) -> Option<Vec<usize>> {
+fn edited_lines(before: &str, text: &str) -> Option<Vec<model::EditedLine>> {
     let (before, text) = (before.trim_end().lines(), text.trim_end().lines());
     let has_as_many = before.clone().count() == text.clone().count();
     let edited = (1..).zip(before.zip(text)).filter(|(_, (old, new))| old != new);
-    let numbers: Vec<usize> = edited.map(|(number, _)| number).take(MAX_EDITED_LINES + 1).collect();
-    (has_as_many && numbers.len() <= MAX_EDITED_LINES).then_some(numbers)
+    let sizes = edited.clone().map(|(_, (old, new))| old.len() + new.len() + size_of::<model::EditedLine>());
+    let is_short = sizes.sum::<usize>() <= MAX_EDITED_BYTES;
+    let copy =
+        |(number, (old, new)): (usize, (&str, &str))| model::EditedLine { number, old: old.into(), new: new.into() };
+    (has_as_many && is_short).then(|| edited.map(copy).collect())
 }
 
 pub(super) use plan::is_text_plan;

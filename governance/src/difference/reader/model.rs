@@ -42,7 +42,7 @@ pub struct PayloadChanges {
     /// Whether the `notes` are about something that wasn't read, and not only about an unknown effect.
     pub(super) is_partly_read: bool,
     /// The lines that differ from `before`, if both texts have as many, and few of them differ.
-    pub(super) edited_lines: Option<Vec<usize>>,
+    pub(super) edited_lines: Option<Vec<EditedLine>>,
     /// The objects that `counts` has as destroyed although nothing is lost: replaced revisions, and removed test pods.
     pub(super) revisions: usize,
     pub(super) retired: usize,
@@ -304,4 +304,12 @@ impl PayloadChanges {
             self.unlisted += 1;
         }
     }
+}
+
+/// A line of the payload, and the one with the same number in `before`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct EditedLine {
+    pub number: usize,
+    pub old: String,
+    pub new: String,
 }

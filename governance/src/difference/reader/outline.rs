@@ -9,9 +9,10 @@ use super::tree::Node;
 use super::yaml::Documents;
 use crate::change_summary::ReleaseOutline;
 
-/// Jobs and pods aren't among them, because their names often change with each release.
-const WORKLOAD_KINDS: [&str; 7] =
-    ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout", "HelmRelease", "Application"];
+/// Jobs and pods aren't among them, because their names often change with each release. A Service is, because it stays
+/// when its workload gets another name or kind.
+const WORKLOAD_KINDS: [&str; 8] =
+    ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout", "HelmRelease", "Application", "Service"];
 
 /// Limits the size of a stored outline. Each keeps its lowest hashes, so two that share many names keep the same ones.
 const MAX_NAMES: usize = 200;

@@ -5,11 +5,12 @@ use super::summary::{Style, Summarized};
 use super::version::explains_all_edits;
 use super::{secrets, with_texts};
 use crate::change_summary::{ChangeSummary, MAX_LINES, SummaryLine};
-use crate::danger::Dangers;
+use crate::danger::{Dangers, Doubt};
 use crate::payload::Payload;
 
 /// Each value is checked against each secret, so both are limited.
 const MAX_SECRETS: usize = 1_000;
+const MAX_SECRET_BYTES: usize = 128 * 1024;
 const MAX_SHOWN_FIELDS: usize = 500;
 
 /// Never store or send this.
@@ -23,6 +24,8 @@ pub struct PageSummary {
     pub follower_count: usize,
     /// Whether the lines have every change with both of its values, so that the diff adds nothing.
     pub is_complete: bool,
+    /// Whether the payload has parts that the lines can't stand for, such as SQL with an unknown effect.
+    pub needs_reading: bool,
 }
 
 impl PayloadChanges {
@@ -51,7 +54,9 @@ impl PayloadChanges {
             && summary.more == 0
             && self.objects.iter().all(|object| only_updates(object.action) && object.fields.iter().all(is_explained))
             && explains_all_edits(&self, is_explained);
-        PageSummary { summary, followers, follower_count, is_complete }
+        let has_unknown_effect = summary.doubt == Some(Doubt::Unreadable) && !summary.format.describes_state();
+        let needs_reading = self.is_partly_read || has_unknown_effect;
+        PageSummary { summary, followers, follower_count, is_complete, needs_reading }
     }
 
     /// Shows the values that share nothing with a secret of either text.
@@ -63,6 +68,9 @@ impl PayloadChanges {
         }
         let new = self.secrets.iter().filter_map(|range| text.get(range.clone()));
         let hidden: Vec<&str> = new.chain(in_before.into_iter().filter_map(|range| before.get(range))).collect();
+        if hidden.iter().map(|secret| secret.len()).sum::<usize>() > MAX_SECRET_BYTES {
+            return;
+        }
         let is_hidden = |value: &FieldValue| match value {
             FieldValue::Private(value) => hidden.iter().any(|secret| secret.contains(value) || value.contains(secret)),
             _ => false,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::is_setting_name;
 use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine};
-use super::version::Version;
+use super::version::{Version, has_new_tag};
 use crate::change_summary::{ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, MAX_LINES, PayloadFormat, SummaryLine};
 use crate::danger::{Dangers, Doubt};
 use crate::letters::capital;
@@ -17,6 +17,17 @@ pub(super) enum Style {
     Usual,
     /// Lines describe objects that stay as they are.
     WithoutActions,
+}
+
+/// With more lines about images than this, they follow the other settings, which they would crowd out.
+const MAX_LEADING_IMAGES: usize = 2;
+
+/// What a line is about, in the order of the lines.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    Other,
+    Image,
+    Label,
 }
 
 pub(super) struct Summarized {
@@ -54,7 +65,7 @@ impl PayloadChanges {
             if self.compares_states() && object.action == ChangeAction::Update {
                 // The version follows the objects that come or go, and leads the other changes.
                 if let Some(line) = version_line.take() {
-                    builder.lines.push((line, false));
+                    builder.lines.push((line, Topic::Other));
                     builder.updates += 1;
                 }
                 builder.add_update(object, version.as_ref());
@@ -62,7 +73,7 @@ impl PayloadChanges {
                 builder.add_object(object);
             }
         }
-        builder.lines.sort_by_key(|(line, is_label)| (line.dangers.is_empty(), line.dangers.first(), *is_label));
+        builder.sort_lines();
         let changes = if self.compares_states() { builder.updates + self.unlisted } else { self.counts.change };
         let no_before = self.lacks_before.then(|| t!(reader.no_before).to_owned());
         let headline = match &version {
@@ -121,8 +132,7 @@ impl PayloadChanges {
 struct SummaryBuilder {
     format: PayloadFormat,
     style: Style,
-    /// Each with whether it's about labels, which come last.
-    lines: Vec<(SummaryLine, bool)>,
+    lines: Vec<(SummaryLine, Topic)>,
     /// By the change that their objects share.
     groups: BTreeMap<String, LineGroup>,
     /// The names and values of the labels that were counted.
@@ -144,7 +154,13 @@ impl SummaryBuilder {
     }
 
     fn add_line(&mut self, text: String, dangers: Dangers, line: PayloadLine, count: usize) {
-        self.lines.push((SummaryLine { text, dangers, line: line.to_string(), count }, false));
+        self.lines.push((SummaryLine { text, dangers, line: line.to_string(), count }, Topic::Other));
+    }
+
+    fn sort_lines(&mut self) {
+        let images = self.lines.iter().filter(|(_, topic)| *topic == Topic::Image).count();
+        let place = |topic| if topic == Topic::Image && images <= MAX_LEADING_IMAGES { Topic::Other } else { topic };
+        self.lines.sort_by_key(|(line, topic)| (line.dangers.is_empty(), line.dangers.first(), place(*topic)));
     }
 
     /// Adds an object that stays between two states. Each harmless change gets a line, and dangerous ones share theirs.
@@ -186,11 +202,11 @@ impl SummaryBuilder {
 
     /// Adds an object to the line of those that change in the same way.
     fn add_to_group(&mut self, name: &str, change: Described) {
-        let Described { text, line, count, is_label, .. } = change;
+        let Described { text, line, count, topic, .. } = change;
         if name.is_empty() || !self.groups.contains_key(&text) {
             let line = SummaryLine { text: text.clone(), dangers: Dangers::NONE, line: line.to_string(), count: 0 };
             self.groups.insert(text.clone(), LineGroup { line: self.lines.len(), names: Vec::new() });
-            self.lines.push((line, is_label));
+            self.lines.push((line, topic));
         }
         let Some(group) = self.groups.get_mut(&text) else { return };
         group.names.push(name.to_owned());
@@ -211,7 +227,12 @@ impl SummaryBuilder {
             let is_counted = label.is_none_or(|label| self.labels.insert((text.clone(), label.hash)));
             let index = *indexes.entry(text.clone()).or_insert(described.len());
             if index == described.len() {
-                described.push(Described { text, line: field.line, times: 0, count: 0, is_label: label.is_some() });
+                let topic = match label {
+                    Some(_) => Topic::Label,
+                    None if has_new_tag(field) => Topic::Image,
+                    None => Topic::Other,
+                };
+                described.push(Described { text, line: field.line, times: 0, count: 0, topic });
             }
             described[index].times += 1;
             described[index].count += usize::from(is_counted);
@@ -296,7 +317,7 @@ struct Described {
     times: usize,
     /// The number of changes. A label that was counted elsewhere is none.
     count: usize,
-    is_label: bool,
+    topic: Topic,
 }
 
 /// Returns the fields with these dangers, the most telling first.

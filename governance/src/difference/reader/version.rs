@@ -1,9 +1,10 @@
 //! Finds the new version of a release. It counts as one change, with the labels and annotations that follow it.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::is_image_key;
-use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges};
+use super::model::{ChangeAction, EditedLine, FieldChange, FieldValue, ObjectChange, PayloadChanges};
 use crate::change_summary::{SummaryLine, VersionChange};
 use crate::danger::Dangers;
 use crate::people::summarize_names;
@@ -14,13 +15,18 @@ pub(super) const DIGEST_DIGITS: usize = 12;
 const VERSION_KEYS: [&str; 3] = ["version", "appversion", "targetrevision"];
 /// Only this many different versions are tried for the lead.
 const MAX_CANDIDATES: usize = 20;
+/// A line with more different values counts as unexplained.
+const MAX_VALUES_IN_LINE: usize = 20;
 
 pub(super) struct Version(pub VersionChange);
 
 impl Version {
     /// Returns the version that explains the most fields. If two explain as many, neither stands for the release.
     pub fn find(changes: &PayloadChanges) -> Option<Self> {
-        if !changes.compares_states() {
+        // An image from another repository matters more than any version.
+        let is_replaced_image =
+            |field: &FieldChange| is_image(field) && field.old.is_some() && field.new.is_some() && !has_new_tag(field);
+        if !changes.compares_states() || updated_fields(changes).any(|(_, field)| is_replaced_image(field)) {
             return None;
         }
         let candidates: BTreeSet<VersionChange> =
@@ -111,16 +117,47 @@ impl Version {
     }
 }
 
-/// Whether each line that differs between the two texts has one of the chosen fields.
+/// Whether the two texts differ only in the values of the chosen fields.
 pub(super) fn explains_all_edits(changes: &PayloadChanges, is_chosen: impl Fn(&FieldChange) -> bool) -> bool {
-    let chosen = updated_fields(changes).filter(|(_, field)| is_chosen(field));
-    let lines: BTreeSet<usize> = chosen.map(|(_, field)| field.line.number).collect();
-    changes.edited_lines.as_ref().is_some_and(|edited| edited.iter().all(|line| lines.contains(line)))
+    let mut by_line: BTreeMap<usize, BTreeSet<(&str, &str)>> = BTreeMap::new();
+    for (_, field) in updated_fields(changes).filter(|(_, field)| is_chosen(field)) {
+        by_line.entry(field.line.number).or_default().extend(old_and_new(field));
+    }
+    let is_explained = |line: &EditedLine| {
+        let mut values = Vec::from_iter(by_line.get(&line.number).into_iter().flatten().take(MAX_VALUES_IN_LINE));
+        // `shop:1.0` goes before the `1.0` in it.
+        values.sort_by_key(|(old, _)| Reverse(old.len()));
+        let old = values.iter().fold(line.old.clone(), |rest, (old, _)| rest.replace(old, "\n"));
+        let new = values.iter().fold(line.new.clone(), |rest, (_, new)| rest.replace(new, "\n"));
+        old == new
+    };
+    changes.edited_lines.as_ref().is_some_and(|edited| edited.iter().all(is_explained))
+}
+
+fn old_and_new(field: &FieldChange) -> Option<(&str, &str)> {
+    fn text(value: Option<&FieldValue>) -> Option<&str> {
+        match value? {
+            FieldValue::Harmless(text) | FieldValue::Private(text) => Some(text),
+            _ => None,
+        }
+    }
+    match field.label.as_ref().and_then(|label| label.texts.as_ref()) {
+        Some((old, new)) => Some((old, new)),
+        None => text(field.old.as_ref()).zip(text(field.new.as_ref())),
+    }
 }
 
 fn updated_fields(changes: &PayloadChanges) -> impl Iterator<Item = (&ObjectChange, &FieldChange)> {
     let updated = changes.objects.iter().filter(|object| object.action == ChangeAction::Update);
     updated.flat_map(|object| object.fields.iter().map(move |field| (object, field)))
+}
+
+fn is_image(field: &FieldChange) -> bool {
+    field.key.as_deref().is_some_and(|key| is_image_key(&key.to_ascii_lowercase()))
+}
+
+pub(super) fn has_new_tag(field: &FieldChange) -> bool {
+    is_image(field) && version_in(field).is_some()
 }
 
 /// Returns the old and the new version, if the field changes nothing else.

@@ -139,7 +139,10 @@ pub(in crate::requests) async fn run(system: &System) -> Result<(), Error> {
 
 async fn update(system: &System, due: DueComparison) -> Result<(), Error> {
     let DueComparison { organization, request: id, newest } = due;
-    let compared = compare_stored(system, due).await?;
+    let mut compared = compare_stored(system, due).await?;
+    if let Some(Ok(comparison)) = &mut compared {
+        comparison.is_updated = true;
+    }
     let tx = system.store.write().await?;
     organizations::lock(&tx, organization).await?;
     // Meanwhile, another release can have succeeded, or retention can have removed a payload.
@@ -212,7 +215,9 @@ async fn compare(
     let now = system.now();
     let LoadedRequest { request, hints, .. } = requests::read_loaded(&tx, reader, base.id, now).await?;
     let origin = hints.origin()?;
-    let outline = hints.outline()?.unwrap_or(release.outline);
+    let stored_outline = hints.outline()?;
+    let leg = stored_outline.as_ref().and_then(ReleaseOutline::leg).map(str::to_owned);
+    let outline = stored_outline.unwrap_or(release.outline);
     if !store::siblings(&tx, &request, &outline, origin.as_ref()).await?.is_empty() {
         return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
     }
@@ -227,6 +232,7 @@ async fn compare(
         let same_as = same_as.map(|number| (number, has_secrets(&release.payload)));
         let base = Base::new(&request, history.and_then(|history| history.basis), &base_payload, now);
         let mut comparison = Comparison::new(release.payload, base, base_payload).ok_or(BaseDoubt::OtherFormat)?;
+        comparison.leg = leg;
         if let Some((number, has_secrets)) = same_as {
             comparison = comparison.with_same_as(number, has_secrets);
         }

@@ -1,5 +1,5 @@
 //! Hides the requests of private projects and clusters. Every function that loads requests takes a [`Reader`], and
-//! `requests.rs` builds none that the reader can't read. Data that only refers to requests, such as events and
+//! `mod.rs` builds none that the reader can't read. Data that only refers to requests, such as events and
 //! notifications, goes through [`Reader::retain`].
 
 use super::from_rows;

@@ -77,6 +77,7 @@ async fn each_leg_of_a_run_names_the_loss_also_without_a_leg_and_after_a_rejecti
         let again = job.submit(submission(leg("asia"), manifests("web", 2))).await.unwrap();
         let comparison = scene.context(&again).await.comparison.unwrap();
         assert_eq!((comparison.gist().as_str(), comparison.same_as.is_some()), (LOSS, !has_legs));
+        assert_eq!((comparison.leg.as_deref(), comparison.is_updated), (leg("asia"), false));
     }
 }
 
@@ -115,5 +116,6 @@ async fn a_part_finds_its_base_behind_many_deployments_of_another_also_in_stored
         }
         let comparison = scene.context(&next).await.comparison.unwrap();
         assert_eq!((comparison.base.number, comparison.gist().as_str()), (base.number, LOSS));
+        assert_eq!(comparison.is_updated, is_stored);
     }
 }

@@ -185,6 +185,29 @@ async fn release_replaces_a_rollback_only_once_it_has_run() {
 }
 
 #[tokio::test]
+async fn migration_keeps_its_turn_under_a_policy_that_its_doubt_rules_out() {
+    let (world, cast) = world_with_cast().await;
+    let for_exposure = policy("Exposure", json!({ "conditions": { "changes": ["exposure"] } }));
+    protect(&world, &cast, &[for_exposure], &[weekend_freeze()]).await;
+    world.clock.set(super::january("09T19:00"));
+    let options = OptionsBody { not_before: Some("next-window".into()), ..OptionsBody::default() };
+    let payload = json!({ "mediaType": "application/sql", "text": "ALTER TABLE a MODIFY name VARCHAR(255) NOT NULL;" });
+    let mut opened = Vec::new();
+    for action in [ROLLBACK, RELEASE] {
+        let request =
+            body(json!({ "action": action, "target": { "environment": "api/production" }, "payload": payload }));
+        let origin = Default::default();
+        opened.push(
+            requests::open_with_options(&world.system, &cast.el, request, &origin, &options, None)
+                .await
+                .unwrap()
+                .request,
+        );
+    }
+    assert!(show_at(&world, &cast, opened[1].id, "12T08:00").await.blocked_by[0].is_queued());
+}
+
+#[tokio::test]
 async fn rollback_that_waited_runs_before_a_newer_release() {
     let (world, cast) = world_with_cast().await;
     protect(&world, &cast, &[], &[weekend_freeze()]).await;

@@ -6,6 +6,7 @@ use words::view;
 
 use super::super::rendered::RenderedPayload;
 use super::summary::{VersionFollowers, card_class, change_list, folded_lines, link_lines, link_summary, note_list};
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::VisuallyHidden;
 use crate::moment::Moment;
 
@@ -40,6 +41,10 @@ pub fn ComparisonCard(
     let (summary, base) = (comparison.shown_summary(), &comparison.base);
     let link = view! { <a class="link" href=format!("/approvals/{}", base.id)>{format!("#{}", base.number)}</a> };
     let since = view! { <span>{rich!(release.since, base = link, when = moment.ago(base.deployed_at))}</span> };
+    let leg = comparison
+        .leg
+        .as_deref()
+        .map(|leg| view! { <span><bdi>{t!(release.leg, leg = reveal_hidden(leg).0)}</bdi></span> });
     let same = comparison.same_as.map(|number| view! { <p class="changes-note">{t!(release.same_as, number)}</p> });
     let unchanged = Vec::from_iter(&comparison.unchanged_dangers);
     let unchanged = (comparison.folds_unchanged_dangers() && !unchanged.is_empty())
@@ -47,7 +52,7 @@ pub fn ComparisonCard(
     view! {
         <section id="summary" class=card_class(&summary)>
             <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()}</h2>
-            <p class="row-meta changes-source">{since} {source}</p>
+            <p class="row-meta changes-source">{since} {leg} {source}</p>
             {change_list(&summary, MIN_LINES)}
             {same}
             {note_list(&summary, is_own)}

@@ -40,22 +40,38 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         checks.push(check.with_remark(remark).with_details(view! { <p>{t!(request.silent_text)}</p> }));
     }
     checks.extend(stale(facts));
+    checks.extend(latest_comment(facts));
     checks
+}
+
+/// A comment can be a warning, and the activity is far down the page.
+fn latest_comment(facts: &CheckFacts) -> Option<Check> {
+    let latest = facts.comments.last()?;
+    if facts.change_request.as_ref().is_some_and(|shown| shown.id == latest.id) {
+        return None;
+    }
+    let title = t!(checks.comments, count = facts.comments.len(), name = reveal_hidden(&latest.actor_name()).0);
+    let link = view! { <a class="link" href=format!("#event-{}", latest.sequence)>{title}</a> };
+    Some(Check::new("comment", CheckState::Note, link).with_remark(excerpt(latest)))
+}
+
+fn excerpt(comment: &EventView) -> AnyView {
+    let text = comment.text.as_deref().map(|text| reveal_hidden(&to_plain_text(comment.kind, text)).0);
+    view! { <bdi class="check-excerpt">{text}</bdi> }.into_any()
 }
 
 /// The activity has the comment in full.
 fn changes_requested(comment: &EventView, facts: &CheckFacts) -> Check {
     let request = &facts.request;
     let title = t!(request.changes_requested_title, name = reveal_hidden(&comment.actor_name()).0);
-    let text = comment.text.as_deref().map(|text| reveal_hidden(&to_plain_text(comment.kind, text)).0);
-    let excerpt = view! { <bdi class="check-excerpt">{text}</bdi> };
     let href = format!("#event-{}", comment.sequence);
     let is_own = request.requester.id == facts.me.0;
     let resubmit = is_own.then(|| resubmit_button(facts, t!(request.resubmit_with_changes))).flatten();
     let can_resubmit = resubmit.is_some();
     let details =
         view! { <div class="actions">{resubmit} <a class="link" href=href>{t!(request.read_comment)}</a></div> };
-    Check::new("changes", CheckState::Warning, title).with_remark(excerpt).with_details(details).open_if(can_resubmit)
+    let check = Check::new("changes", CheckState::Warning, title).with_remark(excerpt(comment));
+    check.with_details(details).open_if(can_resubmit)
 }
 
 fn rejection(rejection: &EarlierRejection, title: String, moment: Moment) -> Check {

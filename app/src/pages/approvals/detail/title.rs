@@ -43,7 +43,7 @@ pub(super) fn render(data: &RequestPageData) -> AnyView {
         <Byline
             request=request.clone()
             action
-            has_version=overview.context.comparison.as_ref().is_some_and(|comparison| comparison.version.is_some())
+            version=overview.context.comparison.as_ref().and_then(|found| Some(found.version.as_ref()?.to.clone()))
             token=last_event(data, EventKind::RequestOpened).and_then(|event| event.token.clone())
             resubmissions=overview.detail.resubmissions.clone()
             has_payload={data.payload.is_some() || request.payload.removed.is_some()}

@@ -17,7 +17,9 @@ impl Comparison<'_> {
         finding: Finding,
     ) -> bool {
         let (Some(old), Some(new)) = (old, new) else { return false };
-        if self.is_in_string || self.path.ends_with(LAST_APPLIED) {
+        // In any other text, such as a list of users, what looks like a name can be a secret.
+        let is_file = self.subject.kind.name() == "ConfigMap" || context.name.contains('.') || context.name == "values";
+        if !is_file || self.is_in_string || self.path.ends_with(LAST_APPLIED) {
             return false;
         }
         let [Some(old_file), Some(new_file)] = [old, new].map(|node| parse_file(node, context.name)) else {

@@ -133,10 +133,13 @@ fn read_setting<'n>(list: &'n [Node<'_>], index: usize, context: Context<'_>) ->
     let item = list.get(index)?;
     let text = item.text()?;
     let holds_settings = SETTINGS_KEYS.iter().any(|ending| context.key.ends_with(ending));
+    // A secret can contain `=`, too, and Base64 ends with it.
+    let follows_secret_option = is_value_of_option(list, index) && list[index - 1].text().is_some_and(may_hold_secrets);
+    let is_padded = !text.starts_with("--") && !text.trim_end_matches('=').contains('=');
+    let can_be_secret = item.is_secret || follows_secret_option || is_padded;
     let setting = match text.split_once('=') {
-        // A secret can contain `=`, too.
         Some((name, value))
-            if !item.is_secret && (holds_settings || name.starts_with("--")) && is_setting_name(name) =>
+            if !can_be_secret && (holds_settings || name.starts_with("--")) && is_setting_name(name) =>
         {
             (name, Some(value))
         }

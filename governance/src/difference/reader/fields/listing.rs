@@ -6,7 +6,7 @@ use super::super::model::{
 };
 use super::super::tree::{Node, Value, hash_of};
 use super::names::PendingName;
-use super::{Comparison, Context, Finding, secrets_in};
+use super::{Comparison, Context, Finding, has_secret_name, secrets_in};
 use crate::danger::{Danger, Dangers};
 
 /// Further fields with the same dangers and rank are only counted.
@@ -48,7 +48,8 @@ impl Comparison<'_> {
     fn list_root(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
         let rank = if new.is_some() { FieldRank::Added } else { FieldRank::Removed };
         let finding = Finding { dangers: Dangers::NONE, rank, is_unscaled: false };
-        let is_named_item = context.is_item && old.or(new).and_then(|item| item.text_of("name")).is_some();
+        let is_named_item =
+            context.is_item && old.or(new).is_some_and(|item| item.text_of("name").is_some() && !has_secret_name(item));
         if is_named_item && context.secret_list.is_none() && is_setting_name(context.name) {
             let list =
                 Context { name: context.parent_name, name_depth: context.name_depth.saturating_sub(1), ..context };
@@ -113,7 +114,7 @@ impl Comparison<'_> {
             is_item: context.is_item,
             rank,
             is_embedded: self.is_in_string,
-            label: is_label(context).then(|| label_change(old, new)),
+            label: is_label(context, &self.path).then(|| label_change(old, new)),
             private_values: if can_be_shown { PrivateValues::OnPage } else { PrivateValues::Never },
         };
         // In a plain document, no object's name says where a subtree belongs.
@@ -153,9 +154,10 @@ fn has_one_value(node: &Node<'_>) -> bool {
 }
 
 /// A selector's labels choose pods, so they aren't mere labels.
-fn is_label(context: Context<'_>) -> bool {
+fn is_label(context: Context<'_>, path: &str) -> bool {
     let parent = context.parent_key;
-    !context.is_item && parent != "matchlabels" && (parent.ends_with("labels") || parent.ends_with("annotations"))
+    let is_in_labels = !context.is_item && (parent.ends_with("labels") || parent.ends_with("annotations"));
+    is_in_labels && !["selector", "Selector", "matchLabels", "subsets["].iter().any(|part| path.contains(part))
 }
 
 fn label_change(old: Option<&Node<'_>>, new: Option<&Node<'_>>) -> LabelChange {

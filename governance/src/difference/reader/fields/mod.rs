@@ -88,6 +88,25 @@ pub(super) fn pair_unequal<'n, 'a>(old: Vec<&'n Node<'a>>, new: Vec<&'n Node<'a>
     std::iter::from_fn(|| Some((old.next(), new.next())).filter(|(old, new)| old.is_some() || new.is_some())).collect()
 }
 
+/// Whether the items that both lists have are in another order.
+fn has_moved_items(lists: [&[Node<'_>]; 2]) -> bool {
+    let identity = |item: &Node<'_>| item.get("name").map_or(item.hash, |name| name.hash);
+    let mut counts: HashMap<u64, [usize; 2]> = HashMap::new();
+    for (side, list) in lists.into_iter().enumerate() {
+        list.iter().for_each(|item| counts.entry(identity(item)).or_default()[side] += 1);
+    }
+    let stays = |id: &u64| counts[id][0] == counts[id][1];
+    let [old, new] = lists.map(|list| list.iter().map(identity).filter(stays));
+    old.ne(new)
+}
+
+fn has_secret_name(item: &Node<'_>) -> bool {
+    item.get("name").is_some_and(|name| name.is_secret)
+}
+
+/// Stands for a secret in the name of a value. It's no name of a setting, so it's left out.
+const HIDDEN_NAME: &str = "…";
+
 pub(super) type Pair<'n, 'a> = (Option<&'n Node<'a>>, Option<&'n Node<'a>>);
 
 struct Comparison<'o> {
@@ -298,8 +317,10 @@ impl<'o> Comparison<'o> {
         let (old_items, has_siblings) = (lists[0], new.is_some_and(Node::has_children));
         let has_several = lists.iter().any(|items| items.len() > 1);
         let mut is_reordered = true;
+        let judged = self.judged;
         for ((is_scalar, name), [old, new]) in groups {
             let name = &name[..name.floor_char_boundary(MAX_KEY_BYTES)];
+            let is_hidden = old.iter().chain(&new).any(|item| has_secret_name(item));
             let below = Context {
                 name: if name.is_empty() { context.name } else { name },
                 parent_name: context.name,
@@ -312,7 +333,7 @@ impl<'o> Comparison<'o> {
             let length = self.path.len();
             self.path.extend(["[", name, "]"]);
             if !name.is_empty() {
-                self.steps.push(Step::new(name, has_several));
+                self.steps.push(Step::new(if is_hidden { HIDDEN_NAME } else { name }, has_several));
             }
             let mut changed_items = Vec::new();
             for (old, new) in pair_unequal(old, new) {
@@ -342,6 +363,9 @@ impl<'o> Comparison<'o> {
         }
         if is_reordered {
             self.record(old, new, context, true);
+        } else if self.judged > judged && has_moved_items(lists) {
+            let finding = Finding { dangers: Dangers::NONE, rank: FieldRank::Reordered, is_unscaled: false };
+            self.list(old, new, context, finding);
         }
     }
 

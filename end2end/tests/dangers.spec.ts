@@ -76,7 +76,7 @@ test("a comment is on the first screen, and a warning that arrives on an open pa
   await expect(await ana.request.post(`/api/v1/requests/${id}/comments`, { data: { comment: "Careful: this drops the reports." } })).toBeOK();
   await bo.setViewportSize(WIDE);
   await visit(bo, `/approvals/${id}`);
-  await expect(bo.locator("#check-comment")).toBeInViewport();
+  await expect(bo.locator("#approval-status").getByText("Careful")).toBeInViewport();
   await field(card(bo, "Your review"), "Comment").fill("Checked the backup.");
 
   await visit(ana, `/approvals/${id}`);

@@ -5,7 +5,7 @@
 mod build;
 mod choice;
 
-pub use choice::{BaseDoubt, ChosenBase, PastRelease, choose_base};
+pub use choice::{BaseDoubt, ChosenBase, PastRelease, choose_base, name_other_legs};
 
 use crate::Timestamp;
 use crate::action::Action;

@@ -142,6 +142,13 @@ fn only_the_page_names_other_values_and_never_a_secret() {
     let probe = "Deployment shop: app.livenessProbe.httpGet.path / → /live";
     assert_eq!(on_page(DEPLOYMENT, "path: /,", "path: /live,"), (probe.to_owned(), true));
     assert_eq!(on_page(COMPOSE, "made-up-1", "made-up-2"), ("web POSTGRES_PASSWORD changed".to_owned(), false));
+    for (text, line, is_complete) in
+        [("strategy: canary", "strategy: canary", true), ("password: canary", "password", false)]
+    {
+        let payload = payload(YAML, None, text);
+        let page = read_changes(&payload).into_page_summary(&payload);
+        assert_eq!((page.summary.lines[0].text.as_str(), page.is_complete), (line, is_complete));
+    }
     let url = "url: postgres://shop:made-up-1@db/shop\n";
     assert_eq!(on_page(url, "@db", "@replica"), ("url changed".to_owned(), false));
 }

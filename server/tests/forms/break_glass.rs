@@ -72,7 +72,7 @@ async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and
     let request_page = format!("/approvals/{}", request["id"].as_str().unwrap());
     owner.open(&request_page).await;
     bar(&owner).assert_shown();
-    owner.main().assert_shows("Olivia let this request through with break-glass, without its approvals");
+    owner.main().assert_shows("olivia let this request through with break-glass, without its approvals");
     owner.find("#bypassed").assert_shows(REASON);
     owner.main().assert_contains("One approval (version 1), Project gate (version 1)");
     owner.main().assert_contains("the freeze of production");
@@ -270,7 +270,7 @@ async fn the_action_of_a_new_session_runs_in_three_clicks() {
     assert_eq!(owner.main().link("Deploy api / production").nth(0).text(), "#6 Deploy api / production");
     owner.open(&session).await;
     owner.main().follow("View request").await;
-    owner.heading().assert_shows("Start break-glass for api / production");
+    owner.find("#request-head").assert_shows("Start break-glass for api / production");
 }
 
 #[tokio::test]
@@ -294,7 +294,7 @@ async fn holder_finds_a_waiting_request_and_adds_a_second_one_to_the_session() {
     owner.open(&session).await;
     owner.card("Waiting requests").assert_shows(&format!("#{}", rollback["number"]));
     owner.open(&format!("/approvals/{}", release["id"].as_str().unwrap())).await;
-    owner.main().assert_shows(&format!("The rollback #{} waits for this environment", rollback["number"]));
+    owner.main().assert_shows(&format!("Rollback #{} is waiting", rollback["number"]));
 
     let everywhere = merged(one_approval(), json!({ "name": "Everywhere", "scope": "organization" }));
     acme.bind(everywhere, json!({ "organization": true })).await;

@@ -173,7 +173,8 @@ async fn a_draft_that_needs_no_reason_turns_into_a_request_by_itself() {
     let request = ana.path().replace("/approvals/", "/requests/");
     run_workers_until(&acme, async || acme.rest.call(Method::GET, &request, None).await.1["state"] == "pending").await;
     ana.reload().await;
-    ana.button("Cancel").nth(0).assert_shown();
+    ana.press("More actions").await;
+    ana.button("Cancel request…").assert_shown();
 }
 
 #[tokio::test]

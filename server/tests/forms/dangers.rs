@@ -22,6 +22,7 @@ async fn plan_is_coloured_with_its_preamble_folded_and_each_object_has_a_heading
     let owner = acme.owner().await;
     let plan = open_request(&acme.rest, deployment_of(&sample("tofu/mixed-coloured.txt"))).await;
     owner.open(&plan.page).await;
+    owner.expand("What will change");
     let viewer = owner.card("What will change");
     viewer.assert_contains("will perform the following actions");
     viewer.find(".line").shown().containing("will perform the following actions").assert_absent();
@@ -29,6 +30,7 @@ async fn plan_is_coloured_with_its_preamble_folded_and_each_object_has_a_heading
 
     let change = manifest_change("samples/manifest-old.yaml", "samples/manifest-new.yaml");
     owner.open(&open_request(&acme.rest, change).await.page).await;
+    owner.expand("What will change");
     let objects = [
         "ConfigMap api/api-config",
         "Deployment api/api",
@@ -72,9 +74,8 @@ async fn approving_despite_a_request_for_changes_asks_once_more() {
     ana.open(&page).await;
     ana.fill("Comment", "Careful: this drops the reports.");
     ana.press("Comment").await;
-    ana.find("#check-comment").assert_absent();
     bo.open(&page).await;
-    bo.find("#check-comment").assert_shows("Ana commented Careful");
+    bo.find("#approval-status").assert_shows("Careful: this drops the reports.");
     bo.card("Your review").fill("Comment", "Checked the backup.");
 
     let rejection = ana.open_dialog("Reject…", "Reject ");

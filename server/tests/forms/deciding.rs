@@ -57,6 +57,7 @@ async fn list_beside_a_request_keeps_its_filters() {
     bo.main().follow("Fix search").await;
     let rows = bo.find("nav").named("Requests").find("li");
     assert_eq!(rows.count(), 2);
+    bo.expand("What will change");
     bo.card("What will change").follow("Side by side").await;
     assert_eq!(rows.count(), 2);
     bo.press("Approve #").await;

@@ -223,6 +223,6 @@ async fn request_says_when_the_next_reminder_comes() {
     let owner = acme.owner().await;
 
     owner.open(&request.page).await;
-    owner.expand("Activity");
+    owner.expand("0 of 1 approval");
     owner.assert_shows("Next reminder in");
 }

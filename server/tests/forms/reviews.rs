@@ -147,7 +147,6 @@ async fn after_the_requester_cancels_no_one_can_approve() {
     owner.save_for_axe();
     dialog.press("Keep request").await;
     dialog.assert_absent();
-    owner.press("More actions").await;
     owner.press("Cancel request…").await;
     dialog.fill("Why", "Another release comes first.");
     dialog.press(&format!("Cancel request #{number}")).await;
@@ -170,6 +169,7 @@ async fn reevaluating_moves_a_request_to_the_newer_version_of_its_policy() {
     acme.rest.post(&format!("/approval-policies/{policy}/versions"), json!({ "policy": two_approvals() })).await;
     let owner = acme.owner().await;
     owner.open(&request.page).await;
+    owner.expand("A policy has a newer version");
     owner.main().assert_shows("is at version 2. This request uses version 1.");
     owner.main().assert_shows("0 of 1");
 

@@ -104,7 +104,7 @@ async fn request_that_waits_for_its_turn_can_run_without_waiting() {
     owner.open(&second.page).await;
     let outcome = owner.card("Outcome");
     outcome.button("Start").assert_absent();
-    outcome.press("Run without waiting").await;
+    owner.find("#checks").press("Run without waiting").await;
     outcome.assert_shows("You run this yourself.");
     outcome.button("Start").assert_shown();
 }

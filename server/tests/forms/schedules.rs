@@ -88,9 +88,9 @@ async fn planned_request_shows_its_start_its_ticket_and_the_way_of_its_artifact(
     owner.fill("Start by", "2026-01-09T14:00");
     owner.press("Open request").await;
     assert_eq!(owner.link("CHG-77").attribute("href"), "https://tracker.example/CHG-77");
-    let timing = owner.find("#checks").text();
-    assert!(timing.contains("Must run in staging"), "{timing}");
-    assert!(timing.split_once("Not met: staging").is_some_and(|(_, next)| next.contains("production")), "{timing}");
+    owner.find("#checks").assert_shows("api:1.4.2 hasn't succeeded in staging");
+    owner.find("#check-planned-start").assert_shows("9 Jan 2026, 12:00");
+    owner.find("#check-latest-start").assert_shows("9 Jan 2026, 14:00");
     owner.find("#request-head").assert_contains("api:1.4.2");
     owner.save_for_axe();
 

@@ -91,7 +91,7 @@ async fn older_request_can_run_after_a_newer_one_only_if_someone_allows_it() {
 
     let owner = acme.owner().await;
     owner.open(&older.page).await;
-    owner.card("Outcome").assert_contains(&format!("#{} is newer and has already run", newer.number));
+    owner.find("#checks").assert_shows(&format!("#{} is newer and has already run", newer.number));
     owner.save_for_axe();
     owner.press("Allow this outdated request").await;
     owner.assert_notice(&format!("You allowed #{} to run.", older.number));
@@ -128,12 +128,13 @@ async fn manager_can_nudge_the_approvers_of_a_stale_request_with_a_cooldown() {
     let owner = acme.owner().await;
     owner.open("/approvals?view=pending&stale=true").await;
     owner.find("#inbox > .row").containing("Stale").follow("Fix checkout").await;
-    let stale = owner.card("Pending for more than a day");
-    stale.assert_shown();
+    owner.expand("Pending for more than a day");
+    let stale = owner.find("#check-stale");
     owner.save_for_axe();
     stale.press("Nudge ").await;
     owner.assert_notice("You nudged ");
     stale.assert_contains("Last nudged just now");
     stale.assert_contains("You can nudge them again in 4 hours");
+    owner.expand("Pending for more than a day");
     stale.button("Nudge").assert_absent();
 }

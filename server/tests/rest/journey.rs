@@ -73,7 +73,7 @@ async fn deployment_is_opened_approved_twice_claimed_once_and_reported() {
             },
             "dangers": [],
             "format": "values",
-            "headline": "Changes 1 value",
+            "headline": "1.4.1 → 1.4.2. Nothing else changed.",
             "lines": [
               {
                 "count": 1,

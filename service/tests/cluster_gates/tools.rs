@@ -35,8 +35,8 @@ async fn helm_install_upgrade_and_rollback_each_take_one_approval() {
         headlines,
         [
             "manifest.apply: Adds 13",
-            "manifest.apply resource.delete: Destroys 1, adds 1, changes 2",
-            "cluster.rollback resource.delete: Destroys 1, adds 1, changes 2"
+            "manifest.apply resource.delete: Destroys 1, adds 1, changes 1",
+            "cluster.rollback resource.delete: Destroys 1, adds 1, changes 1"
         ]
     );
     gate.replay("helm4-rollback.try2-allowed-12").await.expect_denied("needs 1 approval");

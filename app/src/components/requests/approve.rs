@@ -2,18 +2,20 @@
 
 use governance::Risk;
 use governance::change_summary::ChangeSummary;
+use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, RequestContext, RequestView};
 use leptos::prelude::*;
 use words::view;
 
 use super::badges::headline;
+use super::changes_requested::comment_text;
 use super::hidden_chars::reveal_hidden;
-use crate::kit::{Button, Dialog, Glyph, Size, Variant};
+use crate::kit::{Button, Dialog, Glyph, Icon, Size, Variant};
 
 const DIALOG_ID: &str = "confirm-approval";
 
 /// The circumstances of an approval that aren't in the request's view.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct ApprovalContext {
     /// Whether the page opened by itself after the decision on another request. A second tap that was meant for that
     /// request would hit this button.
@@ -22,7 +24,7 @@ pub struct ApprovalContext {
     pub changes_requested_by: Option<String>,
     /// The number of requests for changes so far. The server refuses the approval if there are more by then.
     pub change_requests: usize,
-    pub comments: usize,
+    pub latest_comment: Option<EventView>,
     /// Further reasons to ask once more.
     pub warnings: Vec<String>,
     /// The changes since the last deployment, which stand in for those of the whole payload.
@@ -101,12 +103,15 @@ pub(super) fn approve_button(label: String, question: Option<Question>) -> AnyVi
     .into_any()
 }
 
-/// Says whether this approval is the last one or isn't needed, and links to the comments.
+/// Says whether this approval is the last one or isn't needed. The latest comment can be a warning, so it stands here too.
 #[component]
-pub fn ApprovalStatus(is_last: bool, cannot_help: bool, comments: usize) -> impl IntoView {
+pub fn ApprovalStatus(is_last: bool, cannot_help: bool, latest_comment: Option<EventView>) -> impl IntoView {
     let last = is_last.then(|| view! { <strong>{t!(decision.last_approval)}</strong> });
     let unneeded = cannot_help.then(|| view! { <span>{t!(decision.not_needed)}</span> });
-    let comments =
-        (comments > 0).then(|| view! { <a class="link" href="#activity">{t!(inbox.comments, count = comments)}</a> });
-    view! { <p id="approval-status" class="decision-status" data-live="">{last} {unneeded} {comments}</p> }
+    let comment = latest_comment.map(|comment| {
+        let (name, text) = (reveal_hidden(&comment.actor_name()).0, comment_text(&comment));
+        let href = format!("#event-{}", comment.sequence);
+        view! { <a class="decision-comment" href=href><Icon glyph=Glyph::MessageSquare /> <bdi>{name}</bdi> ": " <bdi>{text}</bdi></a> }
+    });
+    view! { <p id="approval-status" class="decision-status" data-live="">{last} {unneeded} {comment}</p> }
 }

@@ -54,7 +54,8 @@ pub fn ReviewForm(
     step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
     let (id, number, superseded_by) = (request.id, request.number, request.superseded_by.clone());
-    let (is_last, cannot_help, comments) = (request.can_approve.last, context.cannot_help, context.comments);
+    let (is_last, cannot_help) = (request.can_approve.last, context.cannot_help);
+    let latest_comment = context.latest_comment.clone();
     let (rejected, problem) = (RejectionSubject::One(number), error_notice(&form));
     let name = on_behalf_of_field(&request.can_approve.names, me, &form, is_rejecting(&form));
     let fields = if is_rejecting(&form) {
@@ -63,7 +64,7 @@ pub fn ReviewForm(
         let text = if form.refused.is_some() { submitted_text(&form) } else { carried_draft() };
         view! {
             <div class="form decision-fields">
-                <ApprovalStatus is_last cannot_help comments />
+                <ApprovalStatus is_last cannot_help latest_comment />
                 <ApproveOlderField number newer=superseded_by />
                 {name}
                 {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}

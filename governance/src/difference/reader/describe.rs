@@ -19,12 +19,10 @@ impl FieldChange {
         }
     }
 
-    /// Whether the description has the old and the new value, both uncut.
+    /// Whether the description has the field's values, uncut.
     pub(super) fn is_shown_in_full(&self) -> bool {
-        let is_shown = |value: &Option<FieldValue>| {
-            value.as_ref().and_then(|value| self.shown(value)).is_some_and(|text| text.len() <= MAX_VALUE_CHARS)
-        };
-        self.name.is_some() && is_shown(&self.old) && is_shown(&self.new)
+        let is_shown = |value: &FieldValue| self.shown(value).is_some_and(|text| text.len() <= MAX_VALUE_CHARS);
+        self.name.is_some() && self.old.iter().chain(&self.new).all(is_shown)
     }
 
     /// Returns `None` if the field can't be named. `is_new` says whether its whole object is new.

@@ -1,10 +1,10 @@
 //! The summary on a request's page. The page shows the payload itself, so this can name values that no message does.
 
-use super::model::{ChangeAction, FieldChange, FieldValue, PayloadChanges, PrivateValues};
+use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PrivateValues};
 use super::summary::{Style, Summarized};
 use super::version::explains_all_edits;
 use super::{secrets, with_texts};
-use crate::change_summary::{ChangeSummary, MAX_LINES, SummaryLine};
+use crate::change_summary::{ChangeSummary, MAX_LINES, PayloadFormat, SummaryLine};
 use crate::danger::{Dangers, Doubt};
 use crate::payload::Payload;
 
@@ -31,7 +31,9 @@ pub struct PageSummary {
 impl PayloadChanges {
     /// `payload` must be the one that was read.
     pub fn into_page_summary(mut self, payload: &Payload) -> PageSummary {
-        if self.compares_states() {
+        // Without `before`, plain values are still listed one by one.
+        let sets_values = self.format == PayloadFormat::Values && self.lacks_before;
+        if self.compares_states() || sets_values {
             with_texts(payload, |text, before, _| self.show_private_values(text, before.unwrap_or_default()));
         }
         let Summarized { summary, version, .. } = self.summarize(Style::Usual);
@@ -47,13 +49,14 @@ impl PayloadChanges {
         let is_explained = |field: &FieldChange| {
             field.is_shown_in_full() || version.as_ref().is_some_and(|version| version.includes(field))
         };
-        let only_updates = |action| action == ChangeAction::Update;
-        let is_complete = self.compares_states()
-            && !self.is_partly_read
+        let is_listed = |object: &ObjectChange| {
+            (sets_values || object.action == ChangeAction::Update) && object.fields.iter().all(is_explained)
+        };
+        let is_complete = !self.is_partly_read
             && !summary.lines.is_empty()
             && summary.more == 0
-            && self.objects.iter().all(|object| only_updates(object.action) && object.fields.iter().all(is_explained))
-            && explains_all_edits(&self, is_explained);
+            && self.objects.iter().all(is_listed)
+            && (sets_values || self.compares_states() && explains_all_edits(&self, is_explained));
         let has_unknown_effect = summary.doubt == Some(Doubt::Unreadable) && !summary.format.describes_state();
         let needs_reading = self.is_partly_read || has_unknown_effect;
         PageSummary { summary, followers, follower_count, is_complete, needs_reading }
@@ -75,7 +78,8 @@ impl PayloadChanges {
             FieldValue::Private(value) => hidden.iter().any(|secret| secret.contains(value) || value.contains(secret)),
             _ => false,
         };
-        let updated = self.objects.iter_mut().filter(|object| object.action == ChangeAction::Update);
+        let updated =
+            self.objects.iter_mut().filter(|object| object.action == ChangeAction::Update || object.name.is_empty());
         for field in updated.flat_map(|object| &mut object.fields).take(MAX_SHOWN_FIELDS) {
             if field.private_values == PrivateValues::OnPage && !field.old.iter().chain(&field.new).any(is_hidden) {
                 field.private_values = PrivateValues::Shown;

@@ -138,7 +138,7 @@ fn old_and_new(field: &FieldChange) -> Option<(&str, &str)> {
     fn text(value: Option<&FieldValue>) -> Option<&str> {
         match value? {
             FieldValue::Harmless(text) | FieldValue::Private(text) => Some(text),
-            _ => None,
+            FieldValue::Secret => None,
         }
     }
     match field.label.as_ref().and_then(|label| label.texts.as_ref()) {

@@ -94,6 +94,19 @@ async fn legs_without_an_id_token_name_the_loss() {
 }
 
 #[tokio::test]
+async fn legs_of_an_older_command_with_their_own_payloads_are_not_compared_with_each_other() {
+    let scene = Releases::new().await;
+    for (version, reason, is_compared) in [(1, "[eu] Fix", false), (2, "[us] Fix", false), (3, "[eu] Tidy", true)] {
+        let mut body = request_body("release.deploy", "production", manifests("web", version));
+        body.reason = reason.into();
+        let request = requests::open(scene.system(), &scene.cast.el, body, None).await.unwrap().request;
+        let context = scene.context(&request).await;
+        assert_eq!((context.comparison.is_some(), context.not_compared.is_some()), (is_compared, version == 2));
+        scene.approve_and_run(&request, "succeeded").await;
+    }
+}
+
+#[tokio::test]
 async fn a_new_leg_shows_the_whole_payload_and_says_why() {
     let scene = Releases::new().await;
     scene.deploy_leg(Some("eu"), manifests("web", 1)).await;

@@ -67,10 +67,9 @@ pub fn PayloadCard(
         _ => media_type_label(&rendered.media_type),
     };
     let format = format.to_owned();
-    let compared = rendered
-        .options
-        .base
-        .map(|number| view! { <span class="text-sm text-muted">{t!(release.compared_with, number)}</span> });
+    let compared = rendered.options.base.map(
+        |number| view! { <span class="text-sm text-muted max-md:hidden">{t!(release.compared_with, number)}</span> },
+    );
     let suffix = view! { <span class="fold-suffix">{compared} <Badge>{format}</Badge></span> }.into_any();
     let open = !follows_summary || rendered.starts_open();
     view! {

@@ -103,7 +103,12 @@ pub fn ChangeSummaryCard(
     #[prop(optional_no_strip)]
     not_compared: Option<String>,
 ) -> impl IntoView {
-    let LinkedSummary { summary, requests, followers } = summary;
+    let LinkedSummary { mut summary, requests, followers } = summary;
+    // The reason takes the place of the last note, which says that the current version is missing.
+    let not_compared = not_compared.map(|reason| {
+        summary.notes.pop();
+        t!(payload.not_compared, reason)
+    });
     let source = source.map(|links| view! { <p class="row-meta changes-source">{links}</p> });
     let id = requests.is_none().then_some("summary");
     let requests = requests.map(|numbers| view! { " " <span class="font-normal text-muted">{numbers}</span> });
@@ -147,6 +152,8 @@ fn note(text: AnyView, is_warning: bool) -> AnyView {
 /// Lists the dangers, fills the list up to `min_lines` with other changes, and folds the rest.
 pub(super) fn change_list(summary: &ChangeSummary, min_lines: usize) -> AnyView {
     let dangerous = summary.lines.iter().filter(|line| !line.dangers.is_empty()).count();
+    // A fold would take as much room as a single line.
+    let min_lines = if summary.lines.len() == min_lines + 1 && summary.more == 0 { min_lines + 1 } else { min_lines };
     let (first, rest) = summary.split_lines(dangerous.clamp(min_lines, MAX_DANGER_LINES));
     let unlisted =
         (summary.more > 0).then(|| view! { <p class="changes-note">{t!(payload.and_more, count = summary.more)}</p> });

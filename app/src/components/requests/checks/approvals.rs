@@ -1,7 +1,8 @@
 //! The checks about a request's approvals and its policies.
 
+use governance::markdown::strip_markdown;
 use governance::request::Verdict;
-use governance::wire::requests::{PolicyNote, PolicyProgress};
+use governance::wire::requests::PolicyProgress;
 use leptos::prelude::*;
 use words::view;
 
@@ -23,8 +24,7 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     if facts.is_pending() {
         checks.extend(too_few_approvers(facts));
         checks.extend(newer_versions(facts));
-        checks.extend(facts.request.policies.iter().filter_map(|policy| why_it_applies(policy, facts)));
-        checks.extend(facts.request.context.policy_notes.iter().filter_map(description));
+        checks.extend(facts.request.policies.iter().filter_map(|policy| about_policy(policy, facts)));
     }
     checks
 }
@@ -130,23 +130,19 @@ fn newer_versions(facts: &CheckFacts) -> Option<Check> {
     Some(check.with_details(view! { {lines} {reevaluate} }))
 }
 
-/// Explains a policy that applies only to some payloads.
-fn why_it_applies(policy: &PolicyProgress, facts: &CheckFacts) -> Option<Check> {
+/// Says why a policy applies, if it does only to some payloads. Its description often says what approvers should check.
+fn about_policy(policy: &PolicyProgress, facts: &CheckFacts) -> Option<Check> {
     let note = facts.request.context.policy_notes.iter().find(|note| note.id == policy.id);
-    let text = match note.and_then(|note| note.applies_to_whole_payload.clone()) {
-        Some(text) => text,
-        None => t!(request.policy_applies, policy = policy.name, reason = policy.applies_because.as_ref()?),
+    let because =
+        policy.applies_because.as_ref().map(|reason| t!(request.policy_applies, policy = policy.name, reason));
+    let why = note.and_then(|note| note.applies_to_whole_payload.clone()).or(because);
+    let description = note.map(|note| note.description.clone()).filter(|text| !text.is_empty());
+    let check = |title: &str| Check::new(format!("policy-{}", policy.id), CheckState::Note, reveal_hidden(title).0);
+    let Some(description) = description else { return why.as_deref().map(check) };
+    let line = match why {
+        Some(why) => check(&why),
+        None => check(&policy.name)
+            .with_remark(view! { <span class="check-excerpt">{one_line(&strip_markdown(&description))}</span> }),
     };
-    Some(Check::new(format!("applies-{}", policy.id), CheckState::Note, reveal_hidden(&text).0))
-}
-
-/// A policy's description often says what its approvers should check.
-fn description(note: &PolicyNote) -> Option<Check> {
-    let PolicyNote { id, name, description, .. } = note.clone();
-    if description.is_empty() {
-        return None;
-    }
-    let check = Check::new(format!("policy-{id}"), CheckState::Note, reveal_hidden(&name).0);
-    let excerpt = view! { <span class="check-excerpt">{one_line(&description)}</span> };
-    Some(check.with_remark(excerpt).with_details(view! { <Markdown text=description /> }))
+    Some(line.with_details(view! { <Markdown text=description /> }))
 }

@@ -115,8 +115,6 @@ pub struct CheckFacts {
     pub silent_since: Option<Timestamp>,
     /// The comment with a request for changes that is still open.
     pub change_request: Option<EventView>,
-    /// The comments of others on a pending request, the oldest first.
-    pub comments: Vec<EventView>,
     /// The rejection of the request that this one resubmits.
     pub resubmitted_rejection: Option<EarlierRejection>,
     /// The viewer's break-glass session, and whether the request is within its actions and targets.
@@ -143,7 +141,6 @@ impl CheckFacts {
             askable: Vec::new(),
             silent_since: None,
             change_request: None,
-            comments: Vec::new(),
             resubmitted_rejection: None,
             session: None,
         }

@@ -1,12 +1,13 @@
 //! The checks that give an approver or the requester a reason to look again.
 
-use governance::event::to_plain_text;
 use governance::ids::BreakGlassSessionId;
+use governance::markdown::strip_markdown;
 use governance::wire::events::EventView;
 use governance::wire::requests::EarlierRejection;
 use leptos::prelude::*;
 use words::view;
 
+use super::super::changes_requested::comment_text;
 use super::super::dialogs::CANCEL_DIALOG_ID;
 use super::super::hidden_chars::reveal_hidden;
 use super::super::is_in_request_form;
@@ -40,43 +41,27 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         checks.push(check.with_remark(remark).with_details(view! { <p>{t!(request.silent_text)}</p> }));
     }
     checks.extend(stale(facts));
-    checks.extend(latest_comment(facts));
     checks
-}
-
-/// A comment can be a warning, and the activity is far down the page.
-fn latest_comment(facts: &CheckFacts) -> Option<Check> {
-    let latest = facts.comments.last()?;
-    if facts.change_request.as_ref().is_some_and(|shown| shown.id == latest.id) {
-        return None;
-    }
-    let title = t!(checks.comments, count = facts.comments.len(), name = reveal_hidden(&latest.actor_name()).0);
-    let link = view! { <a class="link" href=format!("#event-{}", latest.sequence)>{title}</a> };
-    Some(Check::new("comment", CheckState::Note, link).with_remark(excerpt(latest)))
-}
-
-fn excerpt(comment: &EventView) -> AnyView {
-    let text = comment.text.as_deref().map(|text| reveal_hidden(&to_plain_text(comment.kind, text)).0);
-    view! { <bdi class="check-excerpt">{text}</bdi> }.into_any()
 }
 
 /// The activity has the comment in full.
 fn changes_requested(comment: &EventView, facts: &CheckFacts) -> Check {
     let request = &facts.request;
     let title = t!(request.changes_requested_title, name = reveal_hidden(&comment.actor_name()).0);
+    let excerpt = view! { <bdi class="check-excerpt">{comment_text(comment)}</bdi> };
     let href = format!("#event-{}", comment.sequence);
     let is_own = request.requester.id == facts.me.0;
     let resubmit = is_own.then(|| resubmit_button(facts, t!(request.resubmit_with_changes))).flatten();
     let can_resubmit = resubmit.is_some();
     let details =
         view! { <div class="actions">{resubmit} <a class="link" href=href>{t!(request.read_comment)}</a></div> };
-    let check = Check::new("changes", CheckState::Warning, title).with_remark(excerpt(comment));
+    let check = Check::new("changes", CheckState::Warning, title).with_remark(excerpt);
     check.with_details(details).open_if(can_resubmit)
 }
 
 fn rejection(rejection: &EarlierRejection, title: String, moment: Moment) -> Check {
     let EarlierRejection { request, review, .. } = rejection.clone();
-    let excerpt = view! { <bdi class="check-excerpt">{one_line(&review.comment)}</bdi> };
+    let excerpt = view! { <bdi class="check-excerpt">{one_line(&strip_markdown(&review.comment))}</bdi> };
     let link = request_link(request.id, t!(release.open_rejected, number = request.number));
     let details = view! {
         {(!review.comment.is_empty()).then(|| view! { <div class="quote"><Markdown text=review.comment /></div> })}

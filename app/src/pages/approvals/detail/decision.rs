@@ -58,7 +58,7 @@ fn approval_context(data: &RequestPageData) -> ApprovalContext {
         follows_decision: form::notice_link().is_some(),
         changes_requested_by: change_request.map(|comment| reveal_hidden(&comment.actor_name()).0),
         change_requests: timeline.iter().filter(|event| requests_changes(event)).count(),
-        comments: timeline.iter().filter(|event| is_comment(event)).count(),
+        latest_comment: timeline.iter().rfind(|event| is_comment(event)).cloned(),
         warnings: reasons_to_confirm(context),
         compared: context.comparison.as_ref().map(Comparison::shown_summary),
         cannot_help: context.progress.as_ref().is_some_and(|progress| progress.you_cannot_help),

@@ -8,14 +8,13 @@ mod decision;
 mod title;
 
 use governance::ids::RequestId;
-use governance::wire::events::EventView;
 use governance::wire::requests::{RequestView, RequestWithContext};
 use leptos::either::Either;
 use leptos::prelude::*;
 use words::view;
 
 use super::draft;
-use crate::components::requests::changes_requested::{find_change_request, is_comment};
+use crate::components::requests::changes_requested::find_change_request;
 use crate::components::requests::checks::{CheckFacts, Checks, ViewerRights};
 use crate::components::requests::dialogs::CancelDialog;
 use crate::components::requests::draft::DraftEnterGuard;
@@ -94,11 +93,7 @@ fn render_page(mut data: RequestPageData) -> impl IntoView {
 
 fn check_facts(data: &RequestPageData) -> CheckFacts {
     let (overview, request) = (&data.overview, data.request());
-    let is_pending = request.state == governance::StateName::Pending;
-    let is_by_other = |event: &&EventView| event.actor.as_ref().is_none_or(|actor| actor.id != data.me.0);
-    let comments = overview.detail.timeline.iter().filter(|event| is_pending && is_comment(event));
     CheckFacts {
-        comments: comments.filter(is_by_other).cloned().collect(),
         rights: ViewerRights {
             can_open_requests: data.can_open_requests,
             can_reevaluate: data.can_reevaluate,

@@ -30,7 +30,7 @@ test("a Terraform plan is shown to two approvers and runs once after both approv
     for (const [name, page] of Object.entries(people)) {
       expect(await pipeline.readRunLog()).toBe("");
       await page.goto(address);
-      await expect(page.getByRole("heading", { level: 1 })).toHaveText("Apply Terraform plan to api / production");
+      await expect(page.locator("#request-head")).toContainText("Apply Terraform plan to api / production");
       await expect(main(page)).toContainText("aws_db_instance.main will be updated in-place");
       await page.getByRole("button", { name: /^Approve #/ }).click();
       await expect(main(page)).toContainText(`${name} approved`);

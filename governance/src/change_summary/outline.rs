@@ -15,6 +15,8 @@ pub struct ReleaseOutline {
     pub(crate) leg: Option<String>,
     /// Kubernetes workloads, Compose services, or the family of a task definition.
     pub(crate) workloads: BTreeSet<u32>,
+    /// Kubernetes Services, which stay when their workload gets another name or kind. They're among `others`, too.
+    pub(crate) services: BTreeSet<u32>,
     /// Other objects, or top-level keys.
     pub(crate) others: BTreeSet<u32>,
     /// A hash of the payload's text.
@@ -25,7 +27,7 @@ pub struct ReleaseOutline {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Overlap {
     None,
-    /// They share an object, and only one of them has workloads.
+    /// They share an object, and only one of them has workloads. Or they share a Service.
     Possible,
     Certain,
 }
@@ -63,6 +65,7 @@ impl ReleaseOutline {
             (false, false) if !self.workloads.is_disjoint(&other.workloads) => Overlap::Certain,
             (true, true) if shares_other => Overlap::Certain,
             (true, false) | (false, true) if shares_other => Overlap::Possible,
+            _ if !self.services.is_disjoint(&other.services) => Overlap::Possible,
             _ => Overlap::None,
         }
     }

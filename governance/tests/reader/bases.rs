@@ -60,13 +60,17 @@ fn base_is_the_last_success_of_the_same_part_and_leg() {
 
 #[test]
 fn a_renamed_workload_is_known_by_its_service() {
-    let shop = |kind: &str| {
+    let shop = |kind: &str, tag: u32| {
         outline(
             YAML,
-            &format!("kind: Service\nmetadata: {{ name: shop }}\n---\nkind: {kind}\nmetadata: {{ name: shop }}\n"),
+            &format!(
+                "kind: Service\nmetadata: {{ name: shop }}\n---\nkind: {kind}\nmetadata: {{ name: shop }}\ntag: {tag}\n"
+            ),
         )
     };
-    assert_eq!(choose(vec![shop("Deployment")], &shop("StatefulSet")), Ok((0, None)));
+    assert_eq!(choose(vec![shop("Deployment", 1)], &shop("StatefulSet", 2)), Ok((0, None)));
+    // The same workload is the better base, even after a canary behind the same Service.
+    assert_eq!(choose(vec![shop("Deployment", 1), shop("Rollout", 2)], &shop("Deployment", 3)), Ok((0, None)));
 }
 
 #[test]

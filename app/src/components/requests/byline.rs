@@ -44,7 +44,7 @@ pub fn Byline(
         None => view! { <span>{reference}</span> }.into_any(),
     };
     let tickets = request.tickets.into_iter().map(ticket).collect_view();
-    let is_news = |artifact: &String| version.as_ref().is_none_or(|version| !artifact.ends_with(version));
+    let is_news = |artifact: &String| artifact.rsplit(':').next() != version.as_deref();
     view! {
         <p class="row-meta request-by">
             {action.map(|action| view! { <span class="request-action">{action}</span> })}

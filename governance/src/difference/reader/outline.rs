@@ -9,10 +9,9 @@ use super::tree::Node;
 use super::yaml::Documents;
 use crate::change_summary::ReleaseOutline;
 
-/// Jobs and pods aren't among them, because their names often change with each release. A Service is, because it stays
-/// when its workload gets another name or kind.
-const WORKLOAD_KINDS: [&str; 8] =
-    ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout", "HelmRelease", "Application", "Service"];
+/// Jobs and pods aren't among them, because their names often change with each release.
+const WORKLOAD_KINDS: [&str; 7] =
+    ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout", "HelmRelease", "Application"];
 
 /// Limits the size of a stored outline. Each keeps its lowest hashes, so two that share many names keep the same ones.
 const MAX_NAMES: usize = 200;
@@ -20,6 +19,7 @@ const MAX_NAMES: usize = 200;
 pub(super) fn outline(text: &str, documents: &Documents<'_>) -> ReleaseOutline {
     let mut workloads = BTreeSet::new();
     let mut others = BTreeSet::new();
+    let mut services = BTreeSet::new();
     let mut namespaces = BTreeSet::new();
     for object in documents.complete.iter().flat_map(objects_in) {
         let Some((kind, namespace, name)) = identity(object, false).map(without_hash) else {
@@ -27,6 +27,9 @@ pub(super) fn outline(text: &str, documents: &Documents<'_>) -> ReleaseOutline {
             others.extend(object.entries().iter().map(|(key, _)| hash_name(&[key])));
             continue;
         };
+        if kind == "Service" {
+            services.insert(hash_name(&[namespace, name]));
+        }
         let names = match kind {
             "Namespace" => &mut namespaces,
             _ if WORKLOAD_KINDS.contains(&kind) => &mut workloads,
@@ -41,6 +44,7 @@ pub(super) fn outline(text: &str, documents: &Documents<'_>) -> ReleaseOutline {
     ReleaseOutline {
         leg: None,
         workloads: workloads.into_iter().take(MAX_NAMES).collect(),
+        services: services.into_iter().take(MAX_NAMES).collect(),
         others: others.into_iter().take(MAX_NAMES).collect(),
         content: hash(&[text]),
     }

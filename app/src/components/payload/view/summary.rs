@@ -99,7 +99,7 @@ pub fn ChangeSummaryCard(
     /// The line below the headline, with the links to the commit and the run.
     #[prop(optional_no_strip)]
     source: Option<AnyView>,
-    /// Why the release isn't compared with the last deployment.
+    /// Why the release isn't compared with the last deployment. Only for a payload without `before`.
     #[prop(optional_no_strip)]
     not_compared: Option<String>,
 ) -> impl IntoView {

@@ -58,7 +58,8 @@ fn summary(data: &RequestPageData) -> AnyView {
         return source.map(|links| view! { <p class="row-meta zone-line">{links}</p> }).into_any();
     };
     let summary = LinkedSummary::new(summary, payload);
-    view! { <ChangeSummaryCard summary is_own source not_compared=context.not_compared.clone() /> }.into_any()
+    let not_compared = context.not_compared.clone().filter(|_| !payload.has_before);
+    view! { <ChangeSummaryCard summary is_own source not_compared /> }.into_any()
 }
 
 fn payload(data: &mut RequestPageData) -> Option<AnyView> {

@@ -92,7 +92,7 @@ test("beside a request, j and k open its neighbours unless a comment is typed, a
 test("typing in the decision bar doesn't scroll the page", async ({ rest, join, visit }) => {
   const [request] = await openRequests(rest);
   const bo = await join({ name: "Bo" });
-  await bo.setViewportSize({ width: 1000, height: 500 });
+  await bo.setViewportSize({ width: 1000, height: 350 });
   await visit(bo, `/approvals/${request?.id}`);
   await bo.locator("#review textarea[name=comment]").evaluate((field) => field.focus({ preventScroll: true }));
   await bo.keyboard.type("Looks fine");

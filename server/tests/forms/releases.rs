@@ -85,7 +85,7 @@ async fn approver_sees_the_description_with_its_link_and_an_earlier_rejection() 
     let bo = acme.join("Bo").await;
     let first = open_request(&acme.rest, release("1.0")).await;
     bo.open(&first.page).await;
-    bo.find("#checks").expand("One approval Follow the checklist.");
+    bo.find("#checks").expand("One approval Follow the checklist");
     assert_eq!(bo.find("#checks").link("the checklist").attribute("href"), "https://wiki.example/release");
     reject(&bo, "Not before the sale.").await;
 

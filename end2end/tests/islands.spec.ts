@@ -92,8 +92,9 @@ test("beside a request, j and k open its neighbours unless a comment is typed, a
 test("typing in the decision bar doesn't scroll the page", async ({ rest, join, visit }) => {
   const [request] = await openRequests(rest);
   const bo = await join({ name: "Bo" });
-  await bo.setViewportSize({ width: 1000, height: 350 });
+  await bo.setViewportSize({ width: 1000, height: 500 });
   await visit(bo, `/approvals/${request?.id}`);
+  await bo.locator("#activity > details").evaluate((details) => details.setAttribute("open", ""));
   await bo.locator("#review textarea[name=comment]").evaluate((field) => field.focus({ preventScroll: true }));
   await bo.keyboard.type("Looks fine");
   expect(await bo.evaluate(() => [scrollY, document.documentElement.scrollHeight > innerHeight])).toEqual([0, true]);

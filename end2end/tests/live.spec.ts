@@ -254,5 +254,5 @@ test("an open release follows its new base when an earlier release succeeds", as
   await waitForLiveConnection(ana);
   const { claimId } = await rest.post(`/requests/${earlier.id}/claim`, { payloadDigest: earlier.payload.digest });
   await rest.post(`/requests/${earlier.id}/result`, { claimId, status: "succeeded" });
-  await expect(ana.locator("#summary")).toContainText("image api:1.0 → api:1.1");
+  await expect(ana.locator("#summary")).toContainText("1.0 → 1.1. Nothing else changed.");
 });

@@ -21,6 +21,7 @@ async fn payload_folds_by_its_structure_and_a_link_to_a_line_expands_its_ancesto
     acme.create_api_project().await;
     let object = json!({ "spec": { "replicas": 4, "containers": [{ "image": "api:1.4.2" }] }, "kind": "Deployment" });
     let (request, owner) = show_deployment(&acme, json!({ "payload": { "json": object } })).await;
+    owner.expand("What will change");
     let viewer = owner.card("What will change");
     viewer.assert_shows(r#""image": "api:1.4.2""#);
     owner.save_for_axe();

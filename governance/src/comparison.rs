@@ -4,8 +4,10 @@
 #[cfg(feature = "difference")]
 mod build;
 mod choice;
+mod legs;
 
-pub use choice::{BaseDoubt, ChosenBase, PastRelease, choose_base, name_other_legs};
+pub use choice::{BaseDoubt, ChosenBase, PastRelease, choose_base};
+pub use legs::LegsInReasons;
 
 use crate::Timestamp;
 use crate::action::Action;

@@ -89,12 +89,6 @@ pub fn choose_base(release: &ReleaseOutline, past: &[PastRelease]) -> Result<Cho
     })
 }
 
-/// Whether two reasons are those of one commit's legs. Commands before 0.6.0 name their leg only there: `[eu] Fix checkout`.
-pub fn name_other_legs(reason: &str, other: &str) -> bool {
-    let [one, other] = [reason, other].map(|reason| reason.strip_prefix('[')?.split_once("] "));
-    one.zip(other).is_some_and(|((leg, rest), (other_leg, other_rest))| leg != other_leg && rest == other_rest)
-}
-
 /// A leg that never succeeded follows the deployments without one, such as those of an older command.
 fn of_same_leg<'p>(release: &ReleaseOutline, mut past: Vec<&'p PastRelease>) -> Vec<&'p PastRelease> {
     if release.leg.is_none() {

@@ -2,7 +2,7 @@
 
 use super::{JSON, YAML, payload};
 use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, PastRelease, choose_base};
+use governance::comparison::{BaseDoubt, LegsInReasons, PastRelease, choose_base};
 use governance::difference::read_changes;
 use governance::ids::RequestId;
 use uuid::Uuid;
@@ -79,4 +79,20 @@ fn task_definitions_go_by_their_family_and_compose_files_by_their_services() {
     assert_eq!(choose(vec![task("web", 1), task("worker", 1)], &task("web", 2)), Ok((0, None)));
     let compose = |name: &str, tag: u32| outline(YAML, &format!("services:\n  {name}:\n    image: app:{tag}\n"));
     assert_eq!(choose(vec![compose("web", 1), compose("worker", 1)], &compose("web", 2)), Ok((0, None)));
+}
+
+#[test]
+fn prefix_of_a_reason_is_a_leg_only_if_its_message_has_another_one() {
+    let past = ["[eu] Fix", "[us] Fix", "[OPS-7] Tidy", "[OPS-8] Speed up", "[skip ci] Bump", "[1] Retry", "[2] Retry"];
+    let legs = LegsInReasons::from_reasons(past);
+    for (reason, leg) in [
+        ("[eu] Something new", Some("eu")),
+        ("[us] [OPS-9] Something new", Some("us")),
+        ("[OPS-7] Again", None),
+        ("[skip ci] Bump", None),
+        ("[2] Retry", None),
+        ("eu", None),
+    ] {
+        assert_eq!(legs.find(reason), leg, "{reason}");
+    }
 }

@@ -5,7 +5,7 @@ use crate::store::requests::comparisons::{Success, last_successes};
 use crate::store::requests::{self, payloads};
 use crate::{Error, System};
 use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, ChosenBase, PastRelease, choose_base};
+use governance::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease, choose_base};
 use governance::difference::read_changes;
 use governance::ids::{EnvironmentId, RequestId};
 
@@ -22,35 +22,69 @@ pub(super) async fn find_base(
     system: &System,
     environment: EnvironmentId,
     outline: &ReleaseOutline,
+    reason: &str,
     newest: RequestId,
     recent: Vec<Success>,
     memory: &mut Reservation,
 ) -> Result<Result<ChosenBase, BaseDoubt>, Error> {
-    let is_certain = |past: &[PastRelease]| choose_base(outline, past).is_ok_and(|base| base.is_certain);
     let up_to_newest = |all: Vec<Success>| all.into_iter().skip_while(move |success| success.id != newest);
 
     let has_more = recent.len() == usize::from(RECENT_SUCCESSES);
     let mut successes: Vec<Success> = up_to_newest(recent).collect();
-    let with_outline = |success: &Success| Some(PastRelease::new(success.id, success.outline.clone()?));
-    if has_more && !is_certain(&Vec::from_iter(successes.iter().map_while(with_outline))) {
+    let mut search = BaseSearch::new(outline, reason, &successes);
+    for success in &successes {
+        let Some(stored) = &success.outline else { break };
+        search.add(success, stored.clone());
+    }
+    if has_more && !search.is_certain() {
         let tx = system.store.read().await?;
         successes = up_to_newest(last_successes(&tx, environment, MAX_SUCCESSES).await?).collect();
     }
 
-    let mut past = Vec::new();
+    let mut search = BaseSearch::new(outline, reason, &successes);
     let mut payloads_read = 0;
-    for Success { id, outline: stored } in successes {
-        let found = match stored {
+    for mut success in successes {
+        let found = match success.outline.take() {
             Some(stored) => Some(stored),
-            None if payloads_read == MAX_PAYLOADS_READ || is_certain(&past) => break,
+            None if payloads_read == MAX_PAYLOADS_READ || search.is_certain() => break,
             None => {
                 payloads_read += 1;
-                read_outline(system, id, memory).await?
+                read_outline(system, success.id, memory).await?
             }
         };
-        past.extend(found.map(|outline| PastRelease::new(id, outline)));
+        if let Some(outline) = found {
+            search.add(&success, outline);
+        }
     }
-    Ok(choose_base(outline, &past))
+    Ok(search.choose())
+}
+
+/// A release, and the past that was read for it so far.
+struct BaseSearch {
+    legs: LegsInReasons,
+    release: ReleaseOutline,
+    past: Vec<PastRelease>,
+}
+
+impl BaseSearch {
+    fn new(outline: &ReleaseOutline, reason: &str, successes: &[Success]) -> Self {
+        let reasons = successes.iter().map(|success| success.reason.as_str());
+        let legs = LegsInReasons::from_reasons(reasons.chain([reason]));
+        let release = legs.complete(outline.clone(), reason);
+        Self { legs, release, past: Vec::new() }
+    }
+
+    fn add(&mut self, success: &Success, outline: ReleaseOutline) {
+        self.past.push(PastRelease::new(success.id, self.legs.complete(outline, &success.reason)));
+    }
+
+    fn choose(&self) -> Result<ChosenBase, BaseDoubt> {
+        choose_base(&self.release, &self.past)
+    }
+
+    fn is_certain(&self) -> bool {
+        self.choose().is_ok_and(|base| base.is_certain)
+    }
 }
 
 /// Returns `None` if the payload is gone.

@@ -13,7 +13,7 @@ use crate::store::requests::{self, LoadedRequest, payloads, request_history};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
 use governance::change_summary::ReleaseOutline;
-use governance::comparison::{Base, BaseDoubt, ChosenBase, Comparison, Recipient, name_other_legs};
+use governance::comparison::{Base, BaseDoubt, ChosenBase, Comparison, Recipient};
 use governance::difference::has_secrets;
 use governance::ids::{OrganizationId, RequestId};
 use governance::payload::Payload;
@@ -60,15 +60,15 @@ pub(in crate::requests) async fn compare_new(
     if payload.before.is_some() {
         return Ok(Some(EarlyComparison { newest, compared: None }));
     }
-    let base = match find_base(system, environment, &reading.outline, newest, recent, memory).await? {
-        Ok(base) => base,
-        Err(doubt) => return Ok(Some(EarlyComparison { newest, compared: Some(Err(doubt)) })),
-    };
+    let base =
+        match find_base(system, environment, &reading.outline, body.reason.trim(), newest, recent, memory).await? {
+            Ok(base) => base,
+            Err(doubt) => return Ok(Some(EarlyComparison { newest, compared: Some(Err(doubt)) })),
+        };
     reserve(system, vec![base.id], summarize::size(payload), memory).await?;
     let Ok(payload) = payload.clone().check() else { return Ok(None) };
     let outline = reading.outline.clone();
-    let release =
-        Release { action: *action, reason: body.reason.trim().to_owned(), payload, outline, origin: origin.cloned() };
+    let release = Release { action: *action, payload, outline, origin: origin.cloned() };
     match compare(system, caller.organization, release, base, memory).await {
         Ok(compared) => Ok(Some(EarlyComparison { newest, compared })),
         // A comparison only informs, so the request is opened anyway. The worker tries again.
@@ -176,7 +176,7 @@ async fn compare_stored(system: &System, due: DueComparison) -> Result<Option<Co
         None => read_outline(system, due.request, memory).await?,
     };
     let Some(outline) = outline else { return Ok(None) };
-    let base = find_base(system, environment, &outline, due.newest, recent, memory).await?;
+    let base = find_base(system, environment, &outline, &loaded.request.reason, due.newest, recent, memory).await?;
 
     let ids = [due.request].into_iter().chain(base.ok().map(|base| base.id));
     reserve(system, ids.collect(), 0, memory).await?;
@@ -190,7 +190,7 @@ async fn compare_stored(system: &System, due: DueComparison) -> Result<Option<Co
         return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
     }
     drop(tx);
-    let release = Release { action: loaded.request.action, reason: loaded.request.reason, payload, outline, origin };
+    let release = Release { action: loaded.request.action, payload, outline, origin };
     match base {
         Ok(base) => compare(system, due.organization, release, base, memory).await,
         Err(doubt) => Ok(Some(Err(doubt))),
@@ -199,7 +199,6 @@ async fn compare_stored(system: &System, due: DueComparison) -> Result<Option<Co
 
 struct Release {
     action: Action,
-    reason: String,
     payload: Payload,
     outline: ReleaseOutline,
     origin: Option<Origin>,
@@ -220,9 +219,6 @@ async fn compare(
     let origin = hints.origin()?;
     let stored_outline = hints.outline()?;
     let leg = stored_outline.as_ref().and_then(ReleaseOutline::leg).map(str::to_owned);
-    if leg.is_none() && name_other_legs(&release.reason, &request.reason) {
-        return Ok(Some(Err(BaseDoubt::OtherLeg)));
-    }
     let outline = stored_outline.unwrap_or(release.outline);
     if !store::siblings(&tx, &request, &outline, origin.as_ref()).await?.is_empty() {
         return Ok(Some(Err(BaseDoubt::SeveralPayloads)));

@@ -10,7 +10,7 @@ use crate::store::entities::change_summaries::{Column as C, Entity};
 use crate::store::entities::requests;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, Comparison};
+use governance::comparison::{BaseDoubt, Comparison, LegsInReasons};
 use governance::ids::{EnvironmentId, OrganizationId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Request;
@@ -24,9 +24,11 @@ use uuid::Uuid;
 
 /// Runs can end in another order than their requests were opened in, so the log decides. SQLite uses the partial index
 /// `events_succeeded` only if the query repeats its condition without parameters. `CROSS JOIN` makes it start there.
-const SUCCESSES_SQL: &str = "SELECT events.request_id, summary.outline FROM events CROSS JOIN change_summaries AS summary \
+const SUCCESSES_SQL: &str = "SELECT events.request_id, summary.outline, requests.reason \
+    FROM events CROSS JOIN change_summaries AS summary CROSS JOIN requests \
     WHERE events.environment_id = $1 AND events.kind = 'request.succeeded' \
-    AND summary.request_id = events.request_id AND summary.is_release ORDER BY events.sequence DESC LIMIT $2";
+    AND summary.request_id = events.request_id AND summary.is_release AND requests.id = events.request_id \
+    ORDER BY events.sequence DESC LIMIT $2";
 
 /// The states in which a request is, or can become, a part of what its run deploys.
 const COUNTING_STATES: [StateName; 4] =
@@ -39,6 +41,7 @@ struct RequestOfRun {
     digest: String,
     action: String,
     state: String,
+    reason: String,
     is_release: bool,
     outline: Option<String>,
 }
@@ -57,6 +60,7 @@ pub(crate) struct Success {
     pub id: RequestId,
     /// `None` if it was opened before 0.6.0.
     pub outline: Option<ReleaseOutline>,
+    pub reason: String,
 }
 
 /// The result of comparing a release, if its target has had one before.
@@ -69,7 +73,7 @@ pub(crate) async fn last_successes(tx: &Tx, environment: EnvironmentId, limit: u
     let mut found = Vec::new();
     for row in tx.query_all_raw(query).await? {
         let outline = parse_outline(row.try_get_by_index(1)?)?;
-        found.push(Success { id: RequestId(row.try_get_by_index(0)?), outline });
+        found.push(Success { id: RequestId(row.try_get_by_index(0)?), outline, reason: row.try_get_by_index(2)? });
     }
     Ok(found)
 }
@@ -95,7 +99,7 @@ pub(crate) async fn siblings(
     let Some(run_url) = origin.and_then(|origin| origin.run_url.as_ref()) else { return Ok(Vec::new()) };
     let rows = requests::Entity::find()
         .select_only()
-        .columns([R::Id, R::EnvironmentId, R::Digest, R::Action, R::State])
+        .columns([R::Id, R::EnvironmentId, R::Digest, R::Action, R::State, R::Reason])
         .columns([C::IsRelease, C::Outline])
         .join(JoinType::InnerJoin, summary_of_request())
         .filter(R::Run.eq(run_url))
@@ -110,9 +114,12 @@ pub(crate) async fn siblings(
             && (other.action == Action::RollbackExecute.key()) == (request.action == Action::RollbackExecute)
             && COUNTING_STATES.iter().any(|state| state.word() == other.state)
     };
+    let reasons = rows.iter().map(|other| other.reason.as_str());
+    let legs = LegsInReasons::from_reasons(reasons.chain([request.reason.as_str()]));
     let mut found = Vec::new();
     for other in rows.into_iter().filter(is_sibling) {
-        if parse_outline(other.outline)?.is_none_or(|other| outline.conflicts_with(&other)) {
+        let is_same_leg = legs.find(&other.reason) == legs.find(&request.reason);
+        if is_same_leg && parse_outline(other.outline)?.is_none_or(|other| outline.conflicts_with(&other)) {
             found.push(other.id);
         }
     }

@@ -94,15 +94,29 @@ async fn legs_without_an_id_token_name_the_loss() {
 }
 
 #[tokio::test]
-async fn legs_of_an_older_command_with_their_own_payloads_are_not_compared_with_each_other() {
-    let scene = Releases::new().await;
-    for (version, reason, is_compared) in [(1, "[eu] Fix", false), (2, "[us] Fix", false), (3, "[eu] Tidy", true)] {
-        let mut body = request_body("release.deploy", "production", manifests("web", version));
-        body.reason = reason.into();
-        let request = requests::open(scene.system(), &scene.cast.el, body, None).await.unwrap().request;
-        let context = scene.context(&request).await;
-        assert_eq!((context.comparison.is_some(), context.not_compared.is_some()), (is_compared, version == 2));
-        scene.approve_and_run(&request, "succeeded").await;
+async fn legs_of_an_older_command_with_their_own_payloads_name_the_loss() {
+    for has_id_token in [true, false] {
+        let scene = Releases::new().await.at_github().await;
+        for (version, message) in [(1, "Add a volume"), (2, "Tidy up")] {
+            let job = scene.start_job(json!({ "run_id": version })).await;
+            for region in REGIONS {
+                let mut payload = manifests("web", version);
+                payload["text"] =
+                    payload["text"].as_str().unwrap().replace("\"web:", &format!("\"{region}/web:")).into();
+                let mut submission = submission(None, payload);
+                submission.body.reason = format!("[{region}] {message}");
+                let (caller, request) = if has_id_token {
+                    (&job.caller, job.submit(submission).await.unwrap())
+                } else {
+                    let opened = requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap();
+                    (&scene.cast.el, opened.request.view)
+                };
+                let gist = scene.context(&request).await.comparison.map(|comparison| comparison.gist());
+                assert_eq!(gist.as_deref(), (version == 2).then_some(LOSS), "{region}, ID token: {has_id_token}");
+                approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
+                run(scene.system(), caller, request.id, "succeeded").await;
+            }
+        }
     }
 }
 

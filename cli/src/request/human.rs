@@ -10,9 +10,7 @@ use governance::change_summary::ChangeSummary;
 use governance::markdown::strip_markdown;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutorRef;
-use governance::wire::requests::{
-    PolicyProgress, ProgressSlot, RequestProgress, RequestView, RequestWithContext, ReviewView,
-};
+use governance::wire::requests::{PolicyProgress, RequestProgress, RequestView, RequestWithContext, ReviewView};
 use governance::{StateName, Timestamp};
 use std::io::{self, Write};
 
@@ -72,7 +70,7 @@ pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: 
         policy.history().try_for_each(|line| writeln!(out, "    {}", sanitize(line)))?;
     }
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
-    request.context.progress.iter().try_for_each(|progress| print_progress(progress, out))?;
+    request.context.progress.iter().try_for_each(|progress| print_progress(progress, &request.policies, out))?;
     if let Some(finish) = request.finish.as_ref().filter(|finish| !finish.members.is_empty()) {
         writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)))?;
     }
@@ -100,13 +98,10 @@ pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: 
 }
 
 /// Prints "1 of 2 approvals · Search ✓ · Payments: waiting".
-fn print_progress(progress: &RequestProgress, out: &mut dyn Write) -> io::Result<()> {
-    let slot = |slot: &ProgressSlot| {
-        let name = sanitize(&slot.name);
-        if slot.met { format!("{name} ✓") } else { t!(requests.slot_waiting, name) }
-    };
+fn print_progress(progress: &RequestProgress, policies: &[PolicyProgress], out: &mut dyn Write) -> io::Result<()> {
     let mut parts = vec![t!(requests.progress, done = progress.received, count = progress.required)];
-    parts.extend(progress.slots.iter().map(slot));
+    parts.extend(progress.met_names().iter().map(|name| format!("{} ✓", sanitize(name))));
+    parts.extend(progress.awaited_names(policies).iter().map(|name| t!(requests.slot_waiting, name = sanitize(name))));
     writeln!(out, "  {}", parts.join(" · "))?;
     if progress.you_cannot_help {
         writeln!(out, "  {DIM}{}{DIM:#}", t!(requests.you_cannot_help))?;

@@ -132,6 +132,11 @@ impl NeededApprovals {
         is_one_each.then(|| join_with_conjunction(&names, t!(policy.and)))
     }
 
+    /// Whether any approvers will do.
+    pub(crate) fn is_only_a_count(&self) -> bool {
+        self.teams <= 1 && self.sources().is_empty()
+    }
+
     fn merged_sources<'a>(policies: &[&'a Self]) -> Vec<(&'a str, usize)> {
         let mut sources: Vec<(&str, usize)> = Vec::new();
         for (name, count) in policies.iter().flat_map(|needed| needed.sources()) {

@@ -1,6 +1,5 @@
 //! A one-line summary of a request's approval progress.
 
-use governance::policy::approvals::NeededApprovals;
 use governance::wire::requests::{PolicyProgress, RequestWithContext};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -18,7 +17,7 @@ pub struct ApprovalProgress {
     pub total: u32,
     /// The named teams, roles and people that have approved.
     pub met: Vec<String>,
-    /// Those that the request still waits for.
+    /// The teams, roles and people that must still approve.
     pub waiting: Vec<String>,
 }
 
@@ -26,21 +25,15 @@ impl ApprovalProgress {
     /// Returns `None` unless the request is pending, with an enforced policy.
     pub fn from_request(request: &RequestWithContext) -> Option<Self> {
         let progress = request.context.progress.as_ref()?;
-        let (done, left) = (progress.received, progress.required - progress.received);
-        let names = |is_met| {
-            Vec::from_iter(progress.slots.iter().filter(|slot| slot.met == is_met).map(|slot| slot.name.clone()))
-        };
-        let open =
-            Vec::from_iter(request.policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed));
-        let mut waiting = names(false);
-        if open.is_empty() || request.context.overtaken_by.is_some() {
-            waiting.clear();
-        } else if waiting.is_empty() {
-            let named = NeededApprovals::awaited(&open, left).or_else(|| progress.waiting_for.clone());
-            waiting.push(named.unwrap_or_else(|| NeededApprovals::summarize_after(open, left, done)));
-        }
+        let is_overtaken = request.context.overtaken_by.is_some();
+        let waiting = if is_overtaken { Vec::new() } else { progress.awaited_names(&request.policies) };
         let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-        Some(Self { done: count(done), total: count(progress.required), met: names(true), waiting })
+        Some(Self {
+            done: count(progress.received),
+            total: count(progress.required),
+            met: progress.met_names(),
+            waiting,
+        })
     }
 
     /// Returns "1 of 2 approvals".
@@ -48,7 +41,7 @@ impl ApprovalProgress {
         t!(request.approvals_progress, done = self.done, count = self.total)
     }
 
-    /// Renders "Bo ✓ · Search ✓ · Payments: waiting". `approvers` are the names of those who have approved.
+    /// Renders "Bo ✓ · Search ✓ · Payments: waiting". `approvers` has the approvers' names.
     pub fn slot_list(&self, approvers: Vec<String>) -> AnyView {
         let teams = Vec::from_iter(self.met.iter().filter(|name| !approvers.contains(name)).cloned());
         let met = approvers.into_iter().chain(teams).map(|name| approved_by(reveal_hidden(&name).0));
@@ -85,7 +78,8 @@ pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
 /// A progress bar with text, such as "1 of 2 · SRE: waiting".
 #[component]
 pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
-    let (done, total) = (progress.done, progress.total);
+    let done = progress.done;
+    let total = progress.total;
     view! {
         <span class="row-progress">
             <Progress done total label=progress.describe_count() />

@@ -1,11 +1,13 @@
 //! Counts the approvals of a pending request across all its policies, by the people that it really takes.
 
+use super::PolicyProgress;
 use super::conversions::{count_outstanding_approvers, outstanding_approvers};
 use crate::evaluation::{ApprovalNeedCheck, ApproverPool, MissingRequirement, PolicyVerdict};
 use crate::ids::MemberId;
 use crate::list::join_with_conjunction;
 use crate::people::Roster;
 use crate::policy::Policy;
+use crate::policy::approvals::NeededApprovals;
 use crate::request::Request;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -71,6 +73,35 @@ impl RequestProgress {
             you_cannot_help: rest.people > 0 && reviewer.is_some_and(is_unneeded),
             waiting_for: is_anyone_enough.then(|| rest.describe_candidates()),
         })
+    }
+
+    /// Returns the names of the teams, roles and people that have approved.
+    pub fn met_names(&self) -> Vec<String> {
+        self.slot_names(true)
+    }
+
+    /// Returns the names of the teams, roles and people that must still approve. Empty if only a number is missing.
+    pub fn awaited_names(&self, policies: &[PolicyProgress]) -> Vec<String> {
+        let open = Vec::from_iter(policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed));
+        if open.is_empty() {
+            return Vec::new();
+        }
+        let named = self.slot_names(false);
+        if !named.is_empty() {
+            return named;
+        }
+        let left = self.required - self.received;
+        if let Some(names) = NeededApprovals::awaited(&open, left).or_else(|| self.waiting_for.clone()) {
+            return vec![names];
+        }
+        if open.iter().all(|needed| needed.is_only_a_count()) {
+            return Vec::new();
+        }
+        vec![NeededApprovals::summarize_after(open, left, self.received)]
+    }
+
+    fn slot_names(&self, is_met: bool) -> Vec<String> {
+        self.slots.iter().filter(|slot| slot.met == is_met).map(|slot| slot.name.clone()).collect()
     }
 }
 

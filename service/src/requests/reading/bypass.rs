@@ -38,7 +38,7 @@ pub(super) async fn load_bypass_session(
     roster: &Roster,
 ) -> Result<Option<BypassSession>, Error> {
     let Some(id) = request.session else { return Ok(None) };
-    let stored = break_glass::read(tx, organization, id).await?;
+    let stored = break_glass::read_without_follow_ups(tx, organization, id).await?;
     let review = stored.review.map(|review| BypassReview {
         reviewer: roster.member_name(review.reviewer).to_owned(),
         is_justified: review.report.justified,

@@ -18,7 +18,8 @@ pub use search::{
     SessionCriteria, SessionPosition, SessionStateFilter, count, find, load_skipped, select, select_bypass_events,
 };
 pub use sessions::{
-    end, end_if_due, find_by_request, insert, insert_recorded, list_unended, load_history, read, stated_periods, widen,
+    end, end_if_due, find_by_request, insert, insert_recorded, list_unended, load_history, read,
+    read_without_follow_ups, stated_periods, widen,
 };
 pub use waiting::{awaiting_requests, waiting_near};
 
@@ -75,21 +76,23 @@ async fn load_with_reviews(tx: &Tx, rows: Vec<rows::Model>) -> Result<Vec<Stored
             done: row.done_at.zip(row.done_by.map(MemberId)),
         });
     }
-    let to_stored = |row: rows::Model| {
-        let reviewed =
-            row.reviewed_at.zip(row.reviewed_by).zip(row.justified).map(|((at, by), justified)| StoredSessionReview {
-                reviewed_at: at,
-                reviewer: MemberId(by),
-                report: SessionReviewReport {
-                    account: row.account.clone(),
-                    justified,
-                    follow_ups: by_session.remove(&row.id).unwrap_or_default(),
-                },
-            });
-        let (reminded_at, overdue_at) = (row.reminded_at, row.overdue_at);
-        Ok(StoredSession { session: session_from_row(&row)?, review: reviewed, reminded_at, overdue_at })
-    };
+    let to_stored = |row: rows::Model| stored_from_row(&row, by_session.remove(&row.id).unwrap_or_default());
     rows.into_iter().map(to_stored).collect()
+}
+
+fn stored_from_row(row: &rows::Model, follow_ups: Vec<FollowUp>) -> Result<StoredSession, Error> {
+    let review =
+        row.reviewed_at.zip(row.reviewed_by).zip(row.justified).map(|((at, by), justified)| StoredSessionReview {
+            reviewed_at: at,
+            reviewer: MemberId(by),
+            report: SessionReviewReport { account: row.account.clone(), justified, follow_ups },
+        });
+    Ok(StoredSession {
+        session: session_from_row(row)?,
+        review,
+        reminded_at: row.reminded_at,
+        overdue_at: row.overdue_at,
+    })
 }
 
 fn session_from_row(row: &rows::Model) -> Result<Session, Error> {

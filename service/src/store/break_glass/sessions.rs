@@ -1,6 +1,9 @@
 //! Inserts, loads and ends break-glass sessions.
 
-use super::{C, StoredSession, has_ended_by, json, load_with_reviews, rows, select_for_organization, session_from_row};
+use super::{
+    C, StoredSession, has_ended_by, json, load_with_reviews, rows, select_for_organization, session_from_row,
+    stored_from_row,
+};
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::{Error, OrInternal};
@@ -24,6 +27,16 @@ pub async fn list_unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<S
 pub async fn read(tx: &Tx, organization: OrganizationId, id: BreakGlassSessionId) -> Result<StoredSession, Error> {
     let row = select_for_organization(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
     load_with_reviews(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound(t!(errors.break_glass_session)))
+}
+
+/// Like [`read`], with one statement less.
+pub async fn read_without_follow_ups(
+    tx: &Tx,
+    organization: OrganizationId,
+    id: BreakGlassSessionId,
+) -> Result<StoredSession, Error> {
+    let row = select_for_organization(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
+    stored_from_row(&row.ok_or(Error::NotFound(t!(errors.break_glass_session)))?, Vec::new())
 }
 
 /// Finds the session that a break-glass request started, if any.

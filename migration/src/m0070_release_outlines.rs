@@ -1,4 +1,4 @@
-//! A release keeps its outline, by which it finds its base, and the reason why it has none.
+//! Stores a release's outline, which is used to find its base, and the reason if it has no base.
 
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::*;

@@ -31,6 +31,11 @@ pub fn without_advice(note: &str) -> Option<&str> {
 }
 
 impl ChangeSummary {
+    /// Removes the note that the current version is missing, for a page that says why it is.
+    pub fn remove_no_before_note(&mut self) {
+        self.notes.retain(|note| note != t!(reader.no_before));
+    }
+
     /// Removes the advice from the notes, for a reader who isn't the requester.
     pub fn remove_advice(&mut self) {
         for note in &mut self.notes {

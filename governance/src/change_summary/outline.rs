@@ -1,4 +1,4 @@
-//! The outline of a release, by which it finds the deployment to be compared with. It holds only hashes of names.
+//! The outline of a release, which is used to find its base. An outline holds only hashes of names.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

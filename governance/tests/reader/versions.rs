@@ -164,7 +164,8 @@ proptest! {
                 Edit::Replace(from, to) => lines[at] = line.replace(from, to),
             }
         }
-        let (before, text) = (chart("1.0.0"), lines.join("\n") + "\n");
+        let before = chart("1.0.0");
+        let text = lines.join("\n") + "\n";
         let headline = summary(YAML, Some(&before), &text).headline;
         prop_assert!(!edits.is_empty() || headline.contains(PROMISE), "{headline}");
         if let Some((versions, _)) = headline.split_once(&format!(". {PROMISE}")) {

@@ -32,19 +32,22 @@ fn the_report_on_the_export_keeps_its_results_fields_and_columns() {
     for release in &RELEASES[3..] {
         let csv = tempfile::NamedTempFile::new().unwrap();
         let mut out = Vec::new();
-        let (export, key) = (release.file_path("export.jsonl"), release.file_path("key.pem"));
+        let export = release.file_path("export.jsonl");
+        let key = release.file_path("key.pem");
         let command = ["countersign", "audit", "report", &export, "--public-key", &key];
         let flags = ["--output", "json", "--csv", csv.path().to_str().unwrap()];
         let status = cli::run(command.iter().chain(&flags), &mut out, &mut Vec::new());
         assert_eq!(status, 0, "{}", String::from_utf8_lossy(&out));
 
-        let (report, mut released) = (serde_json::from_slice::<Value>(&out).unwrap(), released_report(release));
+        let report = serde_json::from_slice::<Value>(&out).unwrap();
+        let mut released = released_report(release);
         // These are sentences for people, so their wording can change.
         released.as_object_mut().unwrap().retain(|name, _| name != "verdict" && name != "limits");
         assert!(report["verdict"].is_string() && report["limits"][0].is_string(), "{report}");
         assert_includes(&report, &released, "report");
 
-        let (rows, released_rows) = (std::fs::read_to_string(&csv).unwrap(), release.read_file("report.csv"));
+        let rows = std::fs::read_to_string(&csv).unwrap();
+        let released_rows = release.read_file("report.csv");
         assert_eq!(rows.lines().count(), released_rows.lines().count());
         for (row, released) in rows.lines().zip(released_rows.lines()) {
             assert!(row == released || row.starts_with(&format!("{released},")), "{row}\nwas\n{released}");
@@ -71,7 +74,8 @@ fn exceptions_come_first_and_fail_the_command_only_with_the_flag() {
 async fn every_stored_approval_still_passes() {
     for release in &RELEASES[3..] {
         let (_site, owner, _) = open_release(release).await;
-        let (report, released) = (get(&owner, "/audit-events/report").await, released_report(release));
+        let report = get(&owner, "/audit-events/report").await;
+        let released = released_report(release);
         for field in ["ok", "counts", "evidenceSince", "requests"] {
             assert_includes(&report[field], &released[field], field);
         }

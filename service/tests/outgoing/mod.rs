@@ -1,4 +1,4 @@
-//! What events cause: notifications, emails, webhooks, Slack messages and calls of executors.
+//! Reactions to events: notifications, emails, webhooks, Slack messages and calls of executors.
 
 mod executors;
 mod mails;

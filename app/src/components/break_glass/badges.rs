@@ -37,7 +37,8 @@ pub fn BypassNotice(bypass: BypassView, session: BypassSession, moment: Moment) 
     };
     let state = match (review, bypass.until) {
         (Some(review), _) => {
-            let (name, when) = (reveal_hidden(&review.reviewer).0, moment.ago(review.at));
+            let name = reveal_hidden(&review.reviewer).0;
+            let when = moment.ago(review.at);
             let badge = view! { <ReviewBadge review_status=Debt::Reviewed justified=Some(review.is_justified) /> };
             view! { {badge} " " {rich!(break_glass.bypass_reviewed, name, when)} }.into_any()
         }

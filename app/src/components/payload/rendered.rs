@@ -195,7 +195,8 @@ impl RenderedPayload {
         // The reader's line numbers don't fit JSON that is formatted in another way.
         let is_reformatted = empty.options.view == PayloadLayout::AsSubmitted
             || empty.options.view == PayloadLayout::Whole && language == Language::Json;
-        let (read, unread) = (changes, PayloadChanges::default());
+        let read = changes;
+        let unread = PayloadChanges::default();
         let changes = if is_reformatted { &unread } else { &read };
         let rendered = match (empty.options.view, before, patch) {
             (PayloadLayout::Changes | PayloadLayout::Split, Some(before), _) => {

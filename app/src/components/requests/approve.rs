@@ -109,7 +109,8 @@ pub fn ApprovalStatus(is_last: bool, cannot_help: bool, latest_comment: Option<E
     let last = is_last.then(|| view! { <strong>{t!(decision.last_approval)}</strong> });
     let unneeded = cannot_help.then(|| view! { <span>{t!(decision.not_needed)}</span> });
     let comment = latest_comment.map(|comment| {
-        let (name, text) = (reveal_hidden(&comment.actor_name()).0, comment_text(&comment));
+        let name = reveal_hidden(&comment.actor_name()).0;
+        let text = comment_text(&comment);
         let href = format!("#event-{}", comment.sequence);
         view! { <a class="decision-comment" href=href><Icon glyph=Glyph::MessageSquare /> <bdi>{name}</bdi> ": " <bdi>{text}</bdi></a> }
     });

@@ -140,7 +140,7 @@ fn held_line(request: &RequestView, moment: Moment) -> Option<AnyView> {
     request.blocked_by.first()?;
     let only_waits = request.blocked_by.iter().all(Violation::is_wait);
     let title = if only_waits { t!(timing.waiting_title) } else { t!(request_run.blocked_title) };
-    let expiry = request.expires_at.filter(|_| only_waits);
+    let expiry = if only_waits { request.expires_at } else { None };
     let expiry = expiry.map(|at| view! { " " {rich!(timing.waiting_expiry, when = moment.full_date(at))} });
     Some(view! { <p><a class="link font-medium" href="#checks">{title}</a> "." {expiry}</p> }.into_any())
 }

@@ -54,7 +54,8 @@ pub fn ReviewForm(
     step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
     let (id, number, superseded_by) = (request.id, request.number, request.superseded_by.clone());
-    let (is_last, cannot_help) = (request.can_approve.last, context.cannot_help);
+    let is_last = request.can_approve.last;
+    let cannot_help = context.cannot_help;
     let latest_comment = context.latest_comment.clone();
     let (rejected, problem) = (RejectionSubject::One(number), error_notice(&form));
     let name = on_behalf_of_field(&request.can_approve.names, me, &form, is_rejecting(&form));

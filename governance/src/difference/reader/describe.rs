@@ -27,7 +27,10 @@ impl FieldChange {
 
     /// Returns `None` if the field can't be named. `is_new` says whether its whole object is new.
     pub(super) fn describe(&self, is_new: bool) -> Option<String> {
-        let name = self.name.as_deref().filter(|_| self.rank != FieldRank::Computed)?;
+        if self.rank == FieldRank::Computed {
+            return None;
+        }
+        let name = self.name.as_deref()?;
         let is_image = self.key.as_deref().is_some_and(is_image_key);
         Some(match (&self.old, &self.new) {
             _ if self.rank == FieldRank::Reordered => t!(payloads.reordered, name),

@@ -7,7 +7,7 @@
 //! | compare the trees, field by field | [`fields`], with the [`known`] rules, which [`dangers`] applies |
 //! | describe the result with [`harmless`] values only | [`summary`], with [`describe`] for a field and [`version`] for a release |
 //! | add the values that only the request's page can show | [`page`] |
-//! | find the workloads by which a release gets its base | [`outline`] |
+//! | find the workloads that identify a release's base | [`outline`] |
 //! | tell new dangers from those that the last deployment had, too | [`states`] |
 //!
 //! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
@@ -177,7 +177,9 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
         changes.notes.clear();
         changes.add_note(t!(reader.empty).to_owned());
     }
-    if let Some(before) = before.filter(|_| changes.format.describes_state()) {
+    if let Some(before) = before
+        && changes.format.describes_state()
+    {
         changes.edited_lines = edited_lines(before, text);
     }
     // In SQL, only the tokenizer can tell a string from the statements around it.
@@ -188,7 +190,8 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
 }
 
 fn edited_lines(before: &str, text: &str) -> Option<Vec<model::EditedLine>> {
-    let (before, text) = (before.trim_end().lines(), text.trim_end().lines());
+    let before = before.trim_end().lines();
+    let text = text.trim_end().lines();
     let has_as_many = before.clone().count() == text.clone().count();
     let edited = (1..).zip(before.zip(text)).filter(|(_, (old, new))| old != new);
     let sizes = edited.clone().map(|(_, (old, new))| old.len() + new.len() + size_of::<model::EditedLine>());

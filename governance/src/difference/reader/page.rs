@@ -41,7 +41,10 @@ impl PayloadChanges {
         let mut follower_count = 0;
         for (object, field) in version.iter().flat_map(|version| version.followers(&self)) {
             follower_count += 1;
-            let Some(changes) = field.describe(false).filter(|_| followers.len() < MAX_LINES) else { continue };
+            if followers.len() >= MAX_LINES {
+                continue;
+            }
+            let Some(changes) = field.describe(false) else { continue };
             let names = &object.name;
             let text = if names.is_empty() { changes } else { t!(reader.several_objects, names, changes) };
             followers.push(SummaryLine { text, dangers: Dangers::NONE, line: field.line.to_string(), count: 1 });

@@ -22,7 +22,7 @@ pub(super) enum Style {
 /// With more lines about images than this, they follow the other settings, which they would crowd out.
 const MAX_LEADING_IMAGES: usize = 2;
 
-/// What a line is about, in the order of the lines.
+/// The subject of a line. Lines are sorted by it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
     Other,
@@ -223,7 +223,7 @@ impl SummaryBuilder {
         let mut described: Vec<Described> = Vec::new();
         for field in fields {
             let Some(text) = field.describe(is_new) else { continue };
-            let label = field.label.as_ref().filter(|_| counts_labels_once);
+            let label = if counts_labels_once { field.label.as_ref() } else { None };
             let is_counted = label.is_none_or(|label| self.labels.insert((text.clone(), label.hash)));
             let index = *indexes.entry(text.clone()).or_insert(described.len());
             if index == described.len() {

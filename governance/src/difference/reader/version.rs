@@ -62,7 +62,8 @@ impl Version {
         // The version 1 isn't part of `10m` or `0.1`.
         let continues_number = |character: char| character.is_ascii_digit() || character == '.';
         let stands_alone = |(at, _): (usize, &str)| {
-            let (before, after) = (&old[..at], &old[at + from.len()..]);
+            let before = &old[..at];
+            let after = &old[at + from.len()..];
             !before.ends_with(continues_number)
                 && !after.starts_with(|next: char| continues_number(next) || next.is_alphabetic())
         };

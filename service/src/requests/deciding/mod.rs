@@ -1,4 +1,4 @@
-//! What people do with a request that waits for them: review, comment, ask, nudge, re-evaluate or cancel. Reminders
+//! Operations on a request that waits for people: review, comment, ask, nudge, re-evaluate or cancel. Reminders
 //! belong here, too.
 
 pub(super) mod ask;

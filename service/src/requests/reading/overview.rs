@@ -84,7 +84,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         let (request, facts) = (&current.loaded.request, &current.facts);
         let approvers = view_parts.history.approvers(request, facts);
         let can_reveal_earlier_secrets = detail_parts.can_reveal_earlier_secrets;
-        let resubmitted_rejection = detail_parts.rejection.clone().filter(|_| request.state_at(now).is_open());
+        let resubmitted_rejection = if request.state_at(now).is_open() { detail_parts.rejection.clone() } else { None };
         let detail = detail_parts.build(view_parts, &current);
         context.progress = progress(request, &detail.request, member, &facts.roster);
         let ready_since = ready_for_job_since(&detail);

@@ -1,4 +1,4 @@
-//! What follows an approval: waiting, claiming, running and reporting the result.
+//! The steps after an approval: waiting, claiming, running and reporting the result.
 
 pub(super) mod allow_older;
 pub(super) mod claim;

@@ -1,4 +1,4 @@
-//! What events cause: notifications, alerts, emails, webhooks, Slack messages and calls of executors.
+//! Reactions to events: notifications, alerts, emails, webhooks, Slack messages and calls of executors.
 //!
 //! `reactions` writes them in the event's transaction. Each message that leaves the server has an outbox table, and
 //! those share `lease`.

@@ -33,9 +33,9 @@ fn object_ranges(lines: &[RenderedLine]) -> Vec<Range<usize>> {
     let mut at = 0;
     while at < lines.len() {
         let end = lines[at].fold_end.clamp(at + 1, lines.len());
-        match ranges.last_mut().filter(|_| lines[at].heading.is_none()) {
-            Some(range) => range.end = end,
-            None => ranges.push(at..end),
+        match ranges.last_mut() {
+            Some(range) if lines[at].heading.is_none() => range.end = end,
+            _ => ranges.push(at..end),
         }
         at = end;
     }
@@ -51,7 +51,9 @@ fn render_line_range(
     let mut views = Vec::new();
     let mut at = range.start;
     while at < range.end {
-        if let Some(title) = lines[at].heading.clone().filter(|_| level > 0) {
+        if level > 0
+            && let Some(title) = lines[at].heading.clone()
+        {
             views.push(view! { <h3 class="object-heading">{title}</h3> }.into_any());
         }
         let end = lines[at].fold_end.min(range.end);

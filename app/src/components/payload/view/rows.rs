@@ -15,9 +15,9 @@ use crate::kit::{classes, non_empty};
 pub fn DiffTable(groups: Vec<DiffRowGroup>, split: bool, dangerous: HashSet<String>) -> impl IntoView {
     let mut by_object: Vec<Vec<DiffRowGroup>> = Vec::new();
     for group in groups {
-        match by_object.last_mut().filter(|_| group.heading.is_none()) {
-            Some(object) => object.push(group),
-            None => by_object.push(vec![group]),
+        match by_object.last_mut() {
+            Some(object) if group.heading.is_none() => object.push(group),
+            _ => by_object.push(vec![group]),
         }
     }
     let object = |groups: Vec<DiffRowGroup>| ObjectRows {
@@ -30,7 +30,8 @@ pub fn DiffTable(groups: Vec<DiffRowGroup>, split: bool, dangerous: HashSet<Stri
 }
 
 fn render_group(DiffRowGroup { folded, rows, .. }: DiffRowGroup, split: bool) -> AnyView {
-    let (count, open) = (rows.len(), rows.iter().any(RenderedDiffRow::contains_target));
+    let count = rows.len();
+    let open = rows.iter().any(RenderedDiffRow::contains_target);
     let table = if split { split_table(rows) } else { unified_table(rows) };
     if !folded {
         return table;

@@ -47,7 +47,7 @@ impl VersionFollowers {
 pub(super) fn link_summary(summary: &mut ChangeSummary, payload: &RenderedPayload) -> VersionFollowers {
     let is_current = payload.summary.as_ref().is_some_and(|current| current.lines == summary.lines);
     let mut followers = VersionFollowers::default();
-    if let Some(page) = payload.page_summary.as_ref().filter(|_| is_current) {
+    if is_current && let Some(page) = &payload.page_summary {
         summary.lines.clone_from(&page.summary.lines);
         summary.more = page.summary.more;
         followers = VersionFollowers { lines: page.followers.clone(), count: page.follower_count };
@@ -104,11 +104,10 @@ pub fn ChangeSummaryCard(
     not_compared: Option<String>,
 ) -> impl IntoView {
     let LinkedSummary { mut summary, requests, followers } = summary;
-    // The reason takes the place of the last note, which says that the current version is missing.
-    let not_compared = not_compared.map(|reason| {
-        summary.notes.pop();
-        t!(payload.not_compared, reason)
-    });
+    if not_compared.is_some() {
+        summary.remove_no_before_note();
+    }
+    let not_compared = not_compared.map(|reason| t!(payload.not_compared, reason));
     let source = source.map(|links| view! { <p class="row-meta changes-source">{links}</p> });
     let id = requests.is_none().then_some("summary");
     let requests = requests.map(|numbers| view! { " " <span class="font-normal text-muted">{numbers}</span> });
@@ -229,11 +228,11 @@ fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option<impl IntoV
 /// Sets an object's name back, so that its changes stand out: "Deployment api: replicas 2 → 3".
 fn emphasize_change(text: String, format: PayloadFormat) -> AnyView {
     let names_object = !matches!(format, PayloadFormat::Values | PayloadFormat::Sql);
-    match text.split_once(": ").filter(|_| names_object) {
-        Some((object, changes)) => {
+    match text.split_once(": ") {
+        Some((object, changes)) if names_object => {
             view! { <span class="changes-object">{format!("{object}: ")}</span> {changes.to_owned()} }.into_any()
         }
-        None => text.into_any(),
+        _ => text.into_any(),
     }
 }
 

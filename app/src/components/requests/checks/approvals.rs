@@ -103,7 +103,8 @@ fn too_few_approvers(facts: &CheckFacts) -> Option<Check> {
 fn newer_versions(facts: &CheckFacts) -> Option<Check> {
     let request = &facts.request;
     let line = |policy: &PolicyProgress| {
-        let (used, newest) = (policy.version, policy.newer_version?);
+        let used = policy.version;
+        let newest = policy.newer_version?;
         let compare = format!("/approval-policies/{}/versions?from={used}&to={newest}", policy.id);
         Some(view! {
             <p>

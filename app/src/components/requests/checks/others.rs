@@ -11,7 +11,8 @@ use super::super::superseded::replaced_by;
 use super::{Check, CheckFacts, CheckState, request_link};
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
-    let (request, context) = (&facts.request, &facts.request.context);
+    let request = &facts.request;
+    let context = &facts.request.context;
     let mut checks = Vec::from_iter(newer_request(facts));
 
     let could_undo_rollback = Request::OVERTAKING_ACTIONS.contains(&request.action);
@@ -40,8 +41,11 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
         let link = request_link(newer.id, format!("#{}", newer.number));
         return Some(Check::new("newer", CheckState::Warning, view! { {rich!(release.overtaken, link)} }));
     }
-    // Those who can review see it in the decision bar.
-    let newer = request.superseded_by.as_ref().filter(|_| !request.can_approve.eligible)?;
+    // Approvers see it in the decision bar.
+    if request.can_approve.eligible {
+        return None;
+    }
+    let newer = request.superseded_by.as_ref()?;
     Some(Check::new("newer", CheckState::Warning, replaced_by(newer)))
 }
 

@@ -76,19 +76,24 @@ fn is_only_planned(facts: &CheckFacts) -> bool {
 }
 
 fn start_times(facts: &CheckFacts) -> Vec<Check> {
-    let (request, moment) = (&facts.request, facts.moment);
+    let request = &facts.request;
+    let moment = facts.moment;
     let time = |id: &'static str, title: &'static str, at| {
         Check::new(id, CheckState::Note, title).with_remark(moment.full_and_relative(at))
     };
     let mut checks = Vec::new();
-    if let Some(start) = request.start.as_ref().filter(|_| !is_only_planned(facts)) {
+    if let Some(start) = &request.start
+        && !is_only_planned(facts)
+    {
         let title = if facts.is_pending() { t!(timing.earliest_start_if_approved) } else { t!(timing.earliest_start) };
         checks.push(match start.at {
             Some(at) => time("start", title, at),
             None => Check::new("start", CheckState::Note, title).with_remark(t!(timing.start_unknown)),
         });
     }
-    if let Some(at) = request.not_before.filter(|_| request.bypass.is_none()) {
+    if let Some(at) = request.not_before
+        && request.bypass.is_none()
+    {
         checks.push(time("planned-start", t!(timing.planned_start), at));
     }
     checks.extend(request.not_after.map(|at| time("latest-start", t!(timing.latest_start), at)));

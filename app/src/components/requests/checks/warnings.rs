@@ -83,10 +83,13 @@ fn session((id, is_within): (BreakGlassSessionId, bool)) -> Check {
     Check::new("session", CheckState::Warning, title).with_details(view! { <p>{text}</p> }).open_if(true)
 }
 
-/// Offers those who are responsible for a stale request to nudge its approvers, or to cancel and resubmit it.
+/// Offers the members who are responsible for a stale request to nudge its approvers, or to cancel and resubmit it.
 fn stale(facts: &CheckFacts) -> Option<Check> {
     let request = &facts.request;
-    let nudge = request.nudge.clone().filter(|_| request.stale)?;
+    if !request.stale {
+        return None;
+    }
+    let nudge = request.nudge.clone()?;
     let last = nudge.last.map(|last| view! { <p>{rich!(request.last_nudged, when = facts.moment.ago(last))}</p> });
     let id = request.id.to_string();
     let nudge_control = if nudge.can {

@@ -10,7 +10,9 @@ use crate::components::requests::executor;
 use crate::kit::{Disclosure, Timeline};
 
 pub(super) fn render(data: &RequestPageData) -> AnyView {
-    let (timeline, context, moment) = (&data.overview.detail.timeline, &data.overview.context, data.moment);
+    let timeline = &data.overview.detail.timeline;
+    let context = &data.overview.context;
+    let moment = data.moment;
     let events = timeline.iter().cloned().map(|event| view! { <EventItem event moment /> }).collect_view();
     let facts = view! {
         <RequestFacts

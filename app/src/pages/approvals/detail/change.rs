@@ -44,10 +44,11 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
 
 /// Renders the changes since the last deployment, or else those of the whole payload, with where they come from.
 fn summary(data: &RequestPageData) -> AnyView {
-    let (request, context) = (data.request(), &data.overview.context);
+    let request = data.request();
+    let context = &data.overview.context;
     let source = source_links(context);
     let is_own = data.is_own();
-    let payload = data.payload.as_ref().filter(|_| request.action.executor() != Executor::Countersign);
+    let payload = if request.action.executor() == Executor::Countersign { None } else { data.payload.as_ref() };
     if let Some((payload, comparison)) = payload.zip(context.comparison.clone()) {
         let comparison = LinkedComparison::new(comparison, payload);
         return view! { <ComparisonCard comparison source is_own moment=data.moment /> }.into_any();
@@ -58,7 +59,7 @@ fn summary(data: &RequestPageData) -> AnyView {
         return source.map(|links| view! { <p class="row-meta zone-line">{links}</p> }).into_any();
     };
     let summary = LinkedSummary::new(summary, payload);
-    let not_compared = context.not_compared.clone().filter(|_| !payload.has_before);
+    let not_compared = if payload.has_before { None } else { context.not_compared.clone() };
     view! { <ChangeSummaryCard summary is_own source not_compared /> }.into_any()
 }
 

@@ -52,7 +52,8 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
 }
 
 fn approval_context(data: &RequestPageData) -> ApprovalContext {
-    let (timeline, context) = (&data.overview.detail.timeline, &data.overview.context);
+    let timeline = &data.overview.detail.timeline;
+    let context = &data.overview.context;
     let change_request = find_change_request(data.request(), timeline);
     ApprovalContext {
         follows_decision: form::notice_link().is_some(),

@@ -92,7 +92,8 @@ fn render_page(mut data: RequestPageData) -> impl IntoView {
 }
 
 fn check_facts(data: &RequestPageData) -> CheckFacts {
-    let (overview, request) = (&data.overview, data.request());
+    let overview = &data.overview;
+    let request = data.request();
     CheckFacts {
         rights: ViewerRights {
             can_open_requests: data.can_open_requests,

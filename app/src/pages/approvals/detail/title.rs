@@ -28,7 +28,9 @@ const PASSED_POLL_INTERVAL_MS: u32 = 5_000;
 const JOB_POLL_INTERVAL_MS: &str = "8000";
 
 pub(super) fn render(data: &RequestPageData) -> AnyView {
-    let (overview, request, moment) = (&data.overview, data.request(), data.moment);
+    let overview = &data.overview;
+    let request = data.request();
+    let moment = data.moment;
     let action =
         requested_session_title(request, overview.detail.payload.as_ref()).unwrap_or_else(|| headline(request));
     let tab_title = format!("#{} {action}", request.number);
@@ -96,7 +98,8 @@ fn missing_reason(data: &RequestPageData) -> AnyView {
 }
 
 fn badges(data: &RequestPageData) -> AnyView {
-    let (request, context) = (data.request(), &data.overview.context);
+    let request = data.request();
+    let context = &data.overview.context;
     let state = (request.state != StateName::Pending)
         .then(|| view! { <StateBadge state=request.state large=true stopped=context.access_stopped /> });
     view! {
@@ -139,7 +142,8 @@ fn last_event(data: &RequestPageData, kind: EventKind) -> Option<&EventView> {
 }
 
 fn outcome(data: &RequestPageData) -> Option<AnyView> {
-    let (overview, request) = (&data.overview, data.request());
+    let overview = &data.overview;
+    let request = data.request();
     if request.state == StateName::Pending {
         return None;
     }

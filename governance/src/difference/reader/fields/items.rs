@@ -48,7 +48,8 @@ impl Comparison<'_> {
             for (side, node) in sides {
                 let list = lists[side];
                 let index = list.partition_point(|other| address(other) < address(node));
-                match read_setting(list, index, context).filter(|_| has_names) {
+                let setting = if has_names { read_setting(list, index, context) } else { None };
+                match setting {
                     // The item after it has its value, and names it.
                     Some((_, None))
                         if finding.dangers.is_empty()
@@ -118,7 +119,8 @@ type ItemPair<'n, 'a> = (Option<Item<'n, 'a>>, Option<Item<'n, 'a>>, Finding);
 /// A pair has the dangers of both of its items.
 fn pair_in_order<'n, 'a>([mut old, mut new]: [VecDeque<Item<'n, 'a>>; 2]) -> impl Iterator<Item = ItemPair<'n, 'a>> {
     std::iter::from_fn(move || {
-        let (old, new) = (old.pop_front(), new.pop_front());
+        let old = old.pop_front();
+        let new = new.pop_front();
         let mut finding = new.as_ref().or(old.as_ref())?.finding;
         finding.dangers |= old.as_ref().map_or(Dangers::NONE, |old| old.finding.dangers);
         if old.is_some() && new.is_some() {

@@ -84,7 +84,9 @@ impl Comparison<'_> {
         finding: Finding,
     ) -> Option<&mut FieldChange> {
         let Finding { dangers, rank, is_unscaled } = finding;
-        if let Some(subtree) = self.subtree.as_mut().filter(|_| dangers.is_empty()) {
+        if dangers.is_empty()
+            && let Some(subtree) = &mut self.subtree
+        {
             subtree.has_unlisted = true;
             return None;
         }
@@ -184,7 +186,10 @@ pub(super) fn describe_value(
     };
     let is_about_access = !(dangers & (Dangers::from(Danger::Privilege) | Danger::Exposure.into())).is_empty();
     let can_be_shown = !node.is_secret && !context.may_hold_secrets && context.secret_list.is_none();
-    if let Some(name) = harmless::policy_name(text).filter(|_| can_be_shown && is_about_access) {
+    if can_be_shown
+        && is_about_access
+        && let Some(name) = harmless::policy_name(text)
+    {
         FieldValue::Harmless(name.to_owned())
     } else if is_always_safe(text)
         || can_be_shown && context.is_item && context.key == "name" && is_setting_name(text)

@@ -314,7 +314,8 @@ impl<'o> Comparison<'o> {
             }
         }
         let lists = [old, new].map(|list| list.map(Node::items).unwrap_or_default());
-        let (old_items, has_siblings) = (lists[0], new.is_some_and(Node::has_children));
+        let old_items = lists[0];
+        let has_siblings = new.is_some_and(Node::has_children);
         let has_several = lists.iter().any(|items| items.len() > 1);
         let mut is_reordered = true;
         let judged = self.judged;

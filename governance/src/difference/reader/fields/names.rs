@@ -135,7 +135,10 @@ pub(super) fn resolve(names: Vec<PendingName>, trees: [Option<&Node<'_>>; 2], fi
             by_key.entry(key.key.clone()).or_default().names.push(name);
         }
     }
-    for tree in trees.into_iter().flatten().filter(|_| !by_key.is_empty()).collect::<Vec<_>>() {
+    if by_key.is_empty() {
+        return;
+    }
+    for tree in trees.into_iter().flatten() {
         visit(tree, &mut Vec::new(), &mut by_key);
     }
     for name in by_key.into_values().flat_map(|namesakes| namesakes.names) {

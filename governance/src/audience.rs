@@ -4,8 +4,10 @@
 //! again. Only active members are notified, and never about their own actions, even those made through a token. A
 //! pending request notifies only the members whose approval can still help complete it.
 
+mod attention;
 mod reason;
 
+pub use attention::Attention;
 pub use reason::why_notified;
 
 use crate::Timestamp;

@@ -6,7 +6,7 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MailPurpose {
     Notification(NotificationKind),
-    /// A follow-up to an approval email: the request was decided or ended without the recipient.
+    /// A follow-up to an approval email, which releases before 0.6.0 sent. One that is still queued is dropped.
     Handled,
     Alert,
     /// A test that checks whether email arrives.

@@ -19,6 +19,7 @@ use messages::mail::{
     AlertEmail, DueMail, EmailContext, MailPurpose, MemberEmail, NotificationEmail, RenderedEmail, render_email,
 };
 use std::collections::BTreeSet;
+use uuid::Uuid;
 
 /// The data needed to compose emails for one member.
 pub(crate) struct RecipientContext {
@@ -30,8 +31,8 @@ pub(crate) struct RecipientContext {
     disabled_kinds: BTreeSet<NotificationKind>,
     /// The member's notifications for the requests that the due mails are about.
     notifications: Vec<NotificationRow>,
-    /// The decided requests with so many approvers that the member's notifications might not be handled yet.
-    just_decided: BTreeSet<RequestId>,
+    /// The due mails whose notification is still worth sending.
+    news: BTreeSet<Uuid>,
 }
 
 impl RecipientContext {
@@ -46,11 +47,22 @@ impl RecipientContext {
         let mut disabled_kinds = notifications::email_opt_outs(tx, member).await?;
         disabled_kinds.extend(notifications::muted_kinds(tx, &caller).await?);
         let requests: BTreeSet<RequestId> = due.iter().filter_map(|mail| mail.request).collect();
+        // A request with very many approvers is decided before their notifications say so.
+        let just_decided = notifications::with_deferred_end(tx, &requests).await?;
+        let notifications = notifications::for_requests(tx, &caller, requests).await?;
+        let mut news = BTreeSet::new();
+        for mail in due {
+            let Some((kind, notification)) = find_notification(&notifications, mail) else { continue };
+            let is_moot = kind.asks_for_approval() && just_decided.contains(&RequestId(notification.request_id));
+            if !is_moot && notifications::is_still_news(tx, notification, mail.event).await? {
+                news.insert(mail.id);
+            }
+        }
         Ok(Self {
             organization: organizations::reference(tx, organization).await?,
             quiet: notifications::load_quiet_hours(tx, member).await?,
-            just_decided: notifications::with_deferred_end(tx, &requests).await?,
-            notifications: notifications::for_requests(tx, &caller, requests).await?,
+            notifications,
+            news,
             member,
             disabled_kinds,
             facts,
@@ -62,36 +74,15 @@ impl RecipientContext {
         self.facts.roster.active(self.member).map(|member| (member.name.as_str(), member.email.as_str()))
     }
 
-    /// Determines whether a mail is stale. A mail about a notification is stale once that is read or handled. A
-    /// follow-up mail that says the request was handled is stale unless the notification is marked as handled.
+    /// Determines whether a mail is stale. A mail about a notification is stale once that is read or handled.
     pub(crate) fn check_staleness(&self, mail: Mail) -> DueMail<Mail> {
-        let occasion = mail.occasion;
-        let notification = self.find_notification(&mail);
-        let is_just_decided = mail.request.is_some_and(|request| self.just_decided.contains(&request));
-        let stale = match occasion {
+        let purpose = mail.occasion;
+        let stale = match purpose {
             MailPurpose::Alert | MailPurpose::Test => false,
-            MailPurpose::Notification(kind) if is_just_decided && notifications::ACTIONABLE_KINDS.contains(&kind) => {
-                true
-            }
-            MailPurpose::Notification(_) => notification
-                .is_none_or(|notification| notification.read_at.is_some() || notification.handled_at.is_some()),
-            MailPurpose::Handled => notification.is_none_or(|notification| notification.handled_at.is_none()),
+            MailPurpose::Notification(kind) => !self.news.contains(&mail.id) || self.disabled_kinds.contains(&kind),
+            MailPurpose::Handled => true,
         };
-        let is_disabled = occasion.notification_kind().is_some_and(|kind| self.disabled_kinds.contains(&kind));
-        DueMail { queued_at: mail.created_at, mail, purpose: occasion, stale: stale || is_disabled }
-    }
-
-    fn find_notification(&self, mail: &Mail) -> Option<&NotificationRow> {
-        let (request, kind) = (mail.request?, mail.occasion.notification_kind()?);
-        let find_by_kind = |kind: NotificationKind| {
-            self.notifications
-                .iter()
-                .find(move |notification| notification.request_id == request.0 && notification.kind == kind.key())
-        };
-        // A member who only got the escalation is also notified when the request is handled.
-        find_by_kind(kind).or_else(|| {
-            (mail.occasion == MailPurpose::Handled).then(|| find_by_kind(NotificationKind::Escalated)).flatten()
-        })
+        DueMail { queued_at: mail.created_at, mail, purpose, stale }
     }
 
     /// Composes one email from these mails. Returns `None` if the events or notifications behind them no longer exist.
@@ -182,14 +173,17 @@ impl RecipientContext {
         Ok(updates)
     }
 
-    /// Returns a mail's notification. For a [`MailPurpose::Handled`] mail, `handled_by` is set to the mail's event.
+    /// Returns a mail's notification with the mail's own event, which a routine run can have replaced since.
     fn notification_for_mail(&self, mail: &Mail) -> Option<NotificationRow> {
-        let mut notification = self.find_notification(mail)?.clone();
-        if let (MailPurpose::Handled, Some(event)) = (mail.occasion, mail.event) {
-            // The stored `handled_by` can be a review that didn't decide the request. The mail must name the event that
-            // did.
-            notification.handled_by = Some(event.0);
-        }
-        Some(notification)
+        let (_, notification) = find_notification(&self.notifications, mail)?;
+        Some(NotificationRow { event_id: mail.event.map(|id| id.0), ..notification.clone() })
     }
+}
+
+fn find_notification<'n>(all: &'n [NotificationRow], mail: &Mail) -> Option<(NotificationKind, &'n NotificationRow)> {
+    let MailPurpose::Notification(kind) = mail.occasion else { return None };
+    let request = mail.request?;
+    let found =
+        all.iter().find(|notification| notification.request_id == request.0 && notification.kind == kind.key())?;
+    Some((kind, found))
 }

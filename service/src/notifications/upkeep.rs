@@ -12,7 +12,7 @@ use crate::store::outgoing::notifications::{
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::audience::{AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
+use governance::audience::{Attention, AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
 use governance::event::NotificationKind;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};
@@ -78,7 +78,7 @@ async fn send_expiry_warning(system: &System, organization: OrganizationId, id: 
         return Ok(false);
     }
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Expiring).await?;
-    let recipients = recipients.difference(&muted).map(|member| (*member, false));
+    let recipients = recipients.difference(&muted).map(|member| (*member, Attention::Sent));
     store::upsert(
         &tx,
         RequestKey { organization, request: id },

@@ -156,14 +156,17 @@ impl Addressee<'_> {
         let is_over = is_actionable && !is_needed && (kind == K::Waiting || is_moot || verdict.is_some());
 
         if row.posted.is_none() {
-            let is_unread = notification.as_ref().is_some_and(|notification| notification.read_at.is_none());
+            let is_news = match &notification {
+                Some(notification) => notifications::is_still_news(tx, notification, row.event).await?,
+                None => false,
+            };
             let is_muted =
                 self.account.muted.contains(&kind) || notifications::muted_kinds(tx, &caller).await?.contains(&kind);
             // A run that goes well updates the message about the approval.
             let is_routine = kind == K::Decided
                 && state.has_run()
                 && store::has_posted_twin(tx, row, self.account.channel.as_deref()).await?;
-            if is_over || !is_unread || is_muted || is_routine {
+            if is_over || !is_news || is_muted || is_routine {
                 return Ok(Plan::Discard);
             }
             if let Some(end) = notifications::load_quiet_hours(tx, row.member).await?.and_then(|quiet| quiet.until(now))

@@ -1,18 +1,16 @@
 //! Adds mails to the outbox.
 
-use super::{C, SENT, WAITING, rows};
+use super::{C, WAITING, rows};
 use crate::Error;
 use crate::store::entities::unmailed_notifications as unmailed;
 use crate::store::organization::facts::{OptOuts, group_opt_outs, snapshot};
-use crate::store::outgoing::notifications::{MemberRange, NotificationCause, RequestKey};
+use crate::store::outgoing::notifications::{NotificationCause, RequestKey};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::Timestamp;
 use governance::event::NotificationKind;
 use governance::ids::{EventId, MemberId, OrganizationId};
 use messages::mail::{DEBOUNCE_DELAY, MailPurpose};
-use sea_orm::{
-    ActiveModelTrait, ColumnTrait, Condition, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect, QueryTrait,
-};
+use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -53,65 +51,10 @@ pub(in crate::store) async fn enqueue_notification(
     if !tx.is_mail_enabled() || recipients.is_empty() {
         return Ok(());
     }
-    // An email with the request's result makes the "handled" email, which says that no review is needed, unnecessary.
-    let replaced: &[MailPurpose] = match kind {
-        NotificationKind::Decided | NotificationKind::Lapsed => {
-            &[MailPurpose::Notification(kind), MailPurpose::Handled]
-        }
-        _ => &[MailPurpose::Notification(kind)],
-    };
-    delete_queued(tx, request_key, replaced, &recipients).await?;
-    enqueue_unless_opted_out(tx, request_key, MailPurpose::Notification(kind), recipients, cause).await
-}
-
-/// Queues a "handled" email, which says that no review is needed any more. It goes to the `members` who were emailed
-/// that the request is waiting or escalated, except `excluded`. An email that is being sent counts as sent.
-pub(in crate::store) async fn enqueue_handled(
-    tx: &Tx,
-    request_key: RequestKey,
-    members: MemberRange,
-    excluded: &BTreeSet<MemberId>,
-    cause: NotificationCause,
-) -> Result<(), Error> {
-    if !tx.is_mail_enabled() {
-        return Ok(());
-    }
-    let approval_kinds = [NotificationKind::Waiting, NotificationKind::Escalated];
-    let in_flight = Condition::all().add(C::State.eq(WAITING)).add(C::Attempts.gt(0));
-    let recipients = rows::Entity::find()
-        .select_only()
-        .column(C::MemberId)
-        .filter(C::RequestId.eq(request_key.request.0))
-        .filter(members.condition(C::MemberId));
-    // After a restart, the worker begins a deferred update again.
-    let told = recipients.clone().filter(C::Occasion.eq(MailPurpose::Handled.key()));
-    let told = told.filter(C::EventId.eq(cause.event.map(|id| id.0)));
-    let emailed: Vec<Uuid> = recipients
-        .distinct()
-        .filter(C::MemberId.not_in_subquery(told.into_query()))
-        .filter(C::Occasion.is_in(approval_kinds.map(|kind| MailPurpose::Notification(kind).key())))
-        .filter(Condition::any().add(C::State.eq(SENT)).add(in_flight))
-        .into_tuple()
-        .all(&**tx)
-        .await?;
-    let recipients = emailed.into_iter().map(MemberId).filter(|member| !excluded.contains(member)).collect();
-    delete_queued(tx, request_key, &[MailPurpose::Handled], &recipients).await?;
-    enqueue_unless_opted_out(tx, request_key, MailPurpose::Handled, recipients, cause).await
-}
-
-async fn enqueue_unless_opted_out(
-    tx: &Tx,
-    request_key: RequestKey,
-    occasion: MailPurpose,
-    recipients: BTreeSet<MemberId>,
-    cause: NotificationCause,
-) -> Result<(), Error> {
-    let opted_out = match occasion.notification_kind() {
-        Some(kind) => {
-            snapshot(tx, request_key.organization).await?.facts.email_opt_outs.get(&kind).cloned().unwrap_or_default()
-        }
-        None => BTreeSet::new(),
-    };
+    let occasion = MailPurpose::Notification(kind);
+    delete_queued(tx, request_key, occasion, &recipients).await?;
+    let facts = snapshot(tx, request_key.organization).await?.facts;
+    let opted_out = facts.email_opt_outs.get(&kind).cloned().unwrap_or_default();
     let row = |member: &MemberId| rows::Model {
         request_id: Some(request_key.request.0),
         event_id: cause.event.map(|id| id.0),
@@ -124,14 +67,14 @@ async fn enqueue_unless_opted_out(
 async fn delete_queued(
     tx: &Tx,
     request_key: RequestKey,
-    occasions: &[MailPurpose],
+    occasion: MailPurpose,
     members: &BTreeSet<MemberId>,
 ) -> Result<(), Error> {
     let members: Vec<Uuid> = members.iter().map(|member| member.0).collect();
     for members in members.chunks(MAX_ROWS_PER_STATEMENT) {
         rows::Entity::delete_many()
             .filter(C::RequestId.eq(request_key.request.0))
-            .filter(C::Occasion.is_in(occasions.iter().map(|occasion| occasion.key())))
+            .filter(C::Occasion.eq(occasion.key()))
             .filter(C::State.eq(WAITING))
             .filter(C::MemberId.is_in(members.iter().copied()))
             .exec(&**tx)

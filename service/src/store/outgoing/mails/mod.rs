@@ -7,7 +7,7 @@ mod transitions;
 
 pub use due::{lease, lock_due, members_with_due, newest_unattempted, postpone, postpone_due};
 pub use enqueue::enqueue_test;
-pub(in crate::store) use enqueue::{enqueue_alerts, enqueue_handled, enqueue_notification, load_email_opt_outs};
+pub(in crate::store) use enqueue::{enqueue_alerts, enqueue_notification, load_email_opt_outs};
 pub use status::{MailCounts, counts, list_failed};
 pub use transitions::{discard, fail_overdue, purge, retry, settle};
 

@@ -25,7 +25,7 @@ pub struct DeferredNotifications {
 
 /// The members of one batch, by the order of their IDs.
 #[derive(Clone, Copy, Debug)]
-pub struct MemberRange {
+pub(super) struct MemberRange {
     after: Option<MemberId>,
     last: Option<MemberId>,
 }
@@ -37,7 +37,7 @@ impl MemberRange {
         self.after.is_none_or(|after| member > after) && self.last.is_none_or(|last| member <= last)
     }
 
-    pub(in crate::store) fn condition(self, column: impl ColumnTrait) -> Condition {
+    pub(super) fn condition(self, column: impl ColumnTrait) -> Condition {
         let lower = self.after.map(|after| column.gt(after.0));
         Condition::all().add_option(lower).add_option(self.last.map(|last| column.lte(last.0)))
     }

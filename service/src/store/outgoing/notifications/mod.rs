@@ -8,28 +8,28 @@ mod maintenance;
 mod read;
 mod settings;
 
-pub use deferred::{
-    DeferredNotifications, MemberRange, find_deferred, list_deferred, with_deferred_end, write_deferred_batch,
-};
+pub use deferred::{DeferredNotifications, find_deferred, list_deferred, with_deferred_end, write_deferred_batch};
 pub use maintenance::{
     OrganizationTtl, SweepProgress, delete, due_for_warning, has_purgeable, last_membership_change, load_sweep,
     lock_purgeable, notified_approvers, organization_ttls, pending_requests, record_expiry_warning, save_sweep,
 };
 pub use read::{
     NotificationCursor, NotificationMessage, UnreadCounts, build_views, build_views_with_outcomes, count_unread, find,
-    for_requests, has_unread_for_request, mark_all_read, mark_read, mark_read_for_request,
+    for_requests, has_unread_for_request, is_still_news, mark_all_read, mark_read, mark_read_for_request,
 };
 pub(in crate::store) use settings::load_muted;
 pub use settings::{
     email_opt_outs, load_quiet_hours, members_who_muted, muted_kinds, set_email_opt_outs, set_muted, set_quiet_hours,
 };
 
+use deferred::MemberRange;
+
 use super::{mails, slack};
 use crate::blocking::blocking_if_many_members;
 use crate::store::entities::{events, notifications};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
-use governance::audience::{AwaitedApprovers, audience};
+use governance::audience::{Attention, AwaitedApprovers, audience};
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
 use governance::request::{Outcome, Request, StateName};
@@ -44,7 +44,7 @@ use uuid::Uuid;
 const MAX_INLINE_RECIPIENTS: usize = 100;
 
 /// The kinds that ask a member to act. They become handled when the request is no longer pending.
-pub(crate) const ACTIONABLE_KINDS: [NotificationKind; 3] =
+const ACTIONABLE_KINDS: [NotificationKind; 3] =
     [NotificationKind::Waiting, NotificationKind::Escalated, NotificationKind::Expiring];
 
 /// Writes the notifications for an outcome that is being recorded. `event_ids` are the ids of the outcome's events, in
@@ -82,14 +82,7 @@ pub async fn notify(
     {
         let cause = NotificationCause { event: Some(event), at };
         let ended = was_pending && !is_pending;
-        let already_aware = if ended {
-            // Participants get a separate notification with the result.
-            let reviewers = outcome.request.reviews.iter().flat_map(|review| [review.by, review.attribution().of]);
-            let participants = reviewers.chain([outcome.request.requester]);
-            actors.members.iter().copied().chain(participants).collect()
-        } else {
-            actors.in_person.clone()
-        };
+        let already_aware = if ended { actors.members.clone() } else { actors.in_person.clone() };
         if before.is_none() && waiting.on.len() <= MAX_INLINE_RECIPIENTS {
             let update = DeferredNotifications { cause, already_aware, notify_again: waiting.again, ended };
             sync_waiting_now(tx, request_key, &waiting.on, BTreeSet::new(), &update, MemberRange::ALL).await?;
@@ -100,7 +93,9 @@ pub async fn notify(
     for news in recipients.news {
         let Some((at, event)) = event_at(news.event) else { continue };
         let muted = members_who_muted(tx, organization, news.kind).await?;
-        let to = news.to.difference(&muted).map(|member| (*member, false));
+        let happened = outcome.events()[news.event].happening.kind();
+        let attention = |member: MemberId| Attention::for_event(happened, &outcome.request, member, &facts.roster);
+        let to = news.to.difference(&muted).map(|member| (*member, attention(*member)));
         upsert(tx, request_key, news.kind, to, NotificationCause { event: Some(event), at }).await?;
     }
     Ok(())
@@ -192,11 +187,10 @@ async fn sync_waiting_now(
     let &DeferredNotifications { cause, ref already_aware, notify_again, ended } = update;
     let muted = members_who_muted(tx, request_key.organization, NotificationKind::Waiting).await?;
     let to_notify = waiting.difference(&muted).filter(|member| notify_again || !open.contains(member));
-    let fresh: Vec<(MemberId, bool)> = to_notify.map(|member| (*member, already_aware.contains(member))).collect();
+    let attention = |member| if already_aware.contains(member) { Attention::Listed } else { Attention::Sent };
+    let fresh = Vec::from_iter(to_notify.map(|member| (*member, attention(member))));
     upsert(tx, request_key, NotificationKind::Waiting, fresh, cause).await?;
     if ended {
-        // Everyone who got a "waiting" email gets the result by email, even if their approval was no longer needed.
-        mails::enqueue_handled(tx, request_key, members, already_aware, cause).await?;
         let members = members.condition(notifications::Column::MemberId);
         return mark_handled(tx, request_key.request, &ACTIONABLE_KINDS, members, cause).await;
     }
@@ -210,16 +204,15 @@ pub(in crate::store) async fn withdraw(tx: &Tx, request_key: RequestKey, at: Tim
         .await
 }
 
-/// Inserts or resets a notification for each recipient. If a recipient's flag is `true`, they already know, so the
-/// notification is stored as read and isn't sent.
+/// Inserts or resets a notification for each recipient, and queues its messages.
 pub async fn upsert(
     tx: &Tx,
     request_key: RequestKey,
     kind: NotificationKind,
-    recipients: impl IntoIterator<Item = (MemberId, bool)>,
+    recipients: impl IntoIterator<Item = (MemberId, Attention)>,
     cause: NotificationCause,
 ) -> Result<(), Error> {
-    let row = |(member, known): (MemberId, bool)| notifications::ActiveModel {
+    let row = |(member, attention): (MemberId, Attention)| notifications::ActiveModel {
         id: Set(Uuid::now_v7()),
         organization_id: Set(request_key.organization.0),
         member_id: Set(member.0),
@@ -227,14 +220,15 @@ pub async fn upsert(
         kind: Set(kind.key().to_owned()),
         at: Set(cause.at),
         event_id: Set(cause.event.map(|id| id.0)),
-        read_at: Set(known.then_some(cause.at)),
+        read_at: Set((attention == Attention::Listed).then_some(cause.at)),
         handled_at: Set(None),
         handled_by: Set(None),
     };
-    let recipients: Vec<(MemberId, bool)> = recipients.into_iter().collect();
-    let fresh = recipients.iter().filter(|(_, known)| !known).map(|(member, _)| *member).collect();
-    slack::queue::notification(tx, request_key, kind, &fresh, cause.at).await?;
-    mails::enqueue_notification(tx, request_key, kind, fresh, cause).await?;
+    let recipients = Vec::from_iter(recipients);
+    let sent = recipients.iter().filter(|(_, attention)| *attention == Attention::Sent);
+    let sent = sent.map(|(member, _)| *member).collect();
+    slack::queue::notification(tx, request_key, kind, &sent, cause).await?;
+    mails::enqueue_notification(tx, request_key, kind, sent, cause).await?;
     let rows: Vec<_> = recipients.into_iter().map(row).collect();
     for rows in rows.chunks(MAX_ROWS_PER_STATEMENT) {
         use notifications::Column as C;

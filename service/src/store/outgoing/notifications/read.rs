@@ -8,8 +8,8 @@ use crate::store::outgoing::alerts;
 use crate::store::requests::superseding;
 use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
-use governance::event::{AttributedEvent, Happening, Notice, NotificationKind};
-use governance::ids::{MemberId, NotificationId, RequestId};
+use governance::event::{AttributedEvent, EventKind, Happening, Notice, NotificationKind};
+use governance::ids::{EventId, MemberId, NotificationId, RequestId};
 use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::request::{State, StateName};
 use governance::wire::Ref;
@@ -95,6 +95,25 @@ pub async fn for_requests(
     requests: impl IntoIterator<Item = RequestId>,
 ) -> Result<Vec<notifications::Model>, Error> {
     Ok(select_for_caller(caller).filter(C::RequestId.is_in(requests.into_iter().map(|id| id.0))).all(&**tx).await?)
+}
+
+/// Whether a message that was queued for `event` is still worth sending, given its notification as it is now.
+pub async fn is_still_news(
+    tx: &Tx,
+    notification: &notifications::Model,
+    event: Option<EventId>,
+) -> Result<bool, Error> {
+    match event {
+        // A routine run can replace an approval within a second, and sends nothing itself. The requester must still hear.
+        Some(event)
+            if notification.kind == NotificationKind::Decided.key() && notification.event_id != Some(event.0) =>
+        {
+            let query = events::Entity::find_by_id(event.0).select_only().column(events::Column::Kind);
+            let kind: Option<String> = query.into_tuple().one(&**tx).await?;
+            Ok(kind.as_deref() == Some(EventKind::RequestApproved.key()))
+        }
+        _ => Ok(notification.read_at.is_none()),
+    }
 }
 
 #[derive(Clone, Debug)]

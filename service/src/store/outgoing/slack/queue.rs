@@ -4,7 +4,7 @@ use super::messages::{PendingLink, Purpose};
 use crate::store::database::json;
 use crate::store::entities::{requests, slack_messages as rows};
 use crate::store::organization::facts::snapshot;
-use crate::store::outgoing::notifications::RequestKey;
+use crate::store::outgoing::notifications::{NotificationCause, RequestKey};
 use crate::store::requests::superseding;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
@@ -54,7 +54,7 @@ pub(in crate::store) async fn notification(
     key: RequestKey,
     kind: NotificationKind,
     recipients: &BTreeSet<MemberId>,
-    at: Timestamp,
+    cause: NotificationCause,
 ) -> Result<(), Error> {
     if recipients.is_empty() || !has_slack(tx, key.organization).await? {
         return Ok(());
@@ -72,8 +72,9 @@ pub(in crate::store) async fn notification(
     }
     let row = |member: &MemberId| rows::Model {
         request_id: Some(key.request.0),
+        event_id: cause.event.map(|id| id.0),
         is_live: !matches!(kind, NotificationKind::Commented | NotificationKind::Lapsed),
-        ..new_row(key.organization, *member, Purpose::Notification(kind), at)
+        ..new_row(key.organization, *member, Purpose::Notification(kind), cause.at)
     };
     insert(tx, recipients.iter().map(row)).await
 }

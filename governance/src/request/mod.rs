@@ -12,6 +12,7 @@
 mod access;
 mod approvers;
 mod ask;
+mod asking;
 mod bulk_review;
 mod bypass;
 mod cancel;

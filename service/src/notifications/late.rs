@@ -3,11 +3,12 @@
 use crate::blocking::blocking;
 use crate::store::organization::facts;
 use crate::store::outgoing::notifications::{
-    DeferredNotifications, RequestKey, find_deferred, list_deferred, write_deferred_batch,
+    DeferredNotifications, RequestKey, find_deferred, list_deferred, members_who_muted, write_deferred_batch,
 };
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use governance::StateName;
+use governance::event::NotificationKind;
 use std::time::{Duration, Instant};
 
 const MAX_REQUESTS_PER_ROUND: u64 = 50;
@@ -37,15 +38,17 @@ async fn notify_approvers(system: &System, about: RequestKey) -> Result<(), Erro
     let mut progress = None;
     loop {
         let tx = system.store.write_in(about.organization).await?;
-        let roster = facts::load_and_pin_for_change(&tx, about.organization).await?.roster;
+        let facts = facts::load_and_pin_for_change(&tx, about.organization).await?;
         let started = Instant::now();
-        let request = requests::load_for_update(&tx, Reader::system(about.organization), about.request, system.now())
-            .await?
-            .request;
+        let loaded =
+            requests::load_for_update(&tx, Reader::system(about.organization), about.request, system.now()).await?;
+        let facts = loaded.add_own_facts(facts);
+        let request = loaded.request;
+        let muted = members_who_muted(&tx, about.organization, NotificationKind::Waiting).await?;
         let Some(late) = find_deferred(&tx, about.request).await? else { return Ok(()) };
         // Correct `ended` if the request has returned to pending since its notifications were deferred.
         let late = DeferredNotifications { ended: late.ended && request.state.name() != StateName::Pending, ..late };
-        let update = (late, blocking(move || request.awaited_approvers(&roster)).await?);
+        let update = (late, blocking(move || request.asked_approvers(&facts, &muted)).await?);
         // A change since the last batch can concern members who were already passed.
         let after = progress.filter(|(earlier, _)| *earlier == update).map(|(_, last)| last);
         let last = write_deferred_batch(&tx, about, &update.0, &update.1, after).await?;

@@ -71,13 +71,20 @@ async fn send_expiry_warning(system: &System, organization: OrganizationId, id: 
     let now = system.now();
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, organization).await?;
-    let request = requests::load_for_update(&tx, Reader::system(organization), id, now).await?.request;
-    let recipients = blocking(move || expiry_warning_recipients(&request, &facts.settings, &facts.roster, now)).await?;
+    let loaded = requests::load_for_update(&tx, Reader::system(organization), id, now).await?;
+    let facts = loaded.add_own_facts(facts);
+    let muted = store::members_who_muted(&tx, organization, NotificationKind::Expiring).await?;
+    let muted_delegates = muted.clone();
+    let find_recipients = move || {
+        let mut recipients = expiry_warning_recipients(&loaded.request, &facts.settings, &facts.roster, now)?;
+        loaded.request.retain_asked(&mut recipients, &facts, &muted_delegates);
+        Some(recipients)
+    };
+    let recipients = blocking(find_recipients).await?;
     let Some(recipients) = recipients else { return Ok(false) };
     if !store::record_expiry_warning(&tx, id, now).await? {
         return Ok(false);
     }
-    let muted = store::members_who_muted(&tx, organization, NotificationKind::Expiring).await?;
     let recipients = recipients.difference(&muted).map(|member| (*member, Attention::Sent));
     store::upsert(
         &tx,
@@ -105,7 +112,7 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
     let pending = store::pending_requests(&tx, organization, progress.before, REQUEST_BATCH_SIZE, system.now()).await?;
     let open = store::notified_approvers(&tx, pending.iter().map(|request| request.id)).await?;
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
-    let roster = facts::roster(&tx, organization).await?;
+    let facts = facts::load(&tx, organization).await?;
     drop(tx);
 
     let is_last_batch = (pending.len() as u64) < REQUEST_BATCH_SIZE;
@@ -117,7 +124,8 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
     };
     // Most requests are up to date. Check them outside the write transaction, so that writers don't wait.
     let is_stale = move |request: &Request| {
-        let approvers: BTreeSet<MemberId> = request.awaited_approvers(&roster).difference(&muted).copied().collect();
+        let approvers: BTreeSet<MemberId> =
+            request.asked_approvers(&facts, &muted).difference(&muted).copied().collect();
         // Notifications created before a member muted this kind stay.
         let open = open.get(&request.id).into_iter().flatten().filter(|member| !muted.contains(member));
         open.copied().collect::<BTreeSet<_>>() != approvers
@@ -149,12 +157,14 @@ async fn sync_approver_notifications(
 ) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let roster = facts::load_for_change(&tx, organization).await?.roster;
-    let request = requests::load_for_update(&tx, Reader::system(organization), id, now).await?.request;
-    if request.state.name() != StateName::Pending {
+    let facts = facts::load_for_change(&tx, organization).await?;
+    let loaded = requests::load_for_update(&tx, Reader::system(organization), id, now).await?;
+    if loaded.request.state.name() != StateName::Pending {
         return Ok(false);
     }
-    let approvers = blocking(move || request.awaited_approvers(&roster)).await?;
+    let facts = loaded.add_own_facts(facts);
+    let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
+    let approvers = blocking(move || loaded.request.asked_approvers(&facts, &muted)).await?;
     let waiting = AwaitedApprovers { on: approvers, event: 0, again: false };
     let by = NotificationCause { event: None, at: now };
     store::sync_waiting(&tx, RequestKey { organization, request: id }, &waiting, &BTreeSet::new(), by, false).await?;

@@ -64,6 +64,7 @@ pub(in crate::store) async fn on_request_outcome(
     {
         overtaking::after_success(tx, before, &outcome.request, *at).await?;
     }
-    notifications::notify(tx, organization, previous, outcome, event_ids, acting, facts).await?;
+    let own_facts = before.map_or_else(|| facts.clone(), |before| before.add_own_facts(facts.clone()));
+    notifications::notify(tx, organization, previous, outcome, event_ids, acting, &own_facts).await?;
     executions::sync_with_request(tx, organization, before, outcome, facts).await
 }

@@ -77,7 +77,7 @@ pub struct LoadedRequest {
 impl LoadedRequest {
     /// Adds what the rules must know of this request alone: its narrowed doubt, and the break-glass session that it
     /// opened for.
-    pub(super) fn add_own_facts(&self, mut facts: Facts) -> Facts {
+    pub(crate) fn add_own_facts(&self, mut facts: Facts) -> Facts {
         facts.directory = facts.directory.with_ruled_out([(self.request.id, self.hints.ruled_out)]);
         if let Some(session) = self.hints.awaited_session {
             facts.sessions = facts.sessions.awaited_by(self.request.id, session);

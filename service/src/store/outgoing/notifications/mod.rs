@@ -65,8 +65,18 @@ pub async fn notify(
     let talked = if comments { commenters_and_reviewers(tx, request).await? } else { BTreeSet::new() };
     let recipients = {
         let aware = if has_run { &actors.in_person } else { &actors.members };
-        let (before, outcome, actors, roster) = (before.cloned(), outcome.clone(), aware.clone(), facts.roster.clone());
-        let work = move || audience(before.as_ref(), &outcome, &actors, &talked, &roster);
+        let aware = aware.clone();
+        let before = before.cloned();
+        let outcome = outcome.clone();
+        let own_facts = facts.clone();
+        let muted = members_who_muted(tx, organization, NotificationKind::Waiting).await?;
+        let work = move || {
+            let mut found = audience(before.as_ref(), &outcome, &aware, &talked, &own_facts.roster);
+            if let Some(waiting) = &mut found.waiting {
+                outcome.request.retain_asked(&mut waiting.on, &own_facts, &muted);
+            }
+            found
+        };
         blocking_if_many_members(&facts.roster, work).await?
     };
     let event_at =

@@ -5,9 +5,11 @@
 //! pending request notifies only the members whose approval can still help complete it.
 
 mod attention;
+mod channels;
 mod reason;
 
 pub use attention::Attention;
+pub use channels::is_routine_step;
 pub use reason::why_notified;
 
 use crate::Timestamp;

@@ -11,6 +11,8 @@ use crate::store::{Attempted, Reader, Tx, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Facts;
+use governance::audience::is_routine_step;
+use governance::danger::Dangers;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::{DeliveryId, OrganizationId, WebhookId};
 use governance::wire::accounts::OrganizationRef;
@@ -27,6 +29,9 @@ use std::time::Duration;
 
 /// The lease lasts longer than an attempt can take.
 const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
+
+/// Other writers wait for the transaction of a lease.
+const MAX_SKIPPED_PER_LEASE: usize = 20;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Webhooks;
@@ -98,6 +103,18 @@ impl Outbox for Webhooks {
         };
         let Some(mut delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
         let facts = facts::load(&tx, delivery.organization).await?;
+        // A channel gets one delivery at a time, so skipping only one would delay the next by a whole round.
+        let mut skipped = 0;
+        while webhook.format.is_chat() && is_routine(&tx, system, &delivery, &facts).await? {
+            deliveries::delete(&tx, delivery.id).await?;
+            skipped += 1;
+            let next = match deliveries::due(&tx, webhook.id, due.in_order, now, 1).await?.pop() {
+                Some(id) if skipped < MAX_SKIPPED_PER_LEASE => deliveries::lease(&tx, id, now, until).await?,
+                _ => None,
+            };
+            let Some(next) = next else { return tx.commit().await.map(|()| Vec::new()) };
+            delivery = next;
+        }
         if !is_still_accepted(&tx, system, &mut delivery, &webhook, &facts.roster).await? {
             deliveries::cancel_leased(&tx, delivery.id).await?;
             tx.commit().await?;
@@ -186,6 +203,18 @@ async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelive
     let limit = if in_order { 1 } else { Webhooks::LIMITS.max_per_receiver as u64 };
     let due = deliveries::due(&tx, id, in_order, now, limit).await?;
     Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order }).collect())
+}
+
+/// A release is compared after its first events are queued, so only now is it known whether it has a danger.
+async fn is_routine(tx: &Tx, system: &System, delivery: &Delivery, facts: &Facts) -> Result<bool, Error> {
+    if delivery.event.is_none() || delivery.body.is_some() {
+        return Ok(false);
+    }
+    let event = load_event(tx, delivery, &facts.roster).await?;
+    let Some((request, kind)) = event.request.zip(event.kind) else { return Ok(false) };
+    let loaded = requests::read_loaded(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
+    let compared = loaded.hints.comparison()?.map_or(Dangers::NONE, |comparison| comparison.summary.dangers);
+    Ok(is_routine_step(kind, &loaded.request, compared, &facts.directory))
 }
 
 /// A request's target can have become private, or left the webhook's filter, since the delivery was queued. An

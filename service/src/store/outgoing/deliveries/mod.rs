@@ -14,7 +14,7 @@ pub(in crate::store) use erasure::{clear_bodies, erase};
 pub use lists::{get, list};
 pub(in crate::store) use queue::enqueue;
 pub use queue::enqueue_test;
-pub use state::{cancel, cancel_leased, count_consecutive_dead, purge, retry, settle};
+pub use state::{cancel, cancel_leased, count_consecutive_dead, delete, purge, retry, settle};
 
 use crate::Error;
 use crate::store::database::json;

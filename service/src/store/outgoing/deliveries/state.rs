@@ -68,6 +68,12 @@ pub async fn cancel_leased(tx: &Tx, id: DeliveryId) -> Result<(), Error> {
     Ok(())
 }
 
+/// Deletes a delivery that was never attempted.
+pub async fn delete(tx: &Tx, id: DeliveryId) -> Result<(), Error> {
+    rows::Entity::delete_by_id(id.0).exec(&**tx).await?;
+    Ok(())
+}
+
 fn cancellation() -> UpdateMany<rows::Entity> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(DeliveryState::Cancelled.key()))

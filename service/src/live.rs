@@ -56,9 +56,9 @@ async fn load_with_permissions(
         events.remove(0);
     }
     caller.reader().retain(&tx, &mut events, |event| Some(event.request.id), system.now()).await?;
-    let waiting = requests::ids_needing_approval(&tx, caller, system.now()).await?;
-    let needed = events.iter().any(|event| waiting.contains(&event.request.id.0));
-    let waiting = waiting.len() as u64;
+    let waiting = requests::NeededRequests::load(&tx, caller, system.now()).await?;
+    let needed = events.iter().any(|event| waiting.ids.contains(&event.request.id.0));
+    let waiting = waiting.badge;
     let unread =
         notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT), system.now()).await?;
     let unread = unread.notifications + unread.alerts;

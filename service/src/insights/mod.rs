@@ -27,7 +27,7 @@ use governance::wire::insights::{
     AgeView, BreakGlassFigures, EndedView, GroupView, InsightsView, LengthView, PairView, QuickView, SideView,
     StepView, WaitsView,
 };
-use governance::{Facts, Permission, Roster, StateName, Timestamp};
+use governance::{Facts, Permission, Roster, Timestamp};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -173,7 +173,7 @@ async fn count_pending_by_age(tx: &Tx, organization: OrganizationId, now: Timest
     let ranges = Age::ALL.map(|age| age.opened(now));
     let mut counts = [0; Age::ALL.len()];
     with_open_requests(tx, organization, |all| {
-        for request in all.iter().filter(|request| request.is_in_state(StateName::Pending, now)) {
+        for request in all.iter().filter(|request| request.awaits_decision(now)) {
             let age = ranges.iter().position(|range| range.contains(request.opened_at)).unwrap_or_default();
             counts[age] += 1;
         }

@@ -9,7 +9,7 @@ use crate::{Caller, Error, System};
 use chrono::Days;
 use governance::insights::{Histogram, Period, Span};
 use governance::time::start_of_day;
-use governance::{Permission, StateName, Timestamp};
+use governance::{Permission, Timestamp};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PeriodComparison<T> {
@@ -66,7 +66,7 @@ pub async fn recent_figures(system: &System, caller: &Caller) -> Result<RecentFi
     };
 
     let oldest_pending = with_open_requests(&tx, organization, |all| {
-        all.iter().filter(|request| request.is_in_state(StateName::Pending, now)).map(|request| request.opened_at).min()
+        all.iter().filter(|request| request.awaits_decision(now)).map(|request| request.opened_at).min()
     })
     .await?;
     Ok(RecentFigures {

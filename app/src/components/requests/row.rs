@@ -48,9 +48,13 @@ pub fn RequestRow(
     #[prop(optional_no_strip)] basis: Option<ApprovalBasis>,
 ) -> impl IntoView {
     let pending = request.state == StateName::Pending;
-    let standing = ApprovalProgress::from_request(&request);
+    let overtaken = request.context.overtaken_by.as_ref().map(|newer| t!(inbox.overtaken, newer = newer.number));
+    let is_overtaken = overtaken.is_some();
+    let standing = if is_overtaken { None } else { ApprovalProgress::from_request(&request) };
     let chooser = selectable.then(|| selection_checkbox(&request));
-    let mark = if !pending {
+    let mark = if let Some(text) = overtaken {
+        view! { <Badge plain=true icon=Glyph::CircleDashed>{text}</Badge> }.into_any()
+    } else if !pending {
         decided_status(&request, moment)
     } else if (all_need_user && request.can_approve.eligible) || (all_own && !request.can_approve.eligible) {
         ().into_any()
@@ -98,8 +102,8 @@ pub fn RequestRow(
                     {comments}
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}
                     {basis_badge(basis, false)}
-                    {request.stale.then(|| view! { <StaleBadge /> })}
-                    {request.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
+                    {(request.stale && !is_overtaken).then(|| view! { <StaleBadge /> })}
+                    {(request.superseded_by.is_some() && !is_overtaken).then(|| view! { <SupersededBadge /> })}
                     {delegate_badge(&request.can_approve, me)}
                 </p>
                 <p class="row-meta">
@@ -107,7 +111,7 @@ pub fn RequestRow(
                     <span>{format!("#{}", request.number)}</span>
                     <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
                     <span>{moment.ago(request.created_at)}</span>
-                    {expiry_warning(&request, moment)}
+                    {(!is_overtaken).then(|| expiry_warning(&request, moment))}
                 </p>
                 {changes_line(&request)}
             </div>
@@ -182,7 +186,7 @@ fn expiry_warning(request: &RequestView, moment: Moment) -> Option<impl IntoView
 /// Shows whether the user can approve a pending request, or why not.
 fn eligibility_badge(request: &RequestWithContext, me: MemberId) -> AnyView {
     let cannot_help = request.context.progress.as_ref().is_some_and(|progress| progress.you_cannot_help);
-    if request.can_approve.eligible && (cannot_help || request.context.overtaken_by.is_some()) {
+    if request.can_approve.eligible && cannot_help {
         return view! { <Badge plain=true icon=Glyph::CircleDashed>{t!(inbox.not_needed)}</Badge> }.into_any();
     }
     if request.can_approve.eligible {

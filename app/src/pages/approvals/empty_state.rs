@@ -10,6 +10,7 @@ use crate::kit::{EmptyState, Glyph, LinkButton};
 /// The user's counts and permissions, which decide the empty state to show.
 pub struct InboxContext {
     pub counts: InboxCounts,
+    pub pending_for_others: u64,
     pub can_open_requests: bool,
     /// Whether the organization has no projects or clusters yet, and the user can add them.
     pub needs_first_resource: bool,

@@ -23,7 +23,7 @@ pub enum InboxTab {
     Pending,
     /// The user's own requests.
     Mine,
-    /// Requests that are no longer pending.
+    /// Requests that are no longer pending, and overtaken ones.
     Decided,
 }
 
@@ -197,6 +197,7 @@ impl InboxQuery {
         let [from, until] = self.days.instants(zone);
         let mut query = RequestQuery::new(self.filter(), OpenedIn { from, until });
         (query.date, query.basis) = (self.date, self.basis);
+        query.overtaken_is_decided = self.view != InboxTab::Mine;
         query
     }
 

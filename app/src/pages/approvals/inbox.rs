@@ -75,6 +75,7 @@ pub fn InboxPage() -> impl IntoView {
             let has_no_resources = choices.projects.is_empty() && choices.clusters.is_empty();
             let context = InboxContext {
                 counts: viewer.counts,
+                pending_for_others: viewer.pending_for_others,
                 can_open_requests: viewer.can(Permission::RequestsOpen),
                 needs_first_resource: has_no_resources && viewer.can(Permission::ResourcesManage),
             };
@@ -101,7 +102,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
         let tab = Tab::new(view.title(), query.tab_url(view), view == query.view);
         match view {
             InboxTab::Waiting => tab.count(context.counts.waiting_for_me),
-            InboxTab::Others => tab.count(context.counts.pending.saturating_sub(context.counts.waiting_for_me)),
+            InboxTab::Others => tab.count(context.pending_for_others),
             InboxTab::Pending => tab.count(context.counts.pending),
             InboxTab::Mine => tab.count(context.counts.mine),
             InboxTab::Decided => tab,

@@ -103,9 +103,10 @@ impl InboxSidebar {
 fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_above: bool, moment: Moment) -> AnyView {
     let emergency = line.bypass.is_some() || line.action == Action::BreakGlassInitiate;
     let action_summary = headline(&line);
-    let status = match line.state {
-        StateName::Pending => ApprovalProgress::from_request(&line).map(|progress| progress.describe_count()),
-        state => Some(state_appearance(state).2.to_owned()),
+    let status = match (&line.context.overtaken_by, line.state) {
+        (Some(newer), _) => Some(t!(inbox.overtaken, newer = newer.number)),
+        (None, StateName::Pending) => ApprovalProgress::from_request(&line).map(|progress| progress.describe_count()),
+        (None, state) => Some(state_appearance(state).2.to_owned()),
     };
     let reason = one_line(&line.reason);
     let (title, action_summary) =

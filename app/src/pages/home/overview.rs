@@ -11,7 +11,7 @@ use service::break_glass::{self, OtherActiveSession, SessionFilter, VisibleActiv
 use service::home::{self, OwnFollowUp};
 use service::insights::{self, RecentFigures};
 use service::page::PageRequest;
-use service::requests::{self, InboxCounts, RequestListFilter, StatusFilter};
+use service::requests::{self, InboxCounts, RequestListFilter, RequestQuery, StatusFilter};
 use service::{Caller, System, coverage};
 use words::view;
 
@@ -123,7 +123,9 @@ async fn load_own_open_requests(system: &System, caller: &Caller) -> Result<Vec<
         let requester = Some("me".to_owned());
         let filter =
             RequestListFilter { status: Some(StatusFilter::Only(state)), requester, ..RequestListFilter::default() };
-        own.extend(requests::list_with_context(system, caller, &(&filter).into(), &few).await?.items);
+        let mut query = RequestQuery::from(&filter);
+        query.overtaken_is_decided = true;
+        own.extend(requests::list_with_context(system, caller, &query, &few).await?.items);
     }
     Ok(own)
 }

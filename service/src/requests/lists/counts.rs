@@ -11,8 +11,9 @@ use uuid::Uuid;
 /// The numbers of open requests that a caller sees.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct InboxCounts {
-    /// Pending requests that need the caller's approval.
+    /// Pending requests that need the caller's approval, unless a newer one replaces them.
     pub waiting_for_me: u64,
+    /// Pending requests. Overtaken ones are in none of these numbers.
     pub pending: u64,
     /// Pending requests that have waited for more than a day.
     pub stale: u64,
@@ -20,8 +21,23 @@ pub struct InboxCounts {
     pub mine: u64,
 }
 
+/// The numbers on the inbox's tabs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct InboxTotals {
+    pub counts: InboxCounts,
+    /// Pending requests that don't need the caller's approval.
+    pub others: u64,
+}
+
+/// The short form of [`totals`].
 #[operation]
 pub async fn counts(system: &System, caller: &Caller) -> Result<InboxCounts, Error> {
+    Ok(totals(system, caller).await?.counts)
+}
+
+#[operation]
+pub async fn totals(system: &System, caller: &Caller) -> Result<InboxTotals, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -30,30 +46,43 @@ pub async fn counts(system: &System, caller: &Caller) -> Result<InboxCounts, Err
     let limit = caller.reader().limit(&tx).await?;
     with_open_requests(&tx, caller.organization, |all| {
         let readable = all.readable_under(limit.as_ref());
-        let mut counts =
-            InboxCounts { waiting_for_me: count_needing_approval(all, caller, &roster, now), ..InboxCounts::default() };
+        // Tokens can't review.
+        let needed = if caller.token.is_some() {
+            NeededRequests::default()
+        } else {
+            NeededRequests::find(all, caller, &roster, now)
+        };
+        let mut counts = InboxCounts { waiting_for_me: needed.badge, ..InboxCounts::default() };
         for request in all.iter() {
-            let pending = readable.includes(request) && request.is_in_state(StateName::Pending, now);
-            let open = request.is_in_state(request.state, now);
+            let is_live = request.awaits_decision(now);
+            let pending = is_live && readable.includes(request);
+            let open = is_live || (request.state != StateName::Pending && request.is_in_state(request.state, now));
             counts.pending += u64::from(pending);
             counts.stale += u64::from(pending && request.opened_at < stale_before);
             counts.mine += u64::from(open && request.requester == caller.member);
         }
-        counts
+        InboxTotals { counts, others: counts.pending.saturating_sub(needed.ids.len() as u64) }
     })
     .await
 }
 
-/// Returns the IDs of the requests that currently need the caller's approval.
-pub(crate) async fn ids_needing_approval(tx: &Tx, caller: &Caller, now: Timestamp) -> Result<Vec<Uuid>, Error> {
-    let roster = facts::roster(tx, caller.organization).await?;
-    with_open_requests(tx, caller.organization, |all| all.needing_approval_by(caller.member, &roster, now)).await
+/// The requests that currently need a member's approval.
+#[derive(Default)]
+pub(crate) struct NeededRequests {
+    pub ids: Vec<Uuid>,
+    /// The number of those that no newer request replaces.
+    pub badge: u64,
 }
 
-/// Counts the requests that need the caller's approval. Returns 0 for tokens, which can't review.
-fn count_needing_approval(open_requests: &OpenRequests, caller: &Caller, roster: &Roster, now: Timestamp) -> u64 {
-    if caller.token.is_some() {
-        return 0;
+impl NeededRequests {
+    pub async fn load(tx: &Tx, caller: &Caller, now: Timestamp) -> Result<Self, Error> {
+        let roster = facts::roster(tx, caller.organization).await?;
+        with_open_requests(tx, caller.organization, |all| Self::find(all, caller, &roster, now)).await
     }
-    open_requests.needing_approval_by(caller.member, roster, now).len() as u64
+
+    fn find(all: &OpenRequests, caller: &Caller, roster: &Roster, now: Timestamp) -> Self {
+        let ids = all.needing_approval_by(caller.member, roster, now);
+        let badge = (ids.len() - all.count_replaced(&ids)) as u64;
+        Self { ids, badge }
+    }
 }

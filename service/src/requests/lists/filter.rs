@@ -131,6 +131,8 @@ pub struct RequestQuery {
     pub basis: Option<ApprovalBasis>,
     /// Whether a list has the number of eligible approvers instead of their names.
     pub counts_approvers: bool,
+    /// Whether the filter's status counts an overtaken request as decided, as the inbox does.
+    pub overtaken_is_decided: bool,
 }
 
 impl RequestQuery {

@@ -170,7 +170,11 @@ pub(crate) async fn find(
         limit: seek.limit() + 1,
     };
     let criteria = match filter.criteria(caller, facts, now) {
-        Some(criteria) => apply_period(tx, caller, query, RequestCriteria { basis: query.basis, ..criteria }).await?,
+        Some(criteria) => {
+            let criteria =
+                RequestCriteria { basis: query.basis, overtaken_is_decided: query.overtaken_is_decided, ..criteria };
+            apply_period(tx, caller, query, criteria).await?
+        }
         None => None,
     };
     let criteria = match criteria {

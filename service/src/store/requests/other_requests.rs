@@ -46,6 +46,7 @@ pub(crate) async fn unfinished_before(
             && other.id != request.id.0
             && other.is_in_state(other.state, now)
             && !other.is_overtaken
+            && other.replaced_by.is_none()
             && goes_first
     };
     let rank =

@@ -22,10 +22,12 @@ pub(super) fn conditions(
     now: Timestamp,
 ) -> Condition {
     let mut all = Condition::all().add(requests::Column::OrganizationId.eq(organization.0));
+    let is_live = criteria.overtaken_is_decided.then(|| likely(requests::Column::OvertakenById.is_null()));
+    let is_pending = in_state(StateName::Pending, now).add_option(is_live);
     match &criteria.states {
         RequestStateFilter::All => {}
-        RequestStateFilter::Pending => all = all.add(in_state(StateName::Pending, now)),
-        RequestStateFilter::Decided => all = all.add(in_state(StateName::Pending, now).not()),
+        RequestStateFilter::Pending => all = all.add(is_pending),
+        RequestStateFilter::Decided => all = all.add(is_pending.not()),
         RequestStateFilter::Only(state) => all = all.add(in_state(*state, now)),
         RequestStateFilter::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.word())),
     }

@@ -43,6 +43,8 @@ use uuid::Uuid;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RequestCriteria {
     pub states: RequestStateFilter,
+    /// Whether `states` counts an overtaken request as decided, although it's still pending.
+    pub overtaken_is_decided: bool,
     pub kind: Option<ActionType>,
     pub requester: Option<MemberId>,
     pub number: Option<u64>,
@@ -245,6 +247,7 @@ async fn find_in_cache(
 ) -> Result<Option<Vec<requests::Model>>, Error> {
     let RequestCriteria {
         states,
+        overtaken_is_decided,
         kind,
         requester,
         number,
@@ -281,6 +284,7 @@ async fn find_in_cache(
     }
     let is_match = |request: &CachedRequest| {
         request.is_in_state(StateName::Pending, now)
+            && !(*overtaken_is_decided && request.is_overtaken)
             && can_approve
                 .as_ref()
                 .is_none_or(|(expected, approvable)| approvable.can_approve(request, now) == *expected)

@@ -14,8 +14,8 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 impl OpenRequests {
-    /// Returns the ids of the requests that need a member's approval. The badge, the inbox and the page title count
-    /// exactly these.
+    /// Returns the ids of the requests that need a member's approval. The inbox lists exactly these, and badges count
+    /// those that aren't replaced.
     pub(crate) fn needing_approval_by(&self, member: MemberId, roster: &Roster, now: Timestamp) -> Vec<Uuid> {
         let approvable = LazyCell::new(|| self.approvable_policies(member, roster));
         let approvals: Vec<Approval> = Approval::available_to(member, roster).collect();
@@ -38,9 +38,7 @@ impl OpenRequests {
         let mut ids = Vec::new();
         let mut answers = self.needs_approval.get(member, roster);
         let mut had_cache_miss = false;
-        for request in
-            self.iter().filter(|request| request.is_in_state(StateName::Pending, now) && !request.is_overtaken)
-        {
+        for request in self.iter().filter(|request| request.awaits_decision(now) && !request.awaits_break_glass) {
             if answers.get(request.slot).is_none_or(Option::is_none) {
                 // The requester only affects the answer if they are part of an approval, so leave others out of the
                 // key.

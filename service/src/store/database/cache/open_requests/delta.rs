@@ -6,16 +6,18 @@ use crate::store::entities::{
     co_requesters, events, organizations, pending_policies, policy_versions, request_reminders, requests, reviews,
 };
 use crate::store::organization::{actions, facts};
-use crate::store::requests::overtaking;
 use crate::store::requests::search::likely;
+use crate::store::requests::{overtaking, superseding};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
+use governance::event::EventKind;
 use governance::gate::access_scope;
 use governance::grants::AccessScope;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
 use governance::policy::reminders::Stage;
 use governance::policy::{Approval, Policy};
 use governance::{Action, Executor, StateName, Target, Timestamp};
+use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -51,12 +53,15 @@ impl OpenRequestsDelta {
             .map_or(latest_sequence, |since| since.sequence)
             .clamp(latest_sequence - MAX_EVENTS_BEHIND, latest_sequence);
         let events = events_between(tx, organization, from, latest_sequence).await?;
-        let is_contiguous = since.is_some_and(|since| events.first().is_some_and(|(id, ..)| *id == since.id));
-        let id = events.last().map(|(id, ..)| *id).unwrap_or_default();
+        let is_contiguous = since.is_some_and(|since| events.first().is_some_and(|event| event.id == since.id));
+        let id = events.last().map(|event| event.id).unwrap_or_default();
         let mut changed = None;
         if is_contiguous {
-            let new_events = events.into_iter().skip(1).map(|(_, request, kind)| (request, kind)).collect();
-            changed = Some(BTreeSet::from_iter(overtaking::changed_by(tx, new_events).await?));
+            let new_events = &events[1..];
+            let with_kinds = new_events.iter().map(|event| (event.request_id, event.kind.clone())).collect();
+            let mut ids = BTreeSet::from_iter(overtaking::changed_by(tx, with_kinds).await?);
+            ids.extend(replacements_affected_by(new_events, current_cache));
+            changed = Some(ids);
         }
         let newest =
             NewestEvent { sequence: latest_sequence, id, latest_event_at: row.event_at, read_at: Instant::now() };
@@ -70,7 +75,7 @@ impl OpenRequestsDelta {
             None => open_request_ids(tx, organization).await?,
         };
         for ids in ids.chunks(LOAD_BATCH_SIZE) {
-            delta.requests.extend(load_open_requests(tx, organization, ids).await?);
+            delta.requests.extend(load_open_requests(tx, organization, ids, row.event_at.unwrap_or_default()).await?);
         }
         let awaited: BTreeSet<PolicyVersionKey> =
             delta.requests.iter().flat_map(|request| &request.pending_policies).copied().collect();
@@ -126,20 +131,48 @@ impl OpenRequestsDelta {
     }
 }
 
-/// Returns the id, request id and kind of each event with a sequence in `from..=to`, in order.
-async fn events_between(
-    tx: &Tx,
-    organization: OrganizationId,
-    from: i64,
-    to: i64,
-) -> Result<Vec<(Uuid, Option<Uuid>, String)>, Error> {
+#[derive(FromQueryResult)]
+struct EventRow {
+    id: Uuid,
+    request_id: Option<Uuid>,
+    environment_id: Option<Uuid>,
+    kind: String,
+}
+
+/// Returns the events with a sequence in `from..=to`, in order.
+async fn events_between(tx: &Tx, organization: OrganizationId, from: i64, to: i64) -> Result<Vec<EventRow>, Error> {
     let events = events::Entity::find()
         .select_only()
-        .columns([events::Column::Id, events::Column::RequestId, events::Column::Kind])
+        .columns([events::Column::Id, events::Column::RequestId, events::Column::EnvironmentId, events::Column::Kind])
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::Sequence.between(from, to))
         .order_by_asc(events::Column::Sequence);
-    Ok(events.into_tuple().all(&**tx).await?)
+    Ok(events.into_model().all(&**tx).await?)
+}
+
+/// Returns the pending requests that these events can have replaced, or whose replacement they can have ended. Such a
+/// request doesn't always get an event of its own.
+fn replacements_affected_by(events: &[EventRow], cache: &OpenRequests) -> Vec<RequestId> {
+    use EventKind as K;
+    let mut environments = BTreeSet::new();
+    let mut ended = BTreeSet::new();
+    for event in events {
+        match event.kind.parse() {
+            // A release replaces a rollback only once it runs, and what opened in a freeze only once it's let through.
+            Ok(K::RequestOpened | K::RequestClaimed | K::BreakGlassBypassed) => {
+                _ = environments.insert(event.environment_id)
+            }
+            Ok(K::RequestCancelled | K::RequestRejected | K::RequestExpired | K::RequestFailed) => {
+                ended.extend(event.request_id)
+            }
+            _ => {}
+        }
+    }
+    let is_affected = |request: &&CachedRequest| match request.replaced_by {
+        Some(newer) => ended.contains(&newer),
+        None => request.is_replaceable && environments.contains(&request.target_environment),
+    };
+    cache.iter().filter(is_affected).map(|request| RequestId(request.id)).collect()
 }
 
 fn is_open_in(organization: OrganizationId) -> Condition {
@@ -173,6 +206,9 @@ struct JoinedRow {
     touches: String,
     deadline: Option<Timestamp>,
     overtaken_by_id: Option<Uuid>,
+    awaited_session_id: Option<Uuid>,
+    supersede_key: Option<String>,
+    newer_id: Option<Uuid>,
     co_requester: Option<Uuid>,
     policy_id: Option<Uuid>,
     version: Option<i32>,
@@ -184,7 +220,12 @@ struct JoinedRow {
 }
 
 /// Loads the open requests among `ids` with a single query.
-async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Result<Vec<CachedRequest>, Error> {
+async fn load_open_requests(
+    tx: &Tx,
+    organization: OrganizationId,
+    ids: &[Uuid],
+    now: Timestamp,
+) -> Result<Vec<CachedRequest>, Error> {
     use pending_policies::Column as P;
     use request_reminders::Column as M;
     use requests::Column as C;
@@ -193,10 +234,11 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
     let reviewed = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(R::RequestId);
     let reminded = requests::Entity::belongs_to(request_reminders::Entity).from(C::Id).to(M::RequestId);
     let rerun = requests::Entity::belongs_to(co_requesters::Entity).from(C::Id).to(co_requesters::Column::RequestId);
-    let mut rows = requests::Entity::find()
+    let mut query = requests::Entity::find()
         .select_only()
         .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
-        .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline, C::OvertakenById])
+        .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline, C::OvertakenById, C::AwaitedSessionId])
+        .column_as(C::SupersedeKey, "supersede_key")
         .columns([C::ActionDefinition, C::ProjectId, C::EnvironmentId, C::ClusterId, C::PlaceClusterId, C::Touches])
         .columns([P::PolicyId, P::Version])
         .columns([R::MemberId, R::OnBehalfOf])
@@ -210,10 +252,9 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
         .join(JoinType::LeftJoin, reminded.into())
         // Make the database look up the ids instead of scanning all open requests.
         .filter(C::Id.is_in(ids.iter().copied()))
-        .filter(likely(is_open_in(organization)))
-        .into_model::<JoinedRow>()
-        .all(&**tx)
-        .await?;
+        .filter(likely(is_open_in(organization)));
+    superseding::join_superseding_request(QuerySelect::query(&mut query), Expr::value(now));
+    let mut rows = query.into_model::<JoinedRow>().all(&**tx).await?;
     rows.sort_unstable_by_key(|row| row.number);
     rows.chunk_by(|one, next| one.id == next.id).map(from_rows).collect()
 }
@@ -246,6 +287,10 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         environment: if is_own_action { None } else { row.environment_id },
         is_rollback: row.action == Action::RollbackExecute.key(),
         is_overtaken: row.overtaken_by_id.is_some(),
+        replaced_by: row.newer_id,
+        is_replaceable: row.supersede_key.is_some() && row.state == StateName::Pending.word(),
+        target_environment: row.environment_id,
+        awaits_break_glass: row.awaited_session_id.is_some(),
         scope: access_scope_of(row)?,
         deadline: row.deadline,
         pending_policies: awaits.into_iter().collect(),

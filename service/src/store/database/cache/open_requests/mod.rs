@@ -2,8 +2,8 @@
 //! Scanning all of them in memory is faster than a single database query.
 //!
 //! Every change to a request records an event, so the newest event marks how current the cache is. A reader that sees
-//! newer events reloads only the requests that they refer to, or that a success has overtaken. The cache doesn't
-//! rely on notifications between processes.
+//! newer events reloads only the requests that they refer to, or that they can have overtaken or replaced. The cache
+//! doesn't rely on notifications between processes.
 //!
 //! After a failover to a lagging standby, PostgreSQL can lose the last events and reuse their sequences. A reader that
 //! can't find the cache's newest event reloads everything.
@@ -63,6 +63,14 @@ pub(crate) struct CachedRequest {
     pub is_rollback: bool,
     /// Whether a newer release has succeeded, so that the request needs no one.
     pub is_overtaken: bool,
+    /// The newer request that replaces this pending one.
+    pub replaced_by: Option<Uuid>,
+    /// Whether a newer request can replace this one.
+    is_replaceable: bool,
+    /// The target's environment, whoever runs the request.
+    target_environment: Option<Uuid>,
+    /// Whether the request opened during a freeze, so that only break-glass can run it.
+    awaits_break_glass: bool,
     co_requester: Option<MemberId>,
     scope: AccessScope,
     deadline: Option<Timestamp>,
@@ -80,6 +88,11 @@ impl CachedRequest {
     /// Whether the request is in `state` at `now`. A passed deadline counts as expiry even if that isn't recorded yet.
     pub(crate) fn is_in_state(&self, state: StateName, now: Timestamp) -> bool {
         self.state == state && (state == StateName::Executing || self.deadline.is_some_and(|deadline| deadline > now))
+    }
+
+    /// Whether the request is pending, and no newer release has overtaken it.
+    pub(crate) fn awaits_decision(&self, now: Timestamp) -> bool {
+        self.is_in_state(StateName::Pending, now) && !self.is_overtaken
     }
 
     /// Returns the members who can't approve the request if a policy excludes the requester.
@@ -145,6 +158,15 @@ impl OpenRequests {
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &CachedRequest> {
         self.requests.iter()
+    }
+
+    /// Counts those of the requests that a newer one replaces.
+    pub(crate) fn count_replaced(&self, ids: &[Uuid]) -> usize {
+        let is_replaced = |id: &&Uuid| {
+            let position = self.numbers.get(id).map(|number| self.requests.partition_point(|one| one.number < *number));
+            position.is_some_and(|position| self.requests[position].replaced_by.is_some())
+        };
+        ids.iter().filter(is_replaced).count()
     }
 
     /// Returns the policies that a pending request must satisfy.

@@ -1,8 +1,10 @@
 //! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/rules.md, section 6).
 
+mod freezing;
 mod grants;
 mod pools;
 
+pub use freezing::supplied_permission;
 pub(crate) use grants::{MissingGrant, Origin};
 pub use grants::{access_scope, current_access_scope};
 pub use pools::BindingPools;
@@ -171,10 +173,15 @@ impl Proposed<'_> {
         let covering = |action: &Action| facts.sessions.covering(by, *action, targets, directory, &facts.roster, at);
         let session = actions.iter().map(covering).reduce(Option::and).flatten();
         let missing_grant = actions.first().and_then(|action| MissingGrant::find(origin, by, *action, targets, facts));
-        let skips_something = gated || !freezes.is_empty() || missing_grant.is_some();
+        let missing_permission = actions.first().and_then(|action| freezing::skipped_permission(by, *action, facts));
+        let skips_something = gated || !freezes.is_empty() || missing_grant.is_some() || missing_permission.is_some();
         let bypass = match session.filter(|_| planned.is_none() && skips_something) {
             Some(session) => {
-                let freezes = freezes.into_iter().chain(missing_grant.map(MissingGrant::skipped)).collect();
+                let freezes = freezes
+                    .into_iter()
+                    .chain(missing_grant.map(MissingGrant::skipped))
+                    .chain(missing_permission)
+                    .collect();
                 Some(Bypass { session: session.clone(), freezes })
             }
             // Nothing else matters to someone who can't request here.

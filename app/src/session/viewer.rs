@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use governance::Permission;
 use governance::action::Actions;
 use governance::audit::Fault;
+use governance::ids::EnvironmentId;
 use governance::wire::accounts::Membership;
 use governance::wire::notifications::{AlertView, NotificationView};
 use service::audit;
@@ -85,5 +86,13 @@ impl Viewer {
     /// permissions again.
     pub fn can(&self, permission: Permission) -> bool {
         self.permissions.contains(&permission)
+    }
+
+    /// Returns whether the viewer can unfreeze the environment if it's frozen, or else freeze it.
+    pub async fn can_change_freeze(&self, system: &System, id: EnvironmentId) -> Result<bool, Error> {
+        if self.can(Permission::ResourcesManage) {
+            return Ok(true);
+        }
+        Ok(self.active_break_glass.mine.is_some() && break_glass::can_freeze(system, &self.caller, id).await?)
     }
 }

@@ -9,6 +9,7 @@ use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::gate::Bypass;
 use crate::ids::MemberId;
+use crate::people::Permission;
 use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
@@ -53,12 +54,18 @@ impl Request {
         self.actions().into_iter().all(|action| session.grant.covers(action, &self.targets(), &facts.directory))
     }
 
-    /// Checks that a member has the permissions to open this request.
+    /// Checks that a member has the permissions to open this request, with a session that covers it.
     pub fn check_could_open(&self, member: MemberId, facts: &Facts) -> Result<(), Refusal> {
-        let mut needed = self.actions().into_iter().flat_map(|action| action.required_permissions());
-        needed
-            .find(|needed| !facts.roster.has_permission(member, **needed))
-            .map_or(Ok(()), |missing| Err(Refusal::MayNot(*missing)))
+        for action in self.actions() {
+            let is_missing = |needed: &&Permission| {
+                action.permission_supplied_by_session() != Some(**needed)
+                    && !facts.roster.has_permission(member, **needed)
+            };
+            if let Some(missing) = action.required_permissions().iter().find(is_missing) {
+                return Err(Refusal::MayNot(*missing));
+            }
+        }
+        Ok(())
     }
 
     /// Approves a request that [can be let through](Self::can_be_let_through) in the name of the session's holder. It

@@ -102,12 +102,18 @@ impl Request {
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
         let actor = input.actor();
-        let has_permission =
-            |needed: Permission| actor.member_id().is_some_and(|id| facts.roster.has_permission(id, needed));
+        let targets = targets(input.target, &input.touches);
+        // Break-glass covers no planned request.
+        let supplied = match options.future_start(now) {
+            None => gate::supplied_permission(&actor, input.action, &targets, facts, now),
+            Some(_) => None,
+        };
+        let has_permission = |needed: Permission| {
+            supplied == Some(needed) || actor.member_id().is_some_and(|id| facts.roster.has_permission(id, needed))
+        };
         if let Some(missing) = input.action.required_permissions().iter().find(|needed| !has_permission(**needed)) {
             return Err(Refusal::MayNot(*missing));
         }
-        let targets = targets(input.target, &input.touches);
         let actions = all_actions(input.action, admission.as_ref());
         let mut decision = Proposed {
             by: &actor,

@@ -2,6 +2,7 @@
 //! start, end and review them, never API tokens.
 
 mod add;
+mod can_freeze;
 mod context;
 pub(crate) mod ending;
 pub mod export;
@@ -22,6 +23,7 @@ pub(crate) mod upkeep;
 mod waiting;
 
 pub use add::add_to_session;
+pub use can_freeze::can_freeze;
 pub use context::{all_with_context, with_context};
 pub(crate) use ending::end_sessions_before_restore;
 pub use filter::{BreakGlassFilter, SessionFilter};

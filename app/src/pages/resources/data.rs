@@ -21,6 +21,7 @@ pub(super) struct ResourcePageData {
     pub(super) coverage: PlaceCoverage,
     /// The name of the member who froze the environment.
     pub(super) frozen_by: Option<String>,
+    pub(super) can_change_freeze: bool,
     pub(super) history: Page<EventView>,
     pub(super) recent_requests: Vec<RequestWithContext>,
     /// The approval request for the change that the viewer just submitted.
@@ -49,6 +50,7 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
             .items,
         waiting: load_pending_change(&system, caller).await?,
         frozen_by,
+        can_change_freeze: kind == Scope::Environment && viewer.can_change_freeze(&system, id.into()).await?,
         resource,
         viewer,
     })

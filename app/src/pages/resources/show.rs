@@ -36,7 +36,16 @@ pub fn ResourcePage() -> impl IntoView {
 }
 
 fn render(data: ResourcePageData) -> AnyView {
-    let ResourcePageData { resource, coverage, frozen_by, history, recent_requests, waiting, viewer } = data;
+    let ResourcePageData {
+        resource,
+        coverage,
+        frozen_by,
+        can_change_freeze,
+        history,
+        recent_requests,
+        waiting,
+        viewer,
+    } = data;
     let ResourceDetails { kind, id, name, is_production, attributes, mut related, freeze, settings_path, .. } =
         resource;
     let PlaceCoverage {
@@ -59,8 +68,7 @@ fn render(data: ResourcePageData) -> AnyView {
         .then(|| last_deployment(last_deployed, moment));
     let unused =
         never_requested.then(|| view! { <Fact term=t!(resources.use_term)>{t!(resources.never_requested)}</Fact> });
-    let freeze_form =
-        (is_environment && viewer.can(Permission::ResourcesManage)).then(|| format!("{settings_path}#freeze"));
+    let freeze_form = can_change_freeze.then(|| format!("{settings_path}#freeze"));
     let freeze = freeze_state(frozen, freeze.zip(frozen_by), next_freeze, freeze_form, moment);
     let state = (is_environment || kind == Scope::Cluster)
         .then(|| view! { <Card><Facts>{unused} {deployed} {freeze}</Facts></Card> });

@@ -30,6 +30,7 @@ struct EnvironmentPageData {
     environment: EnvironmentView,
     counts_as: Option<String>,
     frozen_by: String,
+    can_change_freeze: bool,
     clusters: Vec<ClusterView>,
     /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
@@ -54,6 +55,7 @@ async fn load() -> Result<EnvironmentPageData, AppError> {
     Ok(EnvironmentPageData {
         counts_as,
         frozen_by,
+        can_change_freeze: viewer.can_change_freeze(&system, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
         moment: Moment::load().await?,
@@ -63,7 +65,8 @@ async fn load() -> Result<EnvironmentPageData, AppError> {
 }
 
 fn render(data: EnvironmentPageData) -> impl IntoView {
-    let EnvironmentPageData { viewer, environment, counts_as, frozen_by, clusters, waiting, moment } = data;
+    let EnvironmentPageData { viewer, environment, counts_as, frozen_by, can_change_freeze, clusters, waiting, moment } =
+        data;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let project = &environment.project;
     let title = format!("{} / {}", project.name, environment.name);
@@ -106,7 +109,7 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
         <EnvironmentFrame id name=title current=EnvironmentTab::Settings>
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <ErrorSummary title=t!(environments.not_deleted) errors={form::state_for::<DeleteEnvironment>().problems(&[])} />
-            <FreezeCard environment frozen_by form=freeze can_change=can_manage moment />
+            <FreezeCard environment frozen_by form=freeze can_change=can_change_freeze moment />
             {details}
             {delete_card}
         </EnvironmentFrame>

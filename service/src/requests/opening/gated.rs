@@ -5,6 +5,7 @@ use super::open::{NewRequest, open_in_transaction};
 use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
+use governance::gate::supplied_permission;
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::resources::Target;
 use governance::wire::policies::Gated;
@@ -30,7 +31,7 @@ async fn request_freeze_change(
     action: Action,
     reason: &str,
 ) -> Result<Gated, Error> {
-    open_resource_request(system, caller, action, reason, |facts| {
+    open_resource_request(system, caller, action, Some(id), reason, |facts| {
         let environment = facts.directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
         if environment.freeze.is_some() == (action == Action::EnvironmentFreeze) {
             let message = if environment.freeze.is_some() {
@@ -49,7 +50,7 @@ async fn request_freeze_change(
 /// environments is frozen.
 #[operation]
 pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
-    open_resource_request(system, caller, Action::ProjectDelete, reason, |facts| {
+    open_resource_request(system, caller, Action::ProjectDelete, None, reason, |facts| {
         let project = facts.directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
         if let Some(frozen) = frozen_environment(facts, project.id) {
             return Err(Error::Conflict(t!(directory.frozen, environment = frozen)));
@@ -57,6 +58,20 @@ pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, rea
         Ok(Target { project: Some(project.id), environment: None, cluster: None })
     })
     .await
+}
+
+/// Like [`Tx::authorize`], but accepts the permission that the caller's break-glass session supplies. A token still
+/// needs its scope.
+pub(super) async fn authorize_unless_supplied(
+    tx: &Tx,
+    caller: &Caller,
+    needed: Permission,
+    supplied: Option<Permission>,
+) -> Result<(), Error> {
+    match tx.authorize(caller, needed).await {
+        Err(Error::Forbidden(missing)) if supplied == Some(missing) => Ok(()),
+        result => result,
+    }
 }
 
 /// Requires `policies.manage` for deleting a project that has bindings, because the deletion ends them.
@@ -98,13 +113,17 @@ async fn open_resource_request(
     system: &System,
     caller: &Caller,
     action: Action,
+    environment: Option<EnvironmentId>,
     reason: &str,
     find_target: impl FnOnce(&Facts) -> Result<Target, Error>,
 ) -> Result<Gated, Error> {
     let reason = check_text("reason", reason)?;
     let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::ResourcesManage).await?;
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
+    let targets =
+        Vec::from_iter(environment.and_then(|id| facts.directory.environment(id)).map(Target::for_environment));
+    let supplied = supplied_permission(&caller.actor(), action, &targets, &facts, system.now());
+    authorize_unless_supplied(&tx, caller, Permission::ResourcesManage, supplied).await?;
     let target = find_target(&facts)?;
     authorize_end_of_bindings(&tx, caller, action, &target, &facts).await?;
     let new = NewRequest::new(action, target, reason, None);

@@ -2,7 +2,7 @@
 
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::earlier_starters::Attempt;
-use super::gated::authorize_end_of_bindings;
+use super::gated::{authorize_end_of_bindings, authorize_unless_supplied};
 use super::summarize::{PayloadReading, summarize};
 use super::superseding::supersede;
 use super::trigger::RequesterAttribution;
@@ -23,6 +23,7 @@ use governance::change_summary::ChangeSummary;
 use governance::change_summary::MAX_LEG_BYTES;
 use governance::comparison::Comparison;
 use governance::danger::Dangers;
+use governance::gate::supplied_permission;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::{self, BoundInputs, Payload};
@@ -196,8 +197,9 @@ async fn try_open(
     let new = validate(&tx, call, payload.result.clone(), &facts).await?;
     check_bound_inputs(&tx, caller, &new, &facts).await?;
     // Requesting an action that Countersign runs needs the same permissions as making the change directly.
+    let supplied = supplied_permission(&caller.actor(), new.action, &[new.target], &facts, system.now());
     for needed in new.action.required_permissions() {
-        tx.authorize(caller, *needed).await?;
+        authorize_unless_supplied(&tx, caller, *needed, supplied).await?;
     }
     authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
     let mut done = open_in_transaction(&tx, system, caller, new, facts).await?;

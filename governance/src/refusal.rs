@@ -225,6 +225,11 @@ impl Violation {
         Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.let_through_since, number), None)
     }
 
+    /// A request has recorded that someone changed the target while Countersign was unavailable.
+    pub(crate) fn outage_recorded(number: u64) -> Self {
+        Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.outage_recorded, number), None)
+    }
+
     const NEWER_RELEASED_CODE: &str = "newer-released";
 
     /// Returns whether this is [`Violation::newer_released`], which someone can override to run the request anyway.

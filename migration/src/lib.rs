@@ -87,6 +87,7 @@ mod m0067_incidents;
 mod m0068_doubts_and_dangers;
 mod m0069_doubts_of_requests;
 mod m0070_release_outlines;
+mod m0071_recorded_outages;
 mod postgres_faults;
 mod postgres_options;
 
@@ -169,6 +170,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0068_doubts_and_dangers::Migration),
             Box::new(m0069_doubts_of_requests::Migration),
             Box::new(m0070_release_outlines::Migration),
+            Box::new(m0071_recorded_outages::Migration),
         ]
     }
 }

@@ -26,6 +26,7 @@ mod grants;
 mod let_through;
 mod nudge;
 mod open;
+mod outage;
 mod outcome;
 mod overtake;
 mod promotion;

@@ -106,7 +106,9 @@ impl Request {
     }
 
     pub(super) fn outdated_violation(&self, facts: &Facts) -> Option<Violation> {
+        let is_outage = self.ran_since.is_some_and(|(id, _)| facts.sessions.is_outage_record(id));
         Some(match self.out_of_date_by(facts)? {
+            record if is_outage => Violation::outage_recorded(record),
             newer if self.ran_since.is_none() => Violation::newer_ready(newer),
             older if older < self.number => Violation::let_through_since(older),
             newer => Violation::newer_released(newer),

@@ -15,12 +15,14 @@ pub struct Sessions {
     latest_event_at: Option<Timestamp>,
     /// The request in hand, if it opened for a session despite a freeze.
     awaited: Option<(RequestId, BreakGlassSessionId)>,
+    /// The request that recorded an outage, if that has outdated the request in hand.
+    outage_record: Option<RequestId>,
 }
 
 impl Sessions {
     /// `latest_event_at` is the latest timestamp of any of the organization's events since the newest session started.
     pub fn new(sessions: impl IntoIterator<Item = Session>, latest_event_at: Option<Timestamp>) -> Self {
-        Self { sessions: sessions.into_iter().collect(), latest_event_at, awaited: None }
+        Self { sessions: sessions.into_iter().collect(), latest_event_at, awaited: None, outage_record: None }
     }
 
     /// Notes that a request opens despite a freeze, so that a session's holder can let it through.
@@ -31,6 +33,16 @@ impl Sessions {
 
     pub fn awaited_session(&self, request: RequestId) -> Option<BreakGlassSessionId> {
         self.awaited.filter(|(id, _)| *id == request).map(|(_, session)| session)
+    }
+
+    /// Notes that this request recorded an outage, so that a refusal can say so.
+    #[must_use]
+    pub fn with_outage_record(self, record: RequestId) -> Self {
+        Self { outage_record: Some(record), ..self }
+    }
+
+    pub fn is_outage_record(&self, request: RequestId) -> bool {
+        self.outage_record == Some(request)
     }
 
     /// Returns the time to evaluate sessions at: `now`, but never earlier than the latest recorded event.

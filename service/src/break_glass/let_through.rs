@@ -7,7 +7,7 @@ use crate::requests::opening::gated::authorize_end_of_bindings;
 use crate::requests::opening::superseding::supersede;
 use crate::requests::{commit_with_view, record_outcome};
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::superseding;
+use crate::store::requests::{LoadedRequest, superseding};
 use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::break_glass::Session;
@@ -58,7 +58,7 @@ pub(crate) async fn find_offer(
         return Ok(None);
     }
     let session = facts.sessions.for_holder(caller.member, now);
-    let ran_since = superseding::find_newer_run(tx, caller.organization, request, Some(request.opened_at)).await?;
+    let ran_since = find_run_since_opening(tx, &current.loaded).await?;
     let mut involved: Vec<MemberId> =
         [caller.member, request.requester].into_iter().chain(request.opener().member_id()).collect();
     let earlier = break_glass::bypassed_requesters(tx, session.map(|session| session.id)).await?;
@@ -164,7 +164,7 @@ async fn approve(
 /// Loads a request that the caller can let through, with any run that has changed its target since its opening.
 async fn load_waiting(tx: &Tx, caller: &Caller, id: RequestId, now: Timestamp) -> Result<RequestWithFacts, Error> {
     let RequestWithFacts { mut loaded, facts } = RequestWithFacts::load(tx, caller.reader(), id, now).await?;
-    let request = &mut loaded.request;
+    let request = &loaded.request;
     request.check_could_open(caller.member, &facts)?;
     authorize_end_of_bindings(tx, caller, request.action, &request.target, &facts).await?;
     if !request.can_be_let_through(&facts, now) {
@@ -174,6 +174,11 @@ async fn load_waiting(tx: &Tx, caller: &Caller, id: RequestId, now: Timestamp) -
             state = request.state_at(now).phrase()
         )));
     }
-    request.ran_since = superseding::find_newer_run(tx, caller.organization, request, Some(request.opened_at)).await?;
+    loaded.request.ran_since = find_run_since_opening(tx, &loaded).await?;
     Ok(RequestWithFacts { loaded, facts })
+}
+
+async fn find_run_since_opening(tx: &Tx, loaded: &LoadedRequest) -> Result<Option<(RequestId, u64)>, Error> {
+    let since = Some(loaded.request.opened_at);
+    superseding::find_newer_run(tx, loaded.organization, &loaded.request, since, loaded.hints.outage_record).await
 }

@@ -4,6 +4,7 @@ use super::request::{self, ActionResult, add_further_errors, read_grant, read_re
 use super::{reject_api_token, session_view};
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::organization::facts;
+use crate::store::requests::outages;
 use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
@@ -15,7 +16,8 @@ use governance::wire::break_glass::{
 };
 use governance::{Facts, FieldErrors, Permission, PolicySet};
 
-/// Stores the session, with the alerts of a start and an end. Someone else must review it. Needs `break_glass.initiate`.
+/// Stores the session, with the alerts of a start and an end. Someone else must review it. The open requests that
+/// could undo the change become outdated. Needs `break_glass.initiate`.
 #[operation]
 pub async fn record_later(
     system: &System,
@@ -78,5 +80,6 @@ pub(super) async fn apply(
     let (holder, origin) = (request.requester, (request.id, request.number));
     let step = Session::record_later(system.new_id(), grant, holder, origin, &request.reason, facts, system.now());
     break_glass::insert_recorded(tx, organization, &step, stated, &facts.directory).await?;
+    outages::outdate_covered(tx, organization, request, &step.session.grant, facts, system.now()).await?;
     Ok(Ok(t!(break_glass.result_recorded).to_owned()))
 }

@@ -25,8 +25,12 @@ pub(in crate::requests) async fn load_warnings(
     now: Timestamp,
 ) -> Result<Vec<String>, Error> {
     let (request, facts) = (&current.loaded.request, &current.facts);
-    let fix = superseding::find_newer_run(tx, caller.organization, request, Some(now)).await?;
-    let outdated = fix.map(|(_, number)| t!(requests.outdated_by_break_glass, number));
+    let outage = current.loaded.hints.outage_record;
+    let fix = superseding::find_newer_run(tx, caller.organization, request, Some(now), outage).await?;
+    let outdated = fix.map(|(id, number)| match facts.sessions.is_outage_record(id) {
+        true => t!(requests.outdated_by_outage, number),
+        false => t!(requests.outdated_by_break_glass, number),
+    });
     let start = outdated.or_else(|| request.late_start_warning(facts, now));
     let access = request.lost_access_warning(facts);
     Ok(start.into_iter().chain(access).chain(request.delegate_warnings(caller.member, &facts.roster)).collect())

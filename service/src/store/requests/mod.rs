@@ -15,6 +15,7 @@ pub(crate) mod issued_credentials;
 pub(crate) mod narrowed_doubts;
 pub(crate) mod nudges;
 pub(crate) mod other_requests;
+pub(crate) mod outages;
 pub(crate) mod overtaking;
 pub mod payloads;
 pub(crate) mod queue;
@@ -75,12 +76,15 @@ pub struct LoadedRequest {
 }
 
 impl LoadedRequest {
-    /// Adds what the rules must know of this request alone: its narrowed doubt, and the break-glass session that it
-    /// opened for.
+    /// Adds what the rules must know of this request alone: its narrowed doubt, the break-glass session that it opened
+    /// for, and the recorded outage that has outdated it.
     pub(crate) fn add_own_facts(&self, mut facts: Facts) -> Facts {
         facts.directory = facts.directory.with_ruled_out([(self.request.id, self.hints.ruled_out)]);
         if let Some(session) = self.hints.awaited_session {
             facts.sessions = facts.sessions.awaited_by(self.request.id, session);
+        }
+        if let Some(record) = self.hints.outage_record {
+            facts.sessions = facts.sessions.with_outage_record(record);
         }
         facts
     }
@@ -353,6 +357,7 @@ pub async fn insert(
         overtaken_by_id: Set(None),
         overtaken_by_number: Set(None),
         awaited_session_id: Set(awaited_session.map(|id| id.0)),
+        outage_record_id: Set(None),
         run: Set(outcome.origin().and_then(|origin| origin.run_url.clone())),
     };
     tx.write_later(requests::Entity::insert(row)).await?;

@@ -72,18 +72,17 @@ pub(in crate::store) async fn position(
     }
     let ids: Vec<Uuid> = open.into_values().flat_map(|ids| ids.into_iter().rev().take(MAX_COMPARED_REQUESTS)).collect();
     let mut approved = Vec::new();
+    let mut outages = BTreeMap::new();
     if !ids.is_empty() {
-        approved = from_rows(
-            tx,
-            Reader::system(organization),
-            rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).all(&**tx).await?,
-            now,
-        )
-        .await?;
+        let found = rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).all(&**tx).await?;
+        outages.extend(found.iter().filter_map(|row| Some((row.id, RequestId(row.outage_record_id?)))));
+        approved = from_rows(tx, Reader::system(organization), found, now).await?;
     }
     for other in &mut approved {
         other.history = artifacts::load_history(tx, organization, other).await?;
-        other.ran_since = superseding::find_newer_run(tx, organization, other, other.outdatable_after_wait()).await?;
+        let outage = outages.remove(&other.id.0);
+        other.ran_since =
+            superseding::find_newer_run(tx, organization, other, other.outdatable_after_wait(), outage).await?;
     }
     let facts = &narrowed_doubts::add_to_facts(tx, &approved, facts.clone()).await?;
     Ok(request.queue_position(&runs, &approved, moved_at.unwrap_or(approved_at), hints.skipped_turn_at, facts, now))

@@ -42,6 +42,8 @@ pub struct RelatedRowHints {
     pub(in crate::store) has_waited: bool,
     /// The break-glass session for which the request opened despite a freeze.
     pub(crate) awaited_session: Option<BreakGlassSessionId>,
+    /// The request that recorded an outage on this one's target.
+    pub(crate) outage_record: Option<RequestId>,
     /// The dangers that the request's doubt can't concern.
     pub(super) ruled_out: Dangers,
     /// The last time that someone let the request run without waiting for its turn.
@@ -140,6 +142,7 @@ pub(in crate::store) fn parse_one(
         has_execution: execution.is_some(),
         has_waited: row.waited_until.is_some() || (row.wait_state.is_some() && execution.is_none()),
         awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
+        outage_record: row.outage_record_id.map(RequestId),
         ruled_out: ruled_out.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         skipped_turn_at: row.skipped_turn_at,
     };

@@ -57,7 +57,8 @@ pub(in crate::store) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest)
         // At an executor, a rollback can go before a release that needed no approval.
         let can_be_passed = loaded.hints.has_waited || loaded.hints.has_execution;
         let since = if can_be_passed { request.outdatable_after_wait() } else { request.outdatable_since() };
-        loaded.request.ran_since = superseding::find_newer_run(tx, loaded.organization, request, since).await?;
+        let outage = if request.state.name() == StateName::Approved { loaded.hints.outage_record } else { None };
+        loaded.request.ran_since = superseding::find_newer_run(tx, loaded.organization, request, since, outage).await?;
     }
     Ok(loaded)
 }

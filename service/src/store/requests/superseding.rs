@@ -60,15 +60,15 @@ pub fn select_superseded(
 }
 
 /// Returns the id and number of the request that last changed the same thing, and didn't fail. It's a newer one that
-/// was claimed from `since` on, or any that break-glass let through since `request` was opened.
+/// was claimed from `since` on, any that break-glass let through since `request` was opened, or `outage_record`.
 pub(crate) async fn find_newer_run(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
     since: Option<Timestamp>,
+    outage_record: Option<RequestId>,
 ) -> Result<Option<(RequestId, u64)>, Error> {
     use requests::Column as C;
-    let Some((supersede_key, since)) = request.supersede_key().zip(since) else { return Ok(None) };
     let has_run = StateName::ALL.into_iter().filter(|state| state.has_run()).map(StateName::word);
     let claim = requests::Entity::belongs_to(claims::Entity).from(C::Id).to(claims::Column::RequestId);
     let runs = requests::Entity::find()
@@ -79,13 +79,18 @@ pub(crate) async fn find_newer_run(
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::State.is_in(has_run))
         .filter(same_run::is_apart_from(request.id));
-    let number = i64::try_from(request.number).or_internal()?;
-    // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
-    let mut newer = runs.clone().filter(C::SupersedeKey.eq(&supersede_key)).filter(C::Number.gt(number));
-    newer = newer.filter(claims::Column::ClaimedAt.gte(since));
-    let let_through = runs.filter(C::WaitedUntil.gte(request.opened_at)).filter(C::SessionId.is_not_null());
-    let let_through = let_through.filter(Expr::cust("aim || ''").eq(supersede_key));
-    let query = newer.into_query().union(UnionType::All, let_through.into_query()).to_owned();
+    let mut parts = Vec::from_iter(outage_record.map(|record| runs.clone().filter(C::Id.eq(record.0))));
+    if let Some((supersede_key, since)) = request.supersede_key().zip(since) {
+        let number = i64::try_from(request.number).or_internal()?;
+        // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
+        let newer = runs.clone().filter(C::SupersedeKey.eq(&supersede_key)).filter(C::Number.gt(number));
+        parts.push(newer.filter(claims::Column::ClaimedAt.gte(since)));
+        let let_through = runs.filter(C::WaitedUntil.gte(request.opened_at)).filter(C::SessionId.is_not_null());
+        parts.push(let_through.filter(Expr::cust("aim || ''").eq(supersede_key)));
+    }
+    let mut parts = parts.into_iter().map(QueryTrait::into_query);
+    let Some(mut query) = parts.next() else { return Ok(None) };
+    query.unions(parts.map(|part| (UnionType::All, part)));
     let found: Result<Vec<(Uuid, i64, Timestamp)>, _> =
         tx.query_all(&query).await?.iter().map(QueryResult::try_get_many_by_index).collect();
     let last = found?.into_iter().max_by_key(|(_, number, claimed_at)| (*claimed_at, *number));

@@ -1,0 +1,29 @@
+//! A recorded outage outdates the open requests that could undo its change (docs/rules.md, "Outdated requests").
+
+use super::{Outcome, Request, StateName, Wait};
+use crate::Timestamp;
+use crate::break_glass::Grant;
+use crate::event::{Actor, Happening};
+use crate::refusal::Violation;
+use crate::resources::Directory;
+
+impl Request {
+    /// Whether the request changes what a recorded outage did. A recorded rollback thus covers a release.
+    pub fn could_undo(&self, recorded: &Grant, directory: &Directory) -> bool {
+        let targets = self.targets();
+        let mut actions = self.actions().into_iter().chain(self.related_actions());
+        actions.any(|action| targets.iter().any(|target| recorded.covers(action, &[*target], directory)))
+    }
+
+    /// Records that the request numbered `record` has outdated this one, which notifies its requester. Returns `None`
+    /// unless it's approved.
+    pub fn note_outage(mut self, record: u64, now: Timestamp) -> Option<Outcome> {
+        if self.state_at(now) != StateName::Approved {
+            return None;
+        }
+        // The next check of its wait would otherwise notify the requester again.
+        self.wait = self.wait.map(|wait| Wait { outdated_by: Some(record), ..wait });
+        let refused = Happening::ClaimRefused { violations: vec![Violation::outage_recorded(record)], executor: None };
+        Some(Outcome::new(self, Actor::System, now, refused))
+    }
+}

@@ -75,6 +75,9 @@ impl Request {
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
+        if self.awaits_break_glass(facts) {
+            return Err(Refusal::NobodyToNudge(t!(refusals.only_break_glass).to_owned()));
+        }
         Ok(())
     }
 

@@ -13,6 +13,7 @@ use words::view;
 
 use super::filters::{SessionListQuery, field};
 use super::table::SessionsTable;
+use crate::components::break_glass::describe_initiators;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::row::RequestRow;
 use crate::kit::{
@@ -38,6 +39,8 @@ struct SessionsPageData {
     me: MemberId,
     can_start: bool,
     can_record: bool,
+    /// The members who can start a session, if the user can't.
+    initiators: Option<Vec<String>>,
     moment: Moment,
 }
 
@@ -63,6 +66,7 @@ pub fn SessionsPage() -> impl IntoView {
             let choices = FilterChoices::load(&system, caller).await?;
             let can_record = viewer.can(Permission::BreakGlassInitiate);
             let can_start = can_record && viewer.active_break_glass.mine.is_none();
+            let initiators = if can_record { None } else { Some(break_glass::initiators(&system, caller).await?) };
             let me = caller.member;
             Ok::<_, AppError>(SessionsPageData {
                 query,
@@ -73,6 +77,7 @@ pub fn SessionsPage() -> impl IntoView {
                 me,
                 can_start,
                 can_record,
+                initiators,
                 moment,
             })
         },
@@ -90,6 +95,7 @@ fn render_page(data: SessionsPageData) -> impl IntoView {
         me,
         can_start,
         can_record,
+        initiators,
         moment,
     } = data;
     let start = can_start.then(|| {
@@ -127,6 +133,7 @@ fn render_page(data: SessionsPageData) -> impl IntoView {
                     actions=view! { {export} {record} {start} }.into_any()
                 />
             </div>
+            {initiators.map(|names| view! { <p>{describe_initiators(&names)}</p> })}
             <div id="sessions-waiting" class="stack" data-live=""><PendingSessionRequests requests=waiting me moment /></div>
             <div id="sessions-time"><PeriodMenu periods=tabs /></div>
             <FilterForm parts="sessions-head sessions-time sessions">{form}</FilterForm>

@@ -1,6 +1,7 @@
 //! The form that starts a break-glass session.
 
 use chrono::TimeDelta;
+use governance::Permission;
 use governance::ids::BreakGlassSessionId;
 use governance::time::length_in_words;
 use governance::wire::Ref;
@@ -13,7 +14,7 @@ use words::view;
 
 use super::grant_fields::{LABELS, TargetChoices, grant_cards};
 use crate::components::accounts::StepUp;
-use crate::components::break_glass::StartRefusalNotice;
+use crate::components::break_glass::{StartRefusalNotice, describe_initiators};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form::{self, FormHandle, IdempotencyKeyInput};
 use crate::kit::{
@@ -27,6 +28,12 @@ use crate::{AppError, page};
 
 /// The durations offered in addition to the configured minimum and maximum.
 const DURATION_OPTIONS_MINUTES: [i64; 9] = [15, 30, 60, 120, 180, 240, 480, 720, 1440];
+
+enum StartPageContent {
+    Form(Box<StartPageData>),
+    /// The user lacks the permission, and these members have it.
+    Forbidden(Vec<String>),
+}
 
 struct StartPageData {
     readiness: Readiness,
@@ -47,18 +54,45 @@ pub fn StartPage() -> impl IntoView {
         async {
             let (system, viewer) = (system()?, viewer().await?);
             let caller = &viewer.caller;
+            if !viewer.can(Permission::BreakGlassInitiate) {
+                page::set_error_status(&service::Error::Forbidden(Permission::BreakGlassInitiate).into());
+                return Ok(StartPageContent::Forbidden(break_glass::initiators(&system, caller).await?));
+            }
             let readiness = break_glass::readiness(&system, caller).await?;
             let targets = TargetChoices::load(&system, caller).await?;
             let waiting = break_glass::pending_starts(&system, caller, true).await?;
             let step_up = step_up_factors(readiness.limits.require_step_up == Some(true)).await?;
             let (active, moment) = (viewer.active_break_glass.mine.map(|mine| mine.id), viewer.moment);
-            Ok::<_, AppError>(StartPageData { readiness, targets, pending_requests: waiting, active, step_up, moment })
+            let data = StartPageData { readiness, targets, pending_requests: waiting, active, step_up, moment };
+            Ok::<_, AppError>(StartPageContent::Form(Box::new(data)))
         },
         render_page,
     )
 }
 
-fn render_page(data: StartPageData) -> impl IntoView {
+fn render_page(content: StartPageContent) -> impl IntoView {
+    let content = match content {
+        StartPageContent::Form(data) => form_or_refusal(*data),
+        StartPageContent::Forbidden(initiators) => view! {
+            <Notice tone=Tone::Warn title=t!(break_glass_start.forbidden_title)><p>{describe_initiators(&initiators)}</p></Notice>
+            <div class="actions"><LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton></div>
+        }
+        .into_any(),
+    };
+    view! {
+        <Title text=t!(break_glass_start.title) />
+        <div class="page page-narrow">
+            <PageHeader
+                title=t!(break_glass_start.title)
+                breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")]
+                description=t!(break_glass_start.description)
+            />
+            {content}
+        </div>
+    }
+}
+
+fn form_or_refusal(data: StartPageData) -> AnyView {
     let StartPageData { readiness, targets, pending_requests: waiting, active, step_up, moment } = data;
     let Readiness { limits, tokens, obstacle, policies, reviewable } = readiness;
     let pending_notices = waiting.into_iter().map(|request| {
@@ -77,18 +111,7 @@ fn render_page(data: StartPageData) -> impl IntoView {
         .into_any(),
         None => view! { <StartForm limits tokens policies reviewable targets step_up /> }.into_any(),
     };
-    view! {
-        <Title text=t!(break_glass_start.title) />
-        <div class="page page-narrow">
-            <PageHeader
-                title=t!(break_glass_start.title)
-                breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")]
-                description=t!(break_glass_start.description)
-            />
-            {pending_notices.collect_view()}
-            {content}
-        </div>
-    }
+    view! { {pending_notices.collect_view()} {content} }.into_any()
 }
 
 #[component]

@@ -185,7 +185,13 @@ impl RequestView {
 impl RequestView {
     /// Adds the violations that would block a claim now, and the earliest start. Use only for a single request, not in lists.
     #[must_use]
-    pub fn with_violations(self, request: &Request, facts: &Facts, now: Timestamp) -> Self {
+    pub fn with_violations(mut self, request: &Request, facts: &Facts, now: Timestamp) -> Self {
+        // No approval can run it, so the view invites none.
+        if request.awaits_break_glass(facts) {
+            self.can_approve.last = false;
+            self.nudge = None;
+            self.upcoming = None;
+        }
         if !matches!(self.state, StateName::Pending | StateName::Approved) || request.session.is_some() {
             return Self { blocked_by: request.claim_violations(facts, now), ..self };
         }

@@ -40,7 +40,8 @@ async fn remind(system: &System, organization: OrganizationId, id: RequestId) ->
     let tx = system.store.write().await?;
     let RequestWithFacts { loaded, facts } = RequestWithFacts::load(&tx, Reader::system(organization), id, now).await?;
     let (request, roster) = (loaded.request.clone(), facts.roster.clone());
-    let outcome = blocking(move || request.remind(&roster, now)).await?;
+    let outcome =
+        if request.awaits_break_glass(&facts) { None } else { blocking(move || request.remind(&roster, now)).await? };
     match &outcome {
         Some(outcome) => {
             requests::record(&tx, &loaded, outcome, &facts).await?;

@@ -106,7 +106,7 @@ async fn load_page(
             context.comparison = changes.comparisons.remove(&request.id);
             if extras == Extras::ForRows {
                 view.payload.summary = changes.summaries.remove(&request.id);
-                context.progress = progress(request, &view, viewer.member, &facts.roster);
+                context.progress = progress(request, &view, viewer.member, &facts);
             }
             RequestWithContext::new(view, context)
         };

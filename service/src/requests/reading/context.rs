@@ -16,7 +16,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::{
     EarlierRejection, PolicyNote, RequestContext, RequestProgress, RequestView, RequestWithContext, RunView,
 };
-use governance::{Facts, Request, Roster, StateName, Timestamp};
+use governance::{Facts, Request, StateName, Timestamp};
 
 /// Like [`show`](crate::requests::show()), with the request's warnings, its comparison with the last deployment, and more.
 #[operation]
@@ -40,7 +40,7 @@ pub async fn show_with_context(system: &System, caller: &Caller, id: RequestId) 
     let (member, roster) = (caller.member, current.facts.roster.clone());
     let build = move || {
         let view = parts.build_view(&current);
-        context.progress = progress(&current.loaded.request, &view, member, &current.facts.roster);
+        context.progress = progress(&current.loaded.request, &view, member, &current.facts);
         RequestWithContext::new(view, context)
     };
     blocking_if_many_members(&roster, build).await
@@ -124,10 +124,12 @@ pub(in crate::requests) fn progress(
     request: &Request,
     view: &RequestView,
     viewer: MemberId,
-    roster: &Roster,
+    facts: &Facts,
 ) -> Option<RequestProgress> {
     if view.state != StateName::Pending {
         return None;
     }
-    RequestProgress::new(request, view.can_approve.eligible.then_some(viewer), roster)
+    let mut progress = RequestProgress::new(request, view.can_approve.eligible.then_some(viewer), &facts.roster)?;
+    progress.you_cannot_help |= view.can_approve.eligible && request.awaits_break_glass(facts);
+    Some(progress)
 }

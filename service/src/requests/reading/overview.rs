@@ -86,7 +86,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         let can_reveal_earlier_secrets = detail_parts.can_reveal_earlier_secrets;
         let resubmitted_rejection = if request.state_at(now).is_open() { detail_parts.rejection.clone() } else { None };
         let detail = detail_parts.build(view_parts, &current);
-        context.progress = progress(request, &detail.request, member, &facts.roster);
+        context.progress = progress(request, &detail.request, member, facts);
         let ready_since = ready_for_job_since(&detail);
         RequestOverview {
             askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },

@@ -3,11 +3,13 @@
 mod freezing;
 mod grants;
 mod pools;
+mod requestable;
 
 pub use freezing::supplied_permission;
 pub(crate) use grants::{MissingGrant, Origin};
 pub use grants::{access_scope, current_access_scope};
 pub use pools::BindingPools;
+pub use requestable::Requestable;
 
 use crate::Timestamp;
 use crate::action::Action;

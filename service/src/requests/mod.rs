@@ -35,6 +35,7 @@ pub use lists::summaries::add_summaries;
 pub use lists::unknown_names::unknown_names;
 pub use opening::gated;
 pub use opening::open::{OpenedRequest, Submission, SubmittedRequest, open, open_with_options, submit};
+pub use opening::requestable::requestable;
 pub use reading::approvers::approvers;
 pub use reading::bound_inputs::bound_inputs;
 pub(crate) use reading::brief::{ShownChanges, load_brief, load_brief_without_changes, load_session_brief};

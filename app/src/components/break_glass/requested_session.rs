@@ -56,7 +56,7 @@ pub fn RequestedSession(request: RequestView, payload: Option<Payload>) -> impl 
     Some(view! {
         <Card
             title
-            description=t!(break_glass.requested_text)
+            description=if request.state.is_open() { t!(break_glass.requested_text) } else { "" }
             id="asked-session"
         >
             <Facts>

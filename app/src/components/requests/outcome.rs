@@ -1,6 +1,7 @@
 //! Shows the outcome of a request that is approved, running, finished or closed.
 
 use governance::gate::Gate;
+use governance::ids::BreakGlassSessionId;
 use governance::request::{Basis, Verdict};
 use governance::wire::requests::{RequestView, ReviewView};
 use governance::{Executor, StateName, Timestamp, Violation};
@@ -57,6 +58,9 @@ pub fn OutcomeCard(
     /// Set if the job that should run the request has ended.
     #[prop(optional_no_strip)]
     missing_job: Option<MissingJob>,
+    /// The break-glass session that the request has started or widened.
+    #[prop(optional_no_strip)]
+    session: Option<BreakGlassSessionId>,
     moment: Moment,
 ) -> impl IntoView {
     let by = claimed_by.unwrap_or_else(|| "Countersign".to_owned());
@@ -117,6 +121,9 @@ pub fn OutcomeCard(
                 {status}
                 {quoted.map(|text| view! { <div class="quote">{text}</div> })}
                 {held}
+                {session.map(|id| view! {
+                    <p><a class="link font-medium" href=format!("/break-glass/{id}")>{t!(break_glass.open_started)}</a></p>
+                })}
                 {match (executor_status, state) {
                     (Some(_), _) => {
                         let end = (state == StateName::Executing && can_manage).then(|| stopped_form(&request));

@@ -1,5 +1,6 @@
 //! The values and picker choices of the new request form.
 
+use governance::Action;
 use governance::Payload;
 use governance::wire::directory::{ClusterView, ProjectView};
 use governance::wire::requests::TargetBody;
@@ -112,9 +113,13 @@ impl RequestFormValues {
     }
 }
 
-/// Returns the actions that this form can request, grouped by category and labeled with their risk.
-pub fn requestable_action_choices() -> Vec<Choice> {
-    actions::choices(|definition| is_in_request_form(definition.action))
+/// Returns the actions that the user can request with this form, grouped by category and labeled with their risk. An
+/// action that is already `chosen` stays, so that its error makes sense.
+pub fn requestable_action_choices(is_requestable: impl Fn(Action) -> bool, chosen: &str) -> Vec<Choice> {
+    actions::choices(|definition| {
+        let action = definition.action;
+        is_in_request_form(action) && (is_requestable(action) || action.key() == chosen)
+    })
 }
 
 /// Returns all actions, grouped by category and labeled with their risk.

@@ -1,9 +1,10 @@
 //! `/requests/new`: the form that opens a request with an action, target, reason and payload.
 
-use governance::Permission;
+use governance::gate::Requestable;
 use governance::ids::RequestId;
 use governance::wire::directory::{ClusterView, ProjectView};
 use governance::zone::Tz;
+use governance::{Permission, Place};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::{System, break_glass, directory, requests};
@@ -15,7 +16,7 @@ use crate::components::break_glass::SessionAction;
 use crate::components::requests::preview::LiveRequestPreview;
 use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{
-    Button, Card, Crumb, Disclosure, ErrorSummary, Field, Form, FormFooter, FormRow, Glyph, LinkButton, Notice,
+    Button, Card, Choice, Crumb, Disclosure, ErrorSummary, Field, Form, FormFooter, FormRow, Glyph, LinkButton, Notice,
     PageHeader, Select, TextArea, TextInput, Tone, Variant,
 };
 use crate::moment::Moment;
@@ -48,6 +49,7 @@ struct NewRequestPageData {
     form: FormState,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
+    requestable: Requestable,
     /// The initial preview of the gate's decision. `None` until an action is chosen.
     initial_preview: Option<Result<GatePreview, AppError>>,
     /// The number of the request that is being resubmitted.
@@ -100,6 +102,7 @@ pub fn NewRequestPage() -> impl IntoView {
                 form,
                 projects,
                 clusters,
+                requestable: requests::requestable(&system, caller).await?,
                 initial_preview: first,
                 resubmitted_number: earlier,
                 can_define_actions,
@@ -130,6 +133,7 @@ fn render(data: NewRequestPageData) -> impl IntoView {
         form,
         projects,
         clusters,
+        requestable,
         initial_preview: first,
         resubmitted_number: earlier,
         can_define_actions: defines,
@@ -144,7 +148,8 @@ fn render(data: NewRequestPageData) -> impl IntoView {
     let problems = error_summary(&form);
     let resubmission_of = fields.resubmission_of.clone();
     let action = fields.action.clone();
-    let what = action_and_target_card(fields.clone(), form.clone(), &projects, &clusters, defines, zone);
+    let choices = RequestChoices::new(&fields, &projects, &clusters, &requestable);
+    let what = action_and_target_card(fields.clone(), form.clone(), choices, defines, zone);
     let change = payload_card(fields, form);
     let access = (!clusters.is_empty())
         .then(|| view! { <LinkButton href="/requests/access" icon=Glyph::KeyRound>{t!(access.link)}</LinkButton> })
@@ -193,18 +198,55 @@ fn error_summary(form: &FormState) -> Option<impl IntoView + use<>> {
     Some(view! { <ErrorSummary title errors=form.problems(&LABELS) /> }.into_any())
 }
 
+/// The actions and targets that the user can request, and those that the form already has.
+struct RequestChoices {
+    actions: Vec<Choice>,
+    projects: Vec<Choice>,
+    environments: Vec<Choice>,
+    clusters: Vec<Choice>,
+}
+
+impl RequestChoices {
+    fn new(
+        chosen: &RequestFormValues,
+        projects: &[ProjectView],
+        clusters: &[ClusterView],
+        requestable: &Requestable,
+    ) -> Self {
+        let mut projects = projects.to_vec();
+        for project in &mut projects {
+            project.environments.retain(|environment| {
+                requestable.has_target(Place::Environment(environment.id.into()))
+                    || environment.id.to_string() == chosen.environment
+            });
+        }
+        let environments = fields::environment_choices(&projects);
+        projects.retain(|project| {
+            requestable.has_target(Place::Project(project.id.into())) || project.slug == chosen.project
+        });
+        let mut clusters = clusters.to_vec();
+        clusters.retain(|cluster| {
+            requestable.has_target(Place::Cluster(cluster.id.into())) || cluster.slug == chosen.cluster
+        });
+        Self {
+            actions: fields::requestable_action_choices(|action| requestable.has_action(action), &chosen.action),
+            projects: fields::project_choices(&projects),
+            environments,
+            clusters: fields::cluster_choices(&clusters),
+        }
+    }
+}
+
 fn action_and_target_card(
     fields: RequestFormValues,
     form: FormState,
-    projects: &[ProjectView],
-    clusters: &[ClusterView],
+    choices: RequestChoices,
     can_define_actions: bool,
     zone: Tz,
 ) -> impl IntoView + use<> {
     let actions_link =
         if can_define_actions { t!(new_request.define_action_link) } else { t!(new_request.actions_link) };
-    let (projects, environments) = (fields::project_choices(projects), fields::environment_choices(projects));
-    let clusters = fields::cluster_choices(clusters);
+    let RequestChoices { actions, projects, environments, clusters } = choices;
     let [action_error, environment_error, project_error, cluster_error] =
         ["action", "target.environment", "target.project", "target.cluster"].map(|field| form.error(field));
     let options = options_section(fields.options, &form, zone);
@@ -216,7 +258,7 @@ fn action_and_target_card(
             <div class="form">
                 <FormRow>
                     <Field name="action" label=t!(new_request.action_label) required=true error=action_error>
-                        <Select choices=fields::requestable_action_choices() selected=fields.action blank=t!(new_request.choose_action) />
+                        <Select choices=actions selected=fields.action blank=t!(new_request.choose_action) />
                         <p class="field-hint"><a class="link" href="/settings/actions">{actions_link}</a></p>
                     </Field>
                     <Field name="target.environment" label=t!(new_request.environment_label) error=environment_error
@@ -278,7 +320,7 @@ mod tests {
     #[test]
     fn form_does_not_offer_binding_changes_or_break_glass() {
         let offered: Vec<String> =
-            fields::requestable_action_choices().into_iter().map(|Choice { value, .. }| value).collect();
+            fields::requestable_action_choices(|_| true, "").into_iter().map(|Choice { value, .. }| value).collect();
         assert_eq!(offered.len(), 14);
         assert!(!offered.contains(&"break_glass.initiate".to_owned()));
         assert!(!offered.contains(&"environment.policy_update".to_owned()));

@@ -5,6 +5,7 @@ pub(super) mod earlier_starters;
 pub mod gated;
 pub(crate) mod open;
 pub(super) mod payload_digest;
+pub(super) mod requestable;
 pub(crate) mod summarize;
 pub(crate) mod superseding;
 pub(super) mod trigger;

@@ -1,9 +1,10 @@
-//! Reads who let a request through with break-glass, why, and what the session's review found.
+//! Reads a request's break-glass session: the one that let it through, or the one that it started.
 
 use crate::Error;
-use crate::store::{Tx, break_glass};
-use governance::ids::OrganizationId;
-use governance::{Request, Roster, Timestamp};
+use crate::store::{Tx, break_glass, requests};
+use governance::ids::{BreakGlassSessionId, OrganizationId};
+use governance::wire::break_glass::{SessionPurpose, SessionRequest};
+use governance::{Action, Request, Roster, StateName, Timestamp};
 
 /// The break-glass session that let a request through. Every member can read a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,4 +47,23 @@ pub(super) async fn load_bypass_session(
     });
     let holder = roster.member_name(stored.session.holder).to_owned();
     Ok(Some(BypassSession { review, ..BypassSession::new(holder, stored.session.reason) }))
+}
+
+/// Returns the session that a request for break-glass has started, widened or recorded.
+pub(super) async fn find_started_session(
+    tx: &Tx,
+    organization: OrganizationId,
+    request: &Request,
+) -> Result<Option<BreakGlassSessionId>, Error> {
+    if request.action != Action::BreakGlassInitiate || request.state.name() != StateName::Succeeded {
+        return Ok(None);
+    }
+    if let Some(stored) = break_glass::find_by_request(tx, organization, request.id).await? {
+        return Ok(Some(stored.session.id));
+    }
+    let payload = requests::payload(tx, request.id).await?;
+    Ok(match payload.and_then(|payload| SessionRequest::read(request.action, &payload)?.purpose) {
+        Some(SessionPurpose::AddsTo { session, .. }) => Some(session),
+        _ => None,
+    })
 }

@@ -1,6 +1,6 @@
 //! Reads all that a request's page shows, and loads the request once for that.
 
-use super::bypass::{BypassSession, load_bypass_session};
+use super::bypass::{BypassSession, find_started_session, load_bypass_session};
 use super::comparison::update_if_due;
 use super::context::{load_context, progress};
 use super::large_payload::reserve;
@@ -13,7 +13,7 @@ use crate::store::requests;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::event::EventKind;
-use governance::ids::{MemberId, RequestId};
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::payload::Payload;
 use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::wire::Ref;
@@ -29,13 +29,15 @@ pub struct RequestOverview {
     pub context: RequestContext,
     /// The payload of the base of the context's comparison.
     pub base_payload: Option<Payload>,
-    /// Those whose approvals counted when the request was claimed or ended, such as "Priya (SRE at the time)".
+    /// The members whose approvals counted when the request was claimed or ended, such as "Priya (SRE at the time)".
     pub approvers: Vec<String>,
     /// The members whom the requester can ask for an approval, by name. Empty for other callers.
     pub askable: Vec<Ref>,
     pub break_glass: Option<LetThroughOffer>,
     /// Present if break-glass let the request through.
     pub bypass_session: Option<BypassSession>,
+    /// The break-glass session that the request has started or widened.
+    pub started_session: Option<BreakGlassSessionId>,
     /// The rejection of the request that this one resubmits, while this one is open.
     pub resubmitted_rejection: Option<EarlierRejection>,
     /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
@@ -78,6 +80,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     let break_glass = find_offer(&tx, caller, &current, now).await?;
     let bypass_session =
         load_bypass_session(&tx, caller.organization, &current.loaded.request, &current.facts.roster).await?;
+    let started_session = find_started_session(&tx, caller.organization, &current.loaded.request).await?;
     drop(tx);
 
     let build = move || {
@@ -99,6 +102,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             approvers,
             break_glass,
             bypass_session,
+            started_session,
             resubmitted_rejection,
             can_reveal_earlier_secrets,
             memory,

@@ -166,6 +166,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
             can_manage=data.can_manage_requests
             is_own=is_requester
             missing_job=overview.is_job_missing.then_some(MissingJob { run_url })
+            session=overview.started_session
             moment=data.moment
         />
     };

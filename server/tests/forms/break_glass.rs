@@ -336,3 +336,49 @@ async fn outage_is_recorded_as_a_session_that_someone_else_reviews() {
     ruth.open("/audit/report").await;
     ruth.main().assert_shows("1 break-glass session records changes that ran without Countersign.");
 }
+
+#[tokio::test]
+async fn member_on_call_freezes_production_and_others_see_whom_to_call() {
+    let acme = acme().await;
+    let api = acme.create_api_project().await;
+    acme.create("/org-roles", json!({ "name": "on-call", "permissions": ["break_glass.initiate"] })).await;
+    let priya = acme.join_as("Priya", &["member", "on-call"], &[]).await;
+    let bo = acme.join("Bo").await;
+    assert_eq!(bo.try_open("/break-glass/start").await, 403);
+    bo.main().assert_shows("or Priya to start a session.");
+    bo.save_for_axe();
+    bo.open("/break-glass").await;
+    bo.main().assert_shows("or Priya to start a session.");
+
+    priya.open("/requests/new").await;
+    priya.field("Action").assert_contains("Release Deploy");
+    priya.field("Action").assert_lacks("Environment Freeze");
+    let scope = json!({ "environments": ["api/production"] });
+    let session = json!({ "reason": REASON, "actions": ["environment.freeze"], "scope": scope, "minutes": 30, "understood": true });
+    priya.rest().post("/break-glass-sessions", session).await;
+    priya.open("/requests/new").await;
+    priya.field("Action").assert_contains("Environment Freeze");
+    priya.field("Action").assert_lacks("Project Delete");
+    priya.open(&format!("/settings/environments/{}", api.production)).await;
+    priya.card("Freeze").press("Freeze production").await;
+    assert_deployments_are_blocked(&bo).await;
+    priya.main().button("Unfreeze production").assert_absent();
+}
+
+#[tokio::test]
+async fn approved_start_links_to_its_session() {
+    let acme = acme().await;
+    let bo = acme.join("Bo").await;
+    let policy = json!({ "name": "Two keys", "scope": "organization", "actions": ["break_glass.initiate"] });
+    acme.bind(policy, json!({ "organization": true })).await;
+    let owner = acme.owner().await;
+    let session = json!({ "reason": REASON, "actions": ["release.deploy"], "scope": { "organization": true }, "minutes": 30, "understood": true });
+    let pending = owner.rest().post("/break-glass-sessions", session).await;
+    let id = pending["request"].as_str().unwrap();
+    bo.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": "approve" })).await;
+
+    owner.open(&format!("/approvals/{id}")).await;
+    owner.main().assert_lacks("Once approved");
+    owner.find("#outcome").follow("Open the session").await;
+    assert_eq!(session_id(&owner.path()), owner.rest().get("/break-glass-sessions").await["items"][0]["id"]);
+}

@@ -138,3 +138,25 @@ async fn manager_can_nudge_the_approvers_of_a_stale_request_with_a_cooldown() {
     owner.expand("Pending for more than a day");
     stale.button("Nudge").assert_absent();
 }
+
+#[tokio::test]
+async fn overtaken_request_is_listed_under_decided_and_leaves_home() {
+    let acme = acme().await;
+    let (older, newer) = open_older_and_newer(&acme).await;
+    let bo = acme.join("Bo").await;
+    bo.rest().post(&format!("/requests/{}/reviews", newer.id), json!({ "verdict": "approve" })).await;
+    let result = json!({ "claimId": claim(&acme, &newer).await.1["claimId"], "status": "succeeded" });
+    acme.rest.post(&format!("/requests/{}/result", newer.id), result).await;
+
+    let row = || bo.find(&format!("#request-{}", older.id));
+    bo.open("/approvals?view=others").await;
+    row().assert_absent();
+    bo.open("/approvals?view=decided").await;
+    row().assert_shows(&format!("Overtaken by #{}", newer.number));
+    bo.open("/").await;
+    bo.main().assert_lacks("waiting for other people");
+    let owner = acme.owner().await;
+    owner.open("/").await;
+    owner.find(&format!("#request-{}", older.id)).assert_absent();
+    assert_eq!(acme.rest.get("/requests?status=pending").await["items"][0]["number"], older.number);
+}

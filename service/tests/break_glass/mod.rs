@@ -6,6 +6,7 @@ mod clock;
 mod let_through;
 mod limits;
 mod lists;
+mod on_call;
 mod plans;
 mod races;
 mod review;

@@ -1,6 +1,7 @@
 //! Email notifications: recipients, content, timing, retries and failures.
 
 use crate::break_glass::one_hour_session;
+use crate::requests::releases::run;
 use crate::support::mails::{lease_mails, settle_mail};
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
@@ -115,13 +116,14 @@ async fn update_preferences(world: &World, caller: &Caller, change: impl FnOnce(
 }
 
 #[tokio::test]
-async fn approvers_are_mailed_the_request_and_its_outcome_in_one_thread() {
+async fn approvers_are_mailed_the_request_and_its_failure_in_one_thread() {
     let (world, cast) = world_with_mail().await;
     let id = open_deployment(&world, &cast.el).await;
     assert!(lease_mails(&world.system).await.unwrap().is_empty(), "it settles first");
     let parcels = lease_due_mails(&world).await;
     record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
     let to_ana = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
+    let to_bo = parcels.iter().find(|parcel| parcel.to_name == "Bo").unwrap();
     assert_eq!(to_ana.to_address, "ana@example.com");
     assert_eq!(parcels.len(), 4, "El asks and is not told of it");
     assert!(to_ana.letter.text.contains(&format!("https://countersign.example/approvals/{id}")));
@@ -131,16 +133,14 @@ async fn approvers_are_mailed_the_request_and_its_outcome_in_one_thread() {
 
     approve(&world, &cast.bo, id).await;
     let parcels = lease_due_mails(&world).await;
-    let mut told: Vec<_> = parcels.iter().map(|parcel| parcel.to_name.as_str()).collect();
-    told.sort_unstable();
-    assert_eq!(told, ["Ana", "Cy", "Di", "El"], "Bo knows: it was his own act");
-    assert!(parcels.iter().all(|parcel| first_line(parcel) == "#2 was approved"));
-    let then = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
-    assert_eq!(then.letter.thread, to_ana.letter.thread);
-    assert_eq!(to_ana.letter.subject, "Deploy api / production (#2)");
-    assert_eq!(then.letter.subject, to_ana.letter.subject);
-    let why = "Approved by Bo. No action needed.\nYour approval was requested.\n";
-    assert!(then.letter.text.contains(why), "{}", then.letter.text);
+    assert_eq!(mail_summaries(&parcels), ["El: #2 was approved"], "the other approvers have nothing to do");
+    record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
+    run(&world.system, &cast.el, id, "failed").await;
+    let parcels = lease_due_mails(&world).await;
+    assert_eq!(mail_summaries(&parcels), ["Bo: #2 has failed"]);
+    assert_eq!(parcels[0].letter.thread, to_bo.letter.thread);
+    assert_eq!(to_bo.letter.subject, "Deploy api / production (#2)");
+    assert_eq!(parcels[0].letter.subject, to_bo.letter.subject);
     record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
     assert_eq!(send_due_mails(&world).await, Vec::<String>::new(), "nothing is sent twice");
 }
@@ -455,18 +455,7 @@ async fn worker_leases_no_more_mails_than_it_can_send_before_the_lease_ends() {
 }
 
 #[tokio::test]
-async fn outcome_is_mailed_if_the_request_is_decided_while_mail_is_in_flight() {
-    let (world, cast) = world_with_mail().await;
-    let id = open_deployment(&world, &cast.el).await;
-    let parcels = lease_due_mails(&world).await;
-    approve(&world, &cast.bo, id).await;
-    record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
-    let says = ["Ana", "Cy", "Di", "El"].map(|name| format!("{name}: #2 was approved"));
-    assert_eq!(send_due_mails(&world).await, says);
-}
-
-#[tokio::test]
-async fn escalation_recipients_are_mailed_the_outcome() {
+async fn escalation_is_mailed_to_its_team_but_the_approval_is_not() {
     let reminders = RemindersBody {
         remind_after_hours: Some(1),
         escalate_after_hours: Some(4),
@@ -487,12 +476,11 @@ async fn escalation_recipients_are_mailed_the_outcome() {
     let told = send_due_mails(&world).await;
     assert!(told.contains(&"Cy: #2 is still not approved".to_owned()), "{told:?}");
     approve(&world, &cast.bo, id).await;
-    let says = ["Cy", "El"].map(|name| format!("{name}: #2 was approved"));
-    assert_eq!(send_due_mails(&world).await, says);
+    assert_eq!(send_due_mails(&world).await, ["El: #2 was approved"]);
 }
 
 #[tokio::test]
-async fn approvers_who_are_no_longer_needed_are_mailed_the_outcome_once() {
+async fn reviewers_are_mailed_a_cancellation_but_not_the_approval() {
     let (world, cast) = world_with_mail_and_policy(production_gate_body()).await;
     let id = open_deployment(&world, &cast.el).await;
     assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2));
@@ -501,7 +489,7 @@ async fn approvers_who_are_no_longer_needed_are_mailed_the_outcome_once() {
     approve(&world, &cast.ana, id).await;
     let says =
         |names: &[&str], fate: &str| -> Vec<String> { names.iter().map(|name| format!("{name}: #2 {fate}")).collect() };
-    assert_eq!(send_due_mails(&world).await, says(&["Bo", "Cy", "Di", "El"], "was approved"));
+    assert_eq!(send_due_mails(&world).await, says(&["El"], "was approved"));
     requests::cancel(&world.system, &cast.el, id, "Not today").await.unwrap();
     let parcels = lease_due_mails(&world).await;
     assert!(parcels.iter().all(|parcel| parcel.letter.text.contains("\n> Not today\n")));
@@ -534,7 +522,7 @@ async fn many_approvers_get_no_outdated_mail_and_none_twice() {
     approve(&world, &cast.bo, id).await;
     world.execute_sql("CREATE TABLE before_restart AS SELECT * FROM late_notifications").await;
     late::run(&world.system).await.unwrap();
-    assert_eq!(send_all().await.len(), 104, "El, and all approvers but Bo");
+    assert_eq!(send_all().await, ["El: #3 was approved"]);
     world.execute_sql("INSERT INTO late_notifications SELECT * FROM before_restart").await;
     assert_eq!(late::run(&world.system).await.unwrap(), 1);
     assert_eq!(send_all().await, Vec::<String>::new());
@@ -548,15 +536,12 @@ async fn a_rejection_is_mailed_with_its_reason() {
     let body = ReviewBody::new(Verdict::Reject, "Not on a Friday");
     requests::review(&world.system, &cast.bo, id, body).await.unwrap();
     let parcels = lease_due_mails(&world).await;
-    assert_eq!(parcels.len(), 4, "El, and Ana, Cy and Di, for whom it waited");
-    for parcel in &parcels {
-        assert_eq!(first_line(parcel), "#2 was rejected");
-        assert!(parcel.letter.text.contains("\n> Not on a Friday\n"), "{}", parcel.letter.text);
-    }
+    assert_eq!(mail_summaries(&parcels), ["El: #2 was rejected"]);
+    assert!(parcels[0].letter.text.contains("\n> Not on a Friday\n"), "{}", parcels[0].letter.text);
 }
 
 #[tokio::test]
-async fn approver_who_is_no_longer_needed_is_mailed_the_deciding_review() {
+async fn approver_is_mailed_the_rejection_that_overrules_them() {
     let (world, cast) = world_with_mail_and_policy(production_gate_body()).await;
     let id = open_deployment(&world, &cast.el).await;
     record_outcome(&world, &lease_due_mails(&world).await, &SmtpOutcome::Sent).await;
@@ -564,13 +549,9 @@ async fn approver_who_is_no_longer_needed_is_mailed_the_deciding_review() {
     requests::review(&world.system, &cast.bo, id, says(Verdict::Approve, "Looks right")).await.unwrap();
     requests::review(&world.system, &cast.ana, id, says(Verdict::Reject, "Not on a Friday")).await.unwrap();
     let parcels = lease_due_mails(&world).await;
-    let cy = parcels.iter().find(|parcel| parcel.to_name == "Cy").unwrap();
-    assert!(cy.letter.text.contains("\n> Not on a Friday\n"), "{}", cy.letter.text);
-    assert!(
-        cy.letter.text.contains("Rejected by Ana") && !cy.letter.text.contains("Looks right"),
-        "{}",
-        cy.letter.text
-    );
+    assert_eq!(mail_summaries(&parcels), ["Bo: #2 was rejected", "El: #2 was rejected"]);
+    let text = &parcels.iter().find(|parcel| parcel.to_name == "Bo").unwrap().letter.text;
+    assert!(text.contains("\n> Not on a Friday\n") && text.contains("rejected by Ana"), "{text}");
 }
 
 #[tokio::test]
@@ -583,14 +564,7 @@ async fn outcome_mail_reports_the_approval_even_if_the_run_has_since_failed() {
     let claim = requests::claim(&world.system, &cast.el, id, ClaimBody::new(payload_digest), None).await.unwrap();
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: "exit 1".into() };
     requests::report(&world.system, &cast.el, id, result).await.unwrap();
-    let says = |name: &str, fate: &str| format!("{name}: #2 {fate}");
-    let failed = says("Bo", "has failed");
-    let approved = ["Ana", "Cy", "Di", "El"].map(|name| says(name, "was approved"));
-    assert_eq!(
-        send_due_mails(&world).await,
-        [&approved[..1], &[failed], &approved[1..]].concat(),
-        "El carried it out himself"
-    );
+    assert_eq!(send_due_mails(&world).await, ["Bo: #2 has failed", "El: #2 was approved"], "El ran it himself");
 }
 
 #[tokio::test]

@@ -146,3 +146,15 @@ async fn a_part_finds_its_base_behind_many_deployments_of_another_also_in_stored
         assert_eq!(comparison.is_updated, is_stored);
     }
 }
+
+#[tokio::test]
+async fn newer_run_takes_all_legs_of_an_older_one_out_of_the_badge() {
+    let scene = Releases::new().await.at_github().await;
+    for version in [1, 2] {
+        let job = scene.start_job(json!({ "run_id": version })).await;
+        for (count, region) in (1..).zip(REGIONS) {
+            job.submit(submission(Some(region), manifests("web", version))).await.unwrap();
+            assert_eq!(requests::counts(scene.system(), &scene.cast.ana).await.unwrap().waiting_for_me, count);
+        }
+    }
+}

@@ -7,8 +7,8 @@ use governance::StateName;
 use governance::event::EventKind;
 use serde_json::json;
 use service::page::PageRequest;
-use service::requests::{self, KnownState};
-use service::{bindings, notifications, policies};
+use service::requests::{self, KnownState, RequestListFilter, RequestQuery, StatusFilter};
+use service::{bindings, insights, notifications, policies};
 use std::time::Duration;
 
 impl Releases {
@@ -18,6 +18,15 @@ impl Releases {
         let unread = notifications::list(self.system(), &self.cast.bo, true, &PageRequest::first()).await.unwrap();
         (waiting, unread.items.len())
     }
+
+    /// Returns the numbers of El's requests, as the inbox or as REST lists them.
+    async fn listed(&self, status: StatusFilter, is_inbox: bool) -> Vec<u64> {
+        let filter = RequestListFilter { status: Some(status), requester: Some("El".into()), ..Default::default() };
+        let mut query = RequestQuery::from(&filter);
+        query.overtaken_is_decided = is_inbox;
+        let page = requests::list_matching(self.system(), &self.cast.bo, &query, &PageRequest::first()).await.unwrap();
+        page.items.iter().map(|request| request.number).collect()
+    }
 }
 
 #[tokio::test]
@@ -26,7 +35,7 @@ async fn success_empties_the_badges_and_leaves_the_older_requests_pending() {
     let older = [scene.open("1.0").await, scene.open("1.1").await];
     let failed = scene.open("1.2").await;
     scene.approve_and_run(&failed, "failed").await;
-    assert_eq!(scene.badges().await, (2, 2), "a failure overtakes nothing");
+    assert_eq!(scene.badges().await, (0, 2), "a failure replaces them, but overtakes nothing");
 
     let newest = scene.deploy("1.3").await;
     assert_eq!(scene.badges().await, (0, 0));
@@ -55,7 +64,7 @@ async fn promotion_is_overtaken_but_a_rollback_never_is() {
     scene.deploy("1.1").await;
     assert!(scene.context(&rollback).await.overtaken_by.is_none());
     assert!(scene.context(&promotion).await.overtaken_by.is_some());
-    assert_eq!(scene.badges().await, (1, 1));
+    assert_eq!(scene.listed(StatusFilter::Pending, true).await, [rollback.number]);
 }
 
 #[tokio::test]
@@ -85,4 +94,35 @@ async fn long_poll_ends_when_the_request_is_overtaken() {
     let both = async { tokio::join!(poll, scene.deploy("1.1")) };
     let (polled, newer) = tokio::time::timeout(limit / 2, both).await.unwrap();
     assert_eq!(polled.unwrap().context.overtaken_by.unwrap().number, newer.number);
+}
+
+#[tokio::test]
+async fn overtaken_request_counts_as_decided_except_in_rest() {
+    let scene = Releases::new().await;
+    let system = scene.system();
+    let older = scene.open("1.0").await.number;
+    let newer = scene.deploy("1.1").await.number;
+    assert_eq!(scene.listed(StatusFilter::Pending, true).await, [0; 0]);
+    assert_eq!(scene.listed(StatusFilter::Decided, true).await, [newer, older]);
+    assert_eq!(scene.listed(StatusFilter::Pending, false).await, [older]);
+    assert_eq!(scene.listed(StatusFilter::Decided, false).await, [newer]);
+    assert_eq!(requests::totals(system, &scene.cast.el).await.unwrap(), requests::InboxTotals::default());
+    assert_eq!(insights::recent_figures(system, &scene.cast.di).await.unwrap().oldest_pending, None);
+}
+
+#[tokio::test]
+async fn replaced_requests_leave_the_badge_until_their_replacement_ends() {
+    let scene = Releases::new().await;
+    let system = scene.system();
+    let mut opened = Vec::new();
+    for version in ["1.0", "1.1", "1.2"] {
+        opened.push(scene.open(version).await);
+        assert_eq!(scene.badges().await.0, 1);
+    }
+    assert_eq!(requests::totals(system, &scene.cast.bo).await.unwrap().others, 0);
+    assert_eq!(scene.context(&opened[2]).await.unfinished, []);
+    while let Some(newest) = opened.pop() {
+        requests::cancel(system, &scene.cast.el, newest.id, "").await.unwrap();
+        assert_eq!(scene.badges().await.0, u64::from(!opened.is_empty()));
+    }
 }

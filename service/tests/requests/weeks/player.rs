@@ -24,7 +24,8 @@ use service::policies::files::{self, ApplyOptions};
 use service::requests::{self, RequestListFilter, gated};
 use service::store::Store;
 use service::{
-    Caller, Error, System, audit, break_glass, delegations, directory, executors, resource_access, simulations,
+    Caller, Error, System, audit, break_glass, delegations, directory, executors, notifications, resource_access,
+    simulations,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -121,6 +122,7 @@ pub async fn play(story: &Story) -> Result<Tally, BrokenPromise> {
         let kept = async {
             Box::pin(player.take(*step)).await?;
             Box::pin(player.work()).await?;
+            Box::pin(player.check_asked()).await?;
             Box::pin(player.check_readers()).await
         };
         kept.await.map_err(|broken| BrokenPromise { step: position, ..broken })?;
@@ -217,6 +219,28 @@ impl Player {
                 !requests::lines(system, &reader, &filter, &PageRequest::first()).await.unwrap().items.is_empty();
             promise("exactly its readers see a request", is_listed == can_read, || {
                 format!("{}: {is_listed}", reader.name)
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Checks the notifications and the inbox of the owner, and of the first other approver who is present.
+    async fn check_asked(&self) -> Kept {
+        let dead = self.model.dead_requests();
+        if dead.is_empty() {
+            return Ok(());
+        }
+        let needs_me = RequestListFilter { needs_me: Some(true), ..RequestListFilter::default() };
+        for position in (0..OWNER).filter(|position| !self.model.absent.contains(position)).take(1).chain([OWNER]) {
+            let approver = self.approver(position);
+            let unread =
+                notifications::list(self.system(), &approver, true, &PageRequest::first()).await.unwrap().items;
+            let inbox =
+                requests::lines(self.system(), &approver, &needs_me, &PageRequest::first()).await.unwrap().items;
+            let notified = unread.iter().filter(|one| one.kind.asks_for_approval()).map(|one| one.request.number);
+            let asked = notified.chain(inbox.iter().map(|line| line.number)).find(|number| dead.contains(number));
+            promise("no approver is asked about a dead request", asked.is_none(), || {
+                format!("{}: {asked:?}", approver.name)
             })?;
         }
         Ok(())

@@ -290,6 +290,17 @@ impl Model {
         promise("an approved request runs, unless something changed", has_cause, shows)
     }
 
+    /// Returns the numbers of the pending requests that are overtaken, or that only break-glass can run.
+    pub fn dead_requests(&self) -> BTreeSet<u64> {
+        let is_release = |request: &Tracked| matches!(request.kind, Kind::Release | Kind::Promotion);
+        let has_shipped = |request: &Tracked| is_release(request) && request.view.state == StateName::Succeeded;
+        let is_dead = |(position, request): &(usize, &Tracked)| {
+            let is_overtaken = is_release(request) && self.requests[position + 1..].iter().any(has_shipped);
+            request.view.state == StateName::Pending && (is_overtaken || request.opened_in_freeze)
+        };
+        self.requests.iter().enumerate().filter(is_dead).map(|(_, request)| request.view.number).collect()
+    }
+
     pub fn has_session(&self, now: Timestamp) -> bool {
         self.session_ends_at.is_some_and(|end| now < end)
     }

@@ -115,7 +115,7 @@ impl Enforcement<'_> {
         let mut requested = Vec::new();
         for (permit, change) in listed.iter().filter(|(permit, _)| permit.stage == Stage::Requested) {
             let loaded =
-                requests::load_for_update(self.tx, Reader::system(permit.organization), permit.id, self.now).await?;
+                requests::load_for_gate(self.tx, Reader::system(permit.organization), permit.id, self.now).await?;
             let is_approved = loaded.request.state_at(self.now) == StateName::Approved;
             if is_approved && loaded.request.claim_violations(self.facts, self.now).is_empty() {
                 self.claim_and_pass(permit.clone(), change.clone(), loaded).await?;
@@ -144,7 +144,7 @@ impl Enforcement<'_> {
             releases.iter().filter(|found| found.covers && found.release.is_uninstall).map(|found| &found.permit);
         for permit in uninstalls.clone().filter(|permit| permit.stage == Stage::Requested) {
             requested.push(
-                requests::load_for_update(self.tx, Reader::system(permit.organization), permit.id, self.now).await?,
+                requests::load_for_gate(self.tx, Reader::system(permit.organization), permit.id, self.now).await?,
             );
         }
         let drafted = listed.iter().map(|(permit, _)| permit).chain(uninstalls).find(|permit| permit.stage.is_draft());
@@ -217,7 +217,8 @@ impl Enforcement<'_> {
     /// Claims an approved request. If the claim is refused, the refusal is recorded and the second value is `false`.
     async fn claim(&self, loaded: &LoadedRequest) -> Result<(LoadedRequest, bool), Error> {
         let (request, actor) = (loaded.request.clone(), Actor::member(self.asked.member));
-        let decision = request.claim(self.facts, actor, self.system.new_id(), loaded.request.digest, self.now)?;
+        let facts = loaded.add_own_facts(self.facts.clone());
+        let decision = request.claim(&facts, actor, self.system.new_id(), loaded.request.digest, self.now)?;
         Ok((requests::record(self.tx, loaded, &decision.outcome, self.facts).await?, decision.answer.is_ok()))
     }
 
@@ -279,7 +280,8 @@ impl Enforcement<'_> {
         let gathering = draft::find_gathering(self).await?;
         // A command's first change records the refused claim for all of them.
         if let Some(approved) = in_state(StateName::Approved).filter(|_| gathering.is_none()) {
-            let violations = approved.request.claim_violations(self.facts, self.now);
+            let facts = approved.add_own_facts(self.facts.clone());
+            let violations = approved.request.claim_violations(&facts, self.now);
             if !violations.is_empty() {
                 let (refused, _) = self.claim(approved).await?;
                 if refused.request.state_at(self.now) == StateName::Pending {

@@ -218,3 +218,19 @@ async fn error_never_allows() {
     tx.commit().await.unwrap();
     gate.replay("scale.try2-allowed").await.expect_denied("couldn't decide on this change");
 }
+
+#[tokio::test]
+async fn recorded_outage_outdates_an_approved_change() {
+    let gate = protected_gate().await;
+    let change = capture("apply-update.try2-allowed");
+    let approved = gate.get_approved(&change).await;
+    let record = json!({
+        "reason": "By hand", "actions": [approved.action], "scope": { "organization": true },
+        "from": "2026-01-07T09:00", "until": "2026-01-07T09:30",
+    });
+    let record = serde_json::from_value(record).unwrap();
+    service::break_glass::record_later(gate.system(), &gate.cast.di, &record, None).await.unwrap();
+    let next = gate.send(&change).await.expect_denied("during an outage").link();
+    assert_ne!(next, approved.id, "the change needs a new approval");
+    assert!(!gate.send(&change).await.allowed);
+}

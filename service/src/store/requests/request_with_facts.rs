@@ -50,6 +50,17 @@ impl RequestWithFacts {
     }
 }
 
+/// Loads a request of a cluster's gate for a decision. No run outdates those, but a recorded outage does.
+pub(crate) async fn load_for_gate(
+    tx: &Tx,
+    reader: Reader,
+    id: RequestId,
+    now: Timestamp,
+) -> Result<LoadedRequest, Error> {
+    let loaded = requests::load_for_update(tx, reader, id, now).await?;
+    if loaded.hints.outage_record.is_some() { with_newer_run(tx, loaded).await } else { Ok(loaded) }
+}
+
 /// Adds the run that has made an approval outdated. A pending request's row already names the one that overtook it.
 pub(in crate::store) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest) -> Result<LoadedRequest, Error> {
     let request = &loaded.request;

@@ -287,7 +287,8 @@ fn build_view(
 fn is_job_missing(row: &notifications::Model, request: &requests::Model, now: Timestamp) -> bool {
     let is_for_job = request.opened_by_id.is_some() && request.admission.is_none();
     let is_approved = request.state == StateName::Approved.word() && request.deadline > Some(now);
-    let is_ready = is_approved && request.wait_state.is_none() && request.overtaken_by_id.is_none();
+    let is_outdated = request.overtaken_by_id.is_some() || request.outage_record_id.is_some();
+    let is_ready = is_approved && request.wait_state.is_none() && !is_outdated;
     row.kind == NotificationKind::Decided.key() && is_for_job && is_ready && now - row.at >= MAX_CLAIM_DELAY
 }
 

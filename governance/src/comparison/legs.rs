@@ -1,28 +1,54 @@
 //! Finds the legs of a matrix in reasons. Commands before 0.6.0 name their leg only there: `[eu] Fix checkout`.
 
+use super::{BaseDoubt, ChosenBase, PastRelease, choose_base};
 use crate::change_summary::ReleaseOutline;
+use crate::change_summary::outline::Overlap;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The prefixes of reasons that are known to be legs.
+/// The prefixes of reasons that are taken for legs, each with the number of its different messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LegsInReasons(BTreeSet<String>);
+pub struct LegsInReasons(BTreeMap<String, usize>);
 
 impl LegsInReasons {
-    /// A prefix can also be a ticket, as in `[OPS-7] Fix checkout`. So it's a leg only if the same message also has
-    /// another one, as `[eu] Fix checkout` and `[us] Fix checkout` do.
+    /// A prefix can be anything, as in `[skip ci] Bump`. So it's a leg only if the same message also has another one,
+    /// as `[eu] Fix checkout` and `[us] Fix checkout` do.
     pub fn from_reasons<'r>(reasons: impl IntoIterator<Item = &'r str>) -> Self {
         let mut by_message: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (prefix, message) in reasons.into_iter().filter_map(split_prefix) {
             by_message.entry(message).or_default().insert(prefix);
         }
-        let legs = by_message.into_values().filter(|prefixes| prefixes.len() > 1).flatten();
-        Self(legs.map(str::to_owned).collect())
+        let legs = by_message.values().filter(|prefixes| prefixes.len() > 1).flatten();
+        let mut messages = BTreeMap::from_iter(legs.map(|leg| ((*leg).to_owned(), 0)));
+        for prefix in by_message.values().flatten() {
+            if let Some(count) = messages.get_mut(*prefix) {
+                *count += 1;
+            }
+        }
+        Self(messages)
     }
 
     /// Returns the leg that `reason` starts with.
     pub fn find<'r>(&self, reason: &'r str) -> Option<&'r str> {
         let (prefix, _) = split_prefix(reason)?;
-        self.0.contains(prefix).then_some(prefix)
+        self.0.contains_key(prefix).then_some(prefix)
+    }
+
+    /// Like [`choose_base`], for a release with this reason. `past` has [complete](Self::complete) outlines.
+    pub fn choose_base(
+        &self,
+        release: &ReleaseOutline,
+        reason: &str,
+        past: &[PastRelease],
+    ) -> Result<ChosenBase, BaseDoubt> {
+        let base = choose_base(&self.complete(release.clone(), reason), past)?;
+        // `[hotfix] Deploy` and `[weekly] Deploy` look like legs, but replace one another. So a prefix that has had only
+        // one message doesn't skip what the other deployed.
+        let is_guess = release.leg.is_none() && self.find(reason).is_some_and(|leg| self.0[leg] == 1);
+        let is_other_content = |other: &PastRelease| {
+            release.overlap(&other.outline) != Overlap::None && !other.outline.has_same_content(release)
+        };
+        let mut skipped = past.iter().take_while(|other| other.id != base.id);
+        if is_guess && skipped.any(is_other_content) { Err(BaseDoubt::OtherLeg) } else { Ok(base) }
     }
 
     /// Gives an outline without a leg the one in its request's reason.
@@ -36,7 +62,8 @@ impl LegsInReasons {
 
 fn split_prefix(reason: &str) -> Option<(&str, &str)> {
     let (prefix, message) = reason.strip_prefix('[')?.split_once("] ")?;
-    // At Jenkins, a number counts the attempts of one leg.
-    let is_number = prefix.bytes().all(|byte| byte.is_ascii_digit());
+    // At Jenkins, a number counts the attempts of one leg. `OPS-7` and `#7` are tickets.
+    let number = prefix.trim_start_matches(|letter: char| letter.is_ascii_uppercase() || matches!(letter, '-' | '#'));
+    let is_number = !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit());
     (!is_number).then_some((prefix, message))
 }

@@ -5,7 +5,7 @@ use crate::store::requests::comparisons::{Success, last_successes};
 use crate::store::requests::{self, payloads};
 use crate::{Error, System};
 use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease, choose_base};
+use governance::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease};
 use governance::difference::read_changes;
 use governance::ids::{EnvironmentId, RequestId};
 
@@ -63,6 +63,7 @@ pub(super) async fn find_base(
 struct BaseSearch {
     legs: LegsInReasons,
     release: ReleaseOutline,
+    reason: String,
     past: Vec<PastRelease>,
 }
 
@@ -70,8 +71,7 @@ impl BaseSearch {
     fn new(outline: &ReleaseOutline, reason: &str, successes: &[Success]) -> Self {
         let reasons = successes.iter().map(|success| success.reason.as_str());
         let legs = LegsInReasons::from_reasons(reasons.chain([reason]));
-        let release = legs.complete(outline.clone(), reason);
-        Self { legs, release, past: Vec::new() }
+        Self { legs, release: outline.clone(), reason: reason.to_owned(), past: Vec::new() }
     }
 
     fn add(&mut self, success: &Success, outline: ReleaseOutline) {
@@ -79,7 +79,7 @@ impl BaseSearch {
     }
 
     fn choose(&self) -> Result<ChosenBase, BaseDoubt> {
-        choose_base(&self.release, &self.past)
+        self.legs.choose_base(&self.release, &self.reason, &self.past)
     }
 
     fn is_certain(&self) -> bool {

@@ -158,3 +158,24 @@ async fn newer_run_takes_all_legs_of_an_older_one_out_of_the_badge() {
         }
     }
 }
+
+#[tokio::test]
+async fn reasons_from_a_template_hide_no_loss() {
+    for (prefixes, is_compared) in [(["OPS-1", "OPS-2", "OPS-3"], true), (["weekly", "hotfix", "weekly"], false)] {
+        let scene = Releases::new().await;
+        let mut context = None;
+        // The second release adds the volume, and the third removes it.
+        for (prefix, version) in prefixes.into_iter().zip([3, 1, 2]) {
+            let mut submission = submission(None, manifests("web", version));
+            submission.body.reason = format!("[{prefix}] Deploy");
+            let request =
+                requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap().request.view;
+            context = Some(scene.context(&request).await);
+            approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
+            run(scene.system(), &scene.cast.el, request.id, "succeeded").await;
+        }
+        let context = context.unwrap();
+        assert_eq!(context.comparison.map(|comparison| comparison.gist()).as_deref(), is_compared.then_some(LOSS));
+        assert_eq!(context.not_compared.is_none(), is_compared);
+    }
+}

@@ -117,6 +117,7 @@ impl Notice<'_> {
         let request_label = if self.own { t!(notifications.your_request) } else { t!(notifications.reviewed_request) };
         let Some(AttributedEvent { actor, happening }) = self.deed else { return request_label.to_owned() };
         match happening {
+            Happening::RequestOpened { .. } => t!(notifications.awaits_your_session).to_owned(),
             Happening::RequestApproved { .. } => t!(notifications.approved, request = request_label),
             Happening::RequestWaiting { violations, .. } => {
                 t!(timing.notice_can_stop, reasons = join_violations(violations))

@@ -1,6 +1,7 @@
 //! Decides which of the members that a request waits for are interrupted for it (docs/notifications.md, "Requests").
 
 use super::Request;
+use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::people::Roster;
@@ -28,6 +29,13 @@ impl Request {
                 members.remove(&delegation.from);
             }
         }
+    }
+
+    /// Returns the holder of the session that the request waits for. No one else can run it, so they hear of it.
+    pub fn awaited_holder(&self, facts: &Facts, now: Timestamp) -> Option<MemberId> {
+        let awaited = facts.sessions.awaited_session(self.id)?;
+        let holder = facts.sessions.find_usable(awaited, &facts.roster, now)?.holder;
+        self.awaits_break_glass(facts).then_some(holder)
     }
 
     /// Whether the delegate can give this approval, and the members who are present can then complete the request. If a

@@ -149,6 +149,7 @@ async fn request_that_only_break_glass_can_run_asks_no_one() {
     release.options = body(json!({ "notBefore": "next-window" }));
     let request = requests::submit(system, &cast.el, release, None).await.unwrap().request.view;
     assert_eq!(request.state, StateName::Pending);
+    assert_eq!(scene.unread(flo).await[0], "This request can run only if you let it through with break-glass");
 
     // A reminder, an escalation, the warning of its expiry and a change of teams are all due.
     scene.world.create_team(&cast.di, "night", &[&cast.ana]).await;

@@ -29,7 +29,7 @@ use crate::blocking::blocking_if_many_members;
 use crate::store::entities::{events, notifications};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
-use governance::audience::{Attention, AwaitedApprovers, audience};
+use governance::audience::{Attention, AwaitedApprovers, PlannedNotification, audience};
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
 use governance::request::{Outcome, Request, StateName};
@@ -100,7 +100,15 @@ pub async fn notify(
             sync_waiting(tx, request_key, &waiting, &already_aware, cause, ended).await?;
         }
     }
-    for news in recipients.news {
+    let mut all_news = recipients.news;
+    if before.is_none()
+        && let Some(holder) = outcome.request.awaited_holder(facts, outcome.request.opened_at)
+        && !actors.in_person.contains(&holder)
+        && outcome.request.is_readable_by(holder, &facts.roster)
+    {
+        all_news.push(PlannedNotification { kind: NotificationKind::Decided, event: 0, to: [holder].into() });
+    }
+    for news in all_news {
         let Some((at, event)) = event_at(news.event) else { continue };
         let muted = members_who_muted(tx, organization, news.kind).await?;
         let happened = outcome.events()[news.event].happening.kind();

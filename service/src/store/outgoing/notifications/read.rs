@@ -110,7 +110,9 @@ pub async fn is_still_news(
         {
             let query = events::Entity::find_by_id(event.0).select_only().column(events::Column::Kind);
             let kind: Option<String> = query.into_tuple().one(&**tx).await?;
-            Ok(kind.as_deref() == Some(EventKind::RequestApproved.key()))
+            Ok([EventKind::RequestApproved, EventKind::RequestReady]
+                .iter()
+                .any(|news| kind.as_deref() == Some(news.key())))
         }
         _ => Ok(notification.read_at.is_none()),
     }

@@ -365,7 +365,7 @@ async fn a_queued_chat_message_is_cancelled_if_its_request_has_become_private() 
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let id = add_webhook(&world, &cast, "All", json!({ "format": "slack" })).await;
-    deploy(system, &cast.ana, "staging").await.unwrap();
+    deploy(system, &cast.ana, "production").await.unwrap();
     set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
     assert!(Webhooks.lease_due(system, &[]).await.unwrap().is_empty());
     let delivery =

@@ -276,7 +276,7 @@ async fn newer_notification_replaces_one_of_the_same_kind_and_request() {
     let claim = requests::claim(system, &cast.di, id, ClaimBody::new(digest), None).await.unwrap();
     assert_eq!(
         notification_summaries(&world, &cast.el).await,
-        [unread_entry(Decided, "Your request is being run by Di")]
+        [read_entry(Decided, "Your request is being run by Di")]
     );
     mark_request_read(system, &cast.el, id).await.unwrap();
     assert_eq!(unread(system, &cast.el).await.unwrap(), 0);

@@ -214,7 +214,10 @@ async fn inbox_filters_and_counts_match_per_request_evaluation() {
                 let counted = requests::counts(&world.system, caller).await.unwrap();
                 let count = |fits: &dyn Fn(&RequestView) -> bool| every.iter().filter(|one| fits(one)).count() as u64;
                 let needing = numbers_needing_review(&world, &cast, caller, order).await;
-                assert_eq!(counted.waiting_for_me, needing.len() as u64);
+                assert_eq!(
+                    counted.waiting_for_me,
+                    count(&|one| needing.contains(&one.number) && one.superseded_by.is_none())
+                );
                 let filter = RequestListFilter { needs_me: Some(true), order, ..RequestListFilter::default() };
                 assert_eq!(
                     request_numbers(&list_all(&world, caller, &filter, 3).await),

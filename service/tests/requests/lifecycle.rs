@@ -630,7 +630,7 @@ async fn request_list_supports_every_filter_and_pagination() {
     world.clock.advance(chrono::TimeDelta::hours(25));
     assert_eq!(list(&cast.ana, RequestListFilter { stale: true, ..RequestListFilter::default() }).await, [6, 5, 4, 3]);
     let counts = requests::counts(system, &cast.ana).await.unwrap();
-    assert_eq!((counts.waiting_for_me, counts.pending, counts.mine), (4, 4, 0));
+    assert_eq!((counts.waiting_for_me, counts.pending, counts.mine), (1, 4, 0), "three are replaced");
 }
 
 #[tokio::test]

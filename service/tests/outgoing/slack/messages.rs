@@ -58,7 +58,7 @@ async fn every_copy_is_updated_and_the_requester_hears_the_decision_once() {
 }
 
 #[tokio::test]
-async fn requester_who_links_again_still_hears_about_the_run() {
+async fn requester_who_links_again_still_hears_about_a_failure() {
     for name in ["el", "other"] {
         let mut slack = workspace(json!({})).await;
         let el = slack.cast.el.clone();
@@ -73,10 +73,13 @@ async fn requester_who_links_again_still_hears_about_the_run() {
         confirm_link(slack.system(), &el, &secret).await.unwrap();
 
         let pipeline = slack.world.token(&slack.cast.di, &["requests.claim"]).await;
-        requests::claim(slack.system(), &pipeline, id, ClaimBody::new(request.payload.digest), None).await.unwrap();
+        let claim = ClaimBody::new(request.payload.digest);
+        let claim = requests::claim(slack.system(), &pipeline, id, claim, None).await.unwrap();
+        let result = serde_json::from_value(json!({ "claimId": claim.claim_id, "status": "failed" })).unwrap();
+        requests::report(slack.system(), &pipeline, id, result).await.unwrap();
         slack.deliver().await;
-        let running = slack.messages_to(name).into_iter().filter(|posted| posted.text().contains("#2 is running"));
-        assert_eq!(running.count(), 1, "{name}");
+        let failed = slack.messages_to(name).into_iter().filter(|posted| posted.text().contains("#2 has failed"));
+        assert_eq!(failed.count(), 1, "{name}");
     }
 }
 

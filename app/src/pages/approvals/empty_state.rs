@@ -49,7 +49,7 @@ pub fn empty_inbox(query: &InboxQuery, context: &InboxContext) -> AnyView {
 type EmptyStateContent = (Glyph, &'static str, String, Vec<(String, &'static str)>);
 
 fn empty_tab_content(query: &InboxQuery, context: &InboxContext) -> EmptyStateContent {
-    let InboxContext { counts, can_open_requests: may_open, needs_first_resource: beginning } = context;
+    let InboxContext { pending_for_others, can_open_requests: may_open, needs_first_resource: beginning, .. } = context;
     let policies = ("/approval-policies".to_owned(), t!(inbox.policies));
     let new_request_link = may_open.then(|| ("/requests/new".to_owned(), t!(inbox.new_request)));
     match query.view {
@@ -60,11 +60,11 @@ fn empty_tab_content(query: &InboxQuery, context: &InboxContext) -> EmptyStateCo
             vec![("/settings/projects/new".to_owned(), t!(inbox.add_project))],
         ),
         InboxTab::Waiting => {
-            let text = match counts.pending {
+            let text = match *pending_for_others {
                 0 => t!(inbox.nothing_pending).to_owned(),
                 count => t!(inbox.waiting_for_others, count),
             };
-            let steps = (counts.pending > 0).then(|| (query.tab_url(InboxTab::Others), t!(inbox.view_others)));
+            let steps = (*pending_for_others > 0).then(|| (query.tab_url(InboxTab::Others), t!(inbox.view_others)));
             (Glyph::CheckCheck, t!(inbox.up_to_date_title), text, steps.into_iter().collect())
         }
         InboxTab::Others | InboxTab::Pending => (

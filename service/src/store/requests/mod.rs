@@ -56,6 +56,7 @@ use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, Sta
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
 use related::{RelatedRowHints, RequestRelations};
+pub(crate) use request_with_facts::load_for_gate;
 use request_with_facts::with_newer_run;
 use sea_orm::sea_query::{Expr, LockType};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};

@@ -3,6 +3,7 @@
 use crate::organization::resource_access::{approve, body, deploy, open, restricted_to, set, violation, world_with};
 use crate::support::{SampleOrganization, World};
 use chrono::TimeDelta;
+use governance::options::OptionsBody;
 use governance::report::Selection;
 use governance::wire::requests::RequestView;
 use governance::{Action, Permission, Place, StateName};
@@ -90,7 +91,7 @@ async fn session_supplies_the_right_to_freeze_in_its_scope_and_nothing_else() {
 
     let staging = json!({ "project": "api", "environment": "staging" });
     let mut planned = Submission::new(body(json!({ "action": "environment.freeze", "target": staging })));
-    planned.options = body(json!({ "notBefore": "2026-01-08T09:00" }));
+    planned.options = OptionsBody { not_before: Some("2026-01-08T09:00".into()), ..OptionsBody::default() };
     assert!(requests::submit(system, flo, planned, None).await.is_err(), "it would outlast the session");
     scene.world.clock.advance(TimeDelta::hours(4));
     assert!(is_forbidden(&gated::freeze(system, flo, cast.staging, "Stop").await));
@@ -146,7 +147,7 @@ async fn request_that_only_break_glass_can_run_asks_no_one() {
     gated::freeze(system, flo, cast.production, "Stop").await.unwrap();
     let target = json!({ "project": "api", "environment": "production" });
     let mut release = Submission::new(body(json!({ "action": "release.deploy", "target": target })));
-    release.options = body(json!({ "notBefore": "next-window" }));
+    release.options = OptionsBody { not_before: Some("next-window".into()), ..OptionsBody::default() };
     let request = requests::submit(system, &cast.el, release, None).await.unwrap().request.view;
     assert_eq!(request.state, StateName::Pending);
     assert_eq!(scene.unread(flo).await[0], "This request can run only if you let it through with break-glass");

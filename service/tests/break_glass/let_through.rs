@@ -144,9 +144,10 @@ async fn holder_needs_the_permissions_that_opening_the_request_would() {
     let scene = break_glass_fixture().await;
     let (system, cast) = (&scene.world.system, &scene.cast);
     let mut policy = governance::samples::production_gate_body();
-    (policy.name, policy.actions) = ("Freezes".into(), vec!["environment.freeze".into()]);
+    (policy.name, policy.actions) = ("Thaws".into(), vec!["environment.unfreeze".into()]);
     scene.bind(&policy, super::BindBody { environment: Some("api/production".into()), ..Default::default() }).await;
-    let Gated::Pending { request, .. } = gated::freeze(system, &cast.di, cast.production, "Incident").await.unwrap()
+    gated::freeze(system, &cast.di, cast.production, "Incident").await.unwrap();
+    let Gated::Pending { request, .. } = gated::unfreeze(system, &cast.di, cast.production, "Over").await.unwrap()
     else {
         panic!("not pending")
     };

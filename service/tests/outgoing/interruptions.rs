@@ -12,7 +12,7 @@ use messages::outgoing::DeliveryOutcome;
 use serde_json::{Value, json};
 use service::outbox::{HttpAttempt, Outbox, Webhooks};
 use service::page::PageRequest;
-use service::{Caller, System, break_glass, delegations, notifications, requests, webhooks};
+use service::{Caller, System, break_glass, delegations, directory, notifications, requests, webhooks};
 use std::time::Duration;
 
 /// The events of the channel in the manual.
@@ -29,6 +29,12 @@ impl Team {
     async fn new(policy: Value) -> Self {
         let (mut world, cast) = world_with(policy).await;
         world.system = world.system.with_mail("countersign@example.com");
+        let role = json!({ "name": "pipelines", "permissions": ["tokens.manage"] });
+        directory::org_roles::create(&world.system, &cast.di, body(role), None).await.unwrap();
+        for member in [&cast.ana, &cast.bo, &cast.cy, &cast.el] {
+            let roles = body(json!({ "orgRoles": ["member", "pipelines"] }));
+            directory::members::update(&world.system, &cast.di, member.member, roles, None).await.unwrap();
+        }
         Self { world, cast }
     }
 

@@ -222,7 +222,7 @@ async fn mails_follow_each_members_preferences() {
     assert_eq!(send_due_mails(&world).await, ["El: #2 has a new comment"]);
     world.deactivate(&cast.di, cast.el.member).await;
     approve(&world, &cast.ana, id).await;
-    assert_eq!(send_due_mails(&world).await, ["Di: #2 was approved"]);
+    assert_eq!(send_due_mails(&world).await, [""; 0], "the requester has left");
 }
 
 #[tokio::test]

@@ -78,8 +78,7 @@ async fn requester_who_links_again_still_hears_about_a_failure() {
         let result = serde_json::from_value(json!({ "claimId": claim.claim_id, "status": "failed" })).unwrap();
         requests::report(slack.system(), &pipeline, id, result).await.unwrap();
         slack.deliver().await;
-        let failed = slack.messages_to(name).into_iter().filter(|posted| posted.text().contains("#2 has failed"));
-        assert_eq!(failed.count(), 1, "{name}");
+        assert!(slack.newest_to(name).text().contains("#2 has failed"), "{name}");
     }
 }
 

@@ -69,7 +69,11 @@ pub async fn notify(
         let before = before.cloned();
         let outcome = outcome.clone();
         let own_facts = facts.clone();
-        let muted = members_who_muted(tx, organization, NotificationKind::Waiting).await?;
+        // Only a delegate's preference matters here.
+        let muted = match facts.roster.delegations() {
+            [] => BTreeSet::new(),
+            _ => members_who_muted(tx, organization, NotificationKind::Waiting).await?,
+        };
         let work = move || {
             let mut found = audience(before.as_ref(), &outcome, &aware, &talked, &own_facts.roster);
             if let Some(waiting) = &mut found.waiting {

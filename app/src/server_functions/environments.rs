@@ -1,7 +1,7 @@
 //! Server functions that create, update, freeze and delete environments.
 
 use governance::Action;
-use governance::ids::EnvironmentId;
+use governance::ids::{ClusterId, EnvironmentId};
 use governance::labels::parse_labels;
 use governance::policy::production::preset_counts_as;
 use governance::wire::directory::EnvironmentBody;
@@ -81,17 +81,24 @@ pub(super) async fn coverage_warnings(environment: &EnvironmentDetails) -> Resul
     Ok(policies.into_iter().map(|policy| t!(environments.not_covered, policy, name)).collect())
 }
 
-/// Lets environments count as production. `protected` is the action that the table of environments shows.
+/// Lets environments and clusters count as production. `protected` is the action that the table of environments shows.
 #[server(endpoint = "environments/count-as-production")]
 pub async fn count_as_production(
     #[server(default)] environments: Vec<EnvironmentId>,
+    #[server(default)] clusters: Vec<ClusterId>,
     protected: Action,
 ) -> Result<(), AppError> {
-    if environments.is_empty() {
+    if environments.is_empty() && clusters.is_empty() {
         return Err(AppError::invalid().field("environments", t!(coverage.nothing_selected)));
     }
-    let notice = t!(coverage.counted, count = environments.len());
-    production::include(&system()?, &caller().await?, &environments.into_iter().collect()).await?;
+    let notice = match (environments.len(), clusters.len()) {
+        (count, 0) => t!(coverage.counted, count),
+        (0, count) => t!(coverage.counted_clusters, count),
+        (some, others) => t!(coverage.counted_both, total = some + others),
+    };
+    let environments = environments.into_iter().collect();
+    let clusters = clusters.into_iter().collect();
+    production::include_with_clusters(&system()?, &caller().await?, &environments, &clusters).await?;
     form::redirect_with_notice(&format!("/environments?action={protected}"), &notice);
     Ok(())
 }

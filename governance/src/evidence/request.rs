@@ -7,6 +7,7 @@ use crate::facts::Facts;
 use crate::ids::{MemberId, OrgRoleId, OrganizationId, Ref, TeamId, TemplateId};
 use crate::names;
 use crate::people::Roster;
+use crate::policy::production::hosted_production;
 use crate::policy::{Approval, Place, Policy};
 use crate::request::{Outcome, Request, targets};
 use crate::resources::{Directory, Target};
@@ -28,6 +29,7 @@ pub(crate) struct Opening {
     pub co_requester: Option<MemberId>,
     pub target: String,
     pub projects: Vec<Ref>,
+    /// Includes the names that targets count as, and the production that a whole cluster hosts.
     pub environments: BTreeSet<String>,
     pub clusters: Vec<Ref>,
 }
@@ -90,6 +92,9 @@ impl Opening {
             }
         }
         let mut environments = environment_names(request, directory);
+        for target in targets(request.target, &request.touches) {
+            environments.extend(hosted_production(&target, directory).into_iter().map(str::to_owned));
+        }
         // A report for production must show the deletion of a project that had it.
         if request.action == Action::ProjectDelete {
             let own = directory.environments().filter(|one| Some(one.project) == request.target.project);

@@ -1,7 +1,7 @@
 //! The targets that an event concerns, by which the report selects it.
 
 use crate::ids::Ref;
-use crate::policy::production::names_production;
+use crate::policy::production::{hosted_production, names_production};
 use crate::resources::{Directory, Place, Scope, Target};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct TargetNames {
     pub projects: Vec<Ref>,
-    /// Includes the names that environments and clusters count as.
+    /// Includes the names that environments and clusters count as, and the production that a whole cluster hosts.
     pub environments: BTreeSet<String>,
     pub clusters: Vec<Ref>,
 }
@@ -21,9 +21,10 @@ impl TargetNames {
         let projects = BTreeSet::from_iter(targets.iter().filter_map(|target| target.project));
         let clusters = BTreeSet::from_iter(targets.iter().filter_map(|target| directory.cluster_of(target)));
         let names = targets.iter().flat_map(|target| directory.environment_names(target).all());
+        let hosted = targets.iter().flat_map(|target| hosted_production(target, directory));
         Self {
             projects: projects.into_iter().map(|id| named(id.0, Place::Project(id))).collect(),
-            environments: names.map(str::to_owned).collect(),
+            environments: names.chain(hosted).map(str::to_owned).collect(),
             clusters: clusters.into_iter().map(|id| named(id.0, Place::Cluster(id))).collect(),
         }
     }

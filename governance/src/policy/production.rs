@@ -36,9 +36,20 @@ pub fn not_covering_any<'a>(set: &'a PolicySet, own_names: &[&str]) -> Vec<&'a s
     missing.map(|template| template.name.as_str()).collect()
 }
 
-/// Whether the target has or counts as a name that means production.
+/// Whether the target has or counts as a name that means production, or is a cluster that hosts production.
 pub fn is_production(target: &Target, directory: &Directory) -> bool {
-    directory.environment_names(target).all().any(means_production)
+    directory.environment_names(target).all().any(means_production) || !hosted_production(target, directory).is_empty()
+}
+
+/// Returns the names for production among the environments that a whole cluster hosts, or that its gate maps a
+/// namespace to. Conditions don't compare them. A target within an environment has none.
+pub(crate) fn hosted_production<'a>(target: &Target, directory: &'a Directory) -> BTreeSet<&'a str> {
+    let (None, Some(cluster)) = (target.environment, target.cluster) else { return BTreeSet::new() };
+    let hosted = directory.environments().filter(|environment| environment.cluster == Some(cluster));
+    let mapped = directory.gate(cluster).into_iter().flat_map(|gate| gate.namespaces.values());
+    let environments = hosted.chain(mapped.filter_map(|id| directory.environment(*id)));
+    let names = environments.flat_map(|one| directory.environment_names(&Target::for_environment(one)).all());
+    names.filter(|name| means_production(name)).collect()
 }
 
 /// Like [`is_production`], for the names in an event. A cluster's own name counts if there is no environment name.

@@ -27,7 +27,7 @@ pub struct CoverageView {
 #[non_exhaustive]
 pub struct CoverageItem {
     pub target: TargetView,
-    /// Whether the target has or counts as a name that means production.
+    /// Whether the target has or counts as a name that means production, or is a cluster that hosts production.
     pub production: bool,
     #[serde(flatten)]
     pub protection: Protection,
@@ -72,6 +72,24 @@ impl CoverageItem {
         directory: &Directory,
         analysis: &mut ProtectionAnalysis<'_>,
     ) -> Vec<(Target, Self)> {
+        Self::weakest_among(actions, |_| true, directory, analysis)
+    }
+
+    /// Like [`Self::all_weakest`], for whole clusters only.
+    pub fn weakest_on_clusters(
+        actions: &[Action],
+        directory: &Directory,
+        analysis: &mut ProtectionAnalysis<'_>,
+    ) -> Vec<(Target, Self)> {
+        Self::weakest_among(actions, |target| target.project.is_none() && target.cluster.is_some(), directory, analysis)
+    }
+
+    fn weakest_among(
+        actions: &[Action],
+        is_wanted: fn(&Target) -> bool,
+        directory: &Directory,
+        analysis: &mut ProtectionAnalysis<'_>,
+    ) -> Vec<(Target, Self)> {
         let Some(first) = actions.first().copied() else { return Vec::new() };
         let item = |target: Target| {
             let valid = actions.iter().copied().filter(|action| directory.check(*action, &target).is_ok());
@@ -88,7 +106,8 @@ impl CoverageItem {
                 weaker_action: (weakest != first).then_some(weakest),
             }
         };
-        let targets = targets_of(first, directory);
+        let mut targets = targets_of(first, directory);
+        targets.retain(is_wanted);
         let mut all: Vec<(Target, Self)> = targets.iter().copied().zip(targets.iter().copied().map(item)).collect();
         let row = |target: &Target| (target.project, target.cluster.filter(|_| target.project.is_none()));
         let mut weakest = BTreeMap::new();
@@ -107,6 +126,10 @@ impl CoverageItem {
     /// Whether a request can run without anyone else's approval.
     pub fn has_gap(&self) -> bool {
         self.protection.needs_approval != ApprovalNeed::Always
+    }
+
+    pub fn is_gap_in_production(&self) -> bool {
+        self.production && self.has_gap()
     }
 }
 

@@ -14,8 +14,8 @@ pub(crate) use cache::CoverageCache;
 pub use history::history;
 pub use list::{CoverageFilter, list};
 pub use options::{BindingOptions, binding_options};
-pub use production_gaps::production_gaps;
 pub(crate) use production_gaps::protects_policies;
+pub use production_gaps::{ProductionGaps, production_gaps, production_gaps_by_kind};
 pub use show::{PlaceBinding, PlaceCoverage, show};
 pub use table::{CoverageTable, TableQuery, filtered_table, table};
 

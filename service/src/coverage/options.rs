@@ -3,7 +3,7 @@
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions};
 use crate::{Caller, Error, System};
 use governance::changes::{self, BindingOption};
-use governance::ids::EnvironmentId;
+use governance::ids::{ClusterId, EnvironmentId};
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Permission, Target};
 use std::collections::BTreeSet;
@@ -17,6 +17,8 @@ pub struct BindingOptions {
     pub policies: Vec<BindingOption>,
     /// The environments whose gap closes if they count as production.
     pub protected_as_production: BTreeSet<EnvironmentId>,
+    /// The clusters with a gap that host production, and count as no environment.
+    pub hosts_of_production: BTreeSet<ClusterId>,
 }
 
 /// `chosen` has the IDs of environments and clusters. `None` stands for all gaps in production. Needs `policies.manage`.
@@ -33,25 +35,31 @@ pub async fn binding_options(
     let (action, now) = (find_action(action, &facts)?, system.now());
     let is_chosen = |item: &CoverageItem| match chosen {
         Some(ids) => item.target.resource.is_some_and(|resource| ids.contains(&resource.id)),
-        None => item.production && item.has_gap(),
+        None => item.is_gap_in_production(),
     };
-    let (mut targets, mut wanted) = (Vec::new(), Vec::new());
     let actions = shown_actions(action);
-    let for_clusters = Some(actions_for_clusters(action, &facts)).filter(|other| *other != actions && chosen.is_some());
-    for own in [&actions].into_iter().chain(&for_clusters) {
-        let all = cache::items(system, caller, &facts, own).await?;
-        for found in
-            all.iter().filter(|(target, item)| (*own == actions || target.project.is_none()) && is_chosen(item))
-        {
+    let mut lists = vec![(actions.clone(), cache::items(system, caller, &facts, &actions).await?)];
+    let cluster_actions = actions_for_clusters(action, &facts);
+    if cluster_actions != actions && (chosen.is_some() || action == Action::ReleaseDeploy) {
+        let clusters = cache::clusters(system, caller, &facts, &cluster_actions).await?;
+        lists.push((cluster_actions, clusters));
+    }
+    let mut targets = Vec::new();
+    let mut wanted = Vec::new();
+    for (own, items) in &lists {
+        for found in items.iter().filter(|(_, item)| is_chosen(item)) {
             wanted.extend(own.iter().map(|action| (*action, found.0)));
             targets.push(found.clone());
         }
     }
     let gaps =
-        Vec::from_iter(targets.iter().filter(|(_, item)| item.production && item.has_gap()).map(|(target, _)| *target));
+        Vec::from_iter(targets.iter().filter(|(_, item)| item.is_gap_in_production()).map(|(target, _)| *target));
+    let nameless = gaps.iter().filter(|target| facts.directory.environment_name(target).is_none());
+    let hosts_of_production = nameless.filter_map(|target| target.cluster).collect();
     let analyze = move || BindingOptions {
         action,
         targets,
+        hosts_of_production,
         policies: changes::binding_options(&facts, &wanted, now),
         protected_as_production: changes::protected_as_production(&facts, &actions, &gaps, now),
     };

@@ -1,22 +1,48 @@
 //! Counts the gaps that the home page warns of.
 
-use super::{begin_read, cache};
+use super::{actions_for_clusters, begin_read, cache};
 use crate::{Caller, Error, System};
 use governance::request::RELEASE_ACTIONS;
-use governance::{Action, Facts};
+use governance::wire::coverage::CoverageItem;
+use governance::{Action, Facts, Target};
 
-/// Returns the number of production environments in which a deployment, a promotion or a rollback needs no one
-/// else's approval.
+/// The numbers of targets in production that can be changed without anyone else's approval.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProductionGaps {
+    /// By a deployment, a promotion or a rollback.
+    pub environments: usize,
+    /// By `manifest.apply` or a critical action on the whole cluster.
+    pub clusters: usize,
+}
+
+impl ProductionGaps {
+    pub const fn total(&self) -> usize {
+        self.environments + self.clusters
+    }
+}
+
+/// Returns the total of [`production_gaps_by_kind`].
 #[operation]
 pub async fn production_gaps(system: &System, caller: &Caller) -> Result<usize, Error> {
+    Ok(production_gaps_by_kind(system, caller).await?.total())
+}
+
+#[operation]
+pub async fn production_gaps_by_kind(system: &System, caller: &Caller) -> Result<ProductionGaps, Error> {
     let (_, facts) = begin_read(system, caller).await?;
-    let items = cache::items(system, caller, &facts, RELEASE_ACTIONS).await?;
-    Ok(items.iter().filter(|(_, item)| item.production && item.has_gap()).count())
+    let environments = cache::items(system, caller, &facts, RELEASE_ACTIONS).await?;
+    let clusters =
+        cache::clusters(system, caller, &facts, &actions_for_clusters(Action::ReleaseDeploy, &facts)).await?;
+    Ok(ProductionGaps { environments: count_gaps(&environments), clusters: count_gaps(&clusters) })
+}
+
+pub(super) fn count_gaps(items: &[(Target, CoverageItem)]) -> usize {
+    items.iter().filter(|(_, item)| item.is_gap_in_production()).count()
 }
 
 /// Whether changing the policies of production needs someone else's approval. Without production, any target will do.
 pub(crate) async fn protects_policies(system: &System, caller: &Caller, facts: &Facts) -> Result<bool, Error> {
     let items = cache::items(system, caller, facts, &[Action::EnvironmentPolicyUpdate]).await?;
-    Ok(items.iter().any(|(_, item)| !item.has_gap())
-        && !items.iter().any(|(_, item)| item.production && item.has_gap()))
+    Ok(items.iter().any(|(_, item)| !item.has_gap()) && count_gaps(&items) == 0)
 }

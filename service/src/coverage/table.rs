@@ -1,5 +1,6 @@
 //! Loads one page of the table of projects and environments.
 
+use super::production_gaps::{ProductionGaps, count_gaps};
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions, with_deployments};
 use crate::store::organization::unused_targets;
 use crate::{Caller, Error, System};
@@ -28,6 +29,8 @@ pub struct CoverageTable {
     pub has_next_page: bool,
     /// The number of production targets that have a gap for `action`, whatever the search.
     pub production_gaps: usize,
+    /// The gaps that the home page warns of. Only set for `release.deploy`, which is what the table shows first.
+    pub gaps_by_kind: Option<ProductionGaps>,
     /// The IDs of the environments and clusters on all pages, whatever the search.
     pub target_ids: BTreeSet<Uuid>,
     /// The IDs of the page's environments and clusters that never got a request.
@@ -66,7 +69,7 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
     let (action, search) = (find_action(query.action.as_deref(), &facts)?, search_key(&query.search));
     let cluster_actions = actions_for_clusters(action, &facts);
     let all = cache::items(system, caller, &facts, &shown_actions(action)).await?;
-    let for_clusters = cache::items(system, caller, &facts, &cluster_actions).await?;
+    let for_clusters = cache::clusters(system, caller, &facts, &cluster_actions).await?;
 
     let is_found = |(target, item): &&(Target, CoverageItem)| {
         (search.is_empty() || search_key(&item.target.name).contains(&search))
@@ -77,10 +80,11 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
     let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(query.page);
     let shown = pages.next().unwrap_or_default().concat();
     let has_next_page = pages.next().is_some();
-    let clusters = for_clusters.iter().filter(|(target, _)| target.project.is_none());
+    let clusters = for_clusters.iter();
     let target_ids =
         all.iter().chain(clusters.clone()).filter_map(|(_, item)| Some(item.target.resource?.id)).collect();
     let visible = Vec::from_iter(shown.iter().copied().chain(clusters.clone()).map(|(target, _)| *target));
+    let gaps = ProductionGaps { environments: count_gaps(&all), clusters: count_gaps(&for_clusters) };
     Ok(CoverageTable {
         action,
         cluster_action: cluster_actions[0],
@@ -89,7 +93,8 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
         clusters: clusters.filter(is_found).map(|(_, item)| item.clone()).collect(),
         projects: projects.len(),
         has_next_page,
-        production_gaps: all.iter().filter(|(_, item)| item.production && item.has_gap()).count(),
+        production_gaps: gaps.environments,
+        gaps_by_kind: (action == Action::ReleaseDeploy).then_some(gaps),
         environments: with_deployments(&tx, system, caller, &shown).await?,
     })
 }

@@ -6,8 +6,9 @@ use crate::store::audit::events::EventSubject;
 use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
-use governance::ids::EnvironmentId;
-use governance::policy::production::{PRODUCTION, not_covering_any};
+use governance::ids::{ClusterId, EnvironmentId};
+use governance::policy::production::{PRODUCTION, is_production, not_covering_any};
+use governance::resources::Cluster;
 use governance::wire::environments::EnvironmentDetails;
 use governance::{Permission, Place};
 use std::collections::BTreeSet;
@@ -19,16 +20,35 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<String>, Erro
     Ok(facts::directory(&tx, caller.organization).await?.production_names())
 }
 
-/// Lets environments count as production, with the permissions of changing each. Those that count as something already
-/// stay as they are, so none loses a policy.
+/// Whether a cluster hosts production, or counts as it.
+#[operation]
+pub async fn has_cluster(system: &System, caller: &Caller, id: ClusterId) -> Result<bool, Error> {
+    let tx = begin_read(system, caller).await?;
+    let directory = facts::directory(&tx, caller.organization).await?;
+    Ok(is_production(&Place::Cluster(id).target(&directory), &directory))
+}
+
+/// Like [`include_with_clusters`], for environments only.
 #[operation]
 pub async fn include(system: &System, caller: &Caller, ids: &BTreeSet<EnvironmentId>) -> Result<(), Error> {
+    include_with_clusters(system, caller, ids, &BTreeSet::new()).await
+}
+
+/// Lets environments and clusters count as production, with the permissions of changing each. Those that count as
+/// something already stay as they are, so none loses a policy.
+#[operation]
+pub async fn include_with_clusters(
+    system: &System,
+    caller: &Caller,
+    environment_ids: &BTreeSet<EnvironmentId>,
+    cluster_ids: &BTreeSet<ClusterId>,
+) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let mut changed = directory.clone();
     let mut environments = Vec::new();
-    for id in ids {
+    for id in environment_ids {
         let environment = directory.environment(*id).ok_or(Error::NotFound(t!(errors.environment)))?;
         policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
         if directory.counts_as(*id).is_none() {
@@ -36,14 +56,31 @@ pub async fn include(system: &System, caller: &Caller, ids: &BTreeSet<Environmen
             environments.push(environment);
         }
     }
+    let mut clusters = Vec::new();
+    for id in cluster_ids {
+        let cluster = directory.cluster(*id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+        policy_guards::authorize_cluster_change(&tx, caller, *id).await?;
+        if cluster.environment.is_none() {
+            let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
+            changed = changed.with_cluster(cluster.clone());
+            clusters.push(cluster);
+        }
+    }
     // Checks and events read the facts, which are loaded again after each write. So the writes stand together.
     for environment in &environments {
         resources::update_environment(&tx, environment, Some(PRODUCTION)).await?;
+    }
+    for cluster in &clusters {
+        resources::update_cluster(&tx, cluster).await?;
     }
     for environment in environments {
         tx.evidence().set_attributes(Place::Environment(environment.id), &changed);
         let about = EventSubject::for_environment(environment, &directory);
         events::record(&tx, system, caller, about, Happening::EnvironmentChanged).await?;
+    }
+    for cluster in &clusters {
+        tx.evidence().set_attributes(Place::Cluster(cluster.id), &changed);
+        events::record(&tx, system, caller, EventSubject::for_cluster(cluster), Happening::ClusterChanged).await?;
     }
     tx.commit().await
 }

@@ -1,6 +1,7 @@
 //! Form fields that are shared by the create and edit forms in the settings.
 
 use governance::Permission;
+use governance::policy::production::PRODUCTION;
 use governance::wire::Ref;
 use governance::wire::directory::{ClusterBody, MemberView, OrgRoleBody, OrgRoleView, ProjectBody, TeamBody};
 use leptos::prelude::*;
@@ -151,8 +152,16 @@ pub fn ProjectFields(
 /// Fields for a cluster's name, slug, labels and aliases, and for an environment name. Policies for environments of
 /// that name also apply to actions on the whole cluster.
 #[component]
-pub fn ClusterFields(form: FormHandle, #[prop(optional)] stored: ClusterBody) -> impl IntoView {
-    let environment = form.value("environment", stored.environment.as_deref().unwrap_or_default());
+pub fn ClusterFields(
+    form: FormHandle,
+    #[prop(optional)] stored: ClusterBody,
+    #[prop(optional)] is_production: bool,
+) -> impl IntoView {
+    let (preset, hint) = match stored.environment.as_deref() {
+        None if is_production => (PRODUCTION, t!(clusters.counts_as_preset)),
+        name => (name.unwrap_or_default(), t!(clusters.counts_as_hint)),
+    };
+    let environment = form.value("environment", preset);
     view! {
         <FormRow>
             <NameAndSlugFields form name=stored.name slug=stored.slug example="eu-1" />
@@ -172,7 +181,7 @@ pub fn ClusterFields(form: FormHandle, #[prop(optional)] stored: ClusterBody) ->
         <Field
             name="environment"
             label=t!(clusters.counts_as)
-            hint=t!(clusters.counts_as_hint)
+            hint
             error=form.error("environment")
         >
             <TextInput value=environment placeholder="production" />

@@ -1,39 +1,48 @@
-//! The offer to close gaps by letting environments count as production.
+//! The offer to close gaps by letting environments and clusters count as production.
 
-use governance::ids::EnvironmentId;
-use governance::wire::coverage::CoverageItem;
-use governance::{Action, Target};
 use leptos::prelude::*;
-use std::collections::BTreeSet;
+use service::coverage::BindingOptions;
 use words::view;
 
 use crate::form;
 use crate::kit::{Button, Card, CheckboxGroup, Choice, ErrorSummary, Form, Variant};
 use crate::server_functions::environments::CountAsProduction;
 
-/// Offers those of the targets for which that is `enough`.
-pub(super) fn count_offer(
-    action: Action,
-    targets: &[(Target, CoverageItem)],
-    enough: &BTreeSet<EnvironmentId>,
-) -> Option<AnyView> {
-    if enough.is_empty() {
+/// Offers the environments for which that is enough, and the clusters that host production.
+pub(super) fn count_offer(options: &BindingOptions) -> Option<AnyView> {
+    let mut environments = Vec::new();
+    let mut clusters = Vec::new();
+    for (target, item) in &options.targets {
+        let name = item.target.name.clone();
+        match (target.environment, target.cluster) {
+            (Some(id), _) if options.protected_as_production.contains(&id) => {
+                environments.push(Choice::new(id.to_string(), name));
+            }
+            (None, Some(id)) if options.hosts_of_production.contains(&id) => {
+                clusters.push(Choice::new(id.to_string(), name));
+            }
+            _ => {}
+        }
+    }
+    if environments.is_empty() && clusters.is_empty() {
         return None;
     }
-    let choice = |(target, item): &(Target, CoverageItem)| {
-        let id = enough.get(&target.environment?)?;
-        Some(Choice::new(id.to_string(), item.target.name.clone()))
-    };
-    let choices = Vec::from_iter(targets.iter().filter_map(choice));
     let form = form::state_for::<CountAsProduction>();
-    let selected = form.values("environments", &Vec::from_iter(enough.iter().map(ToString::to_string)));
-    let errors = form.problems(&[("environments", t!(coverage.count_legend))]);
+    let group = |field: &str, name: &'static str, legend: &'static str, choices: Vec<Choice>| {
+        let selected = form.values(field, &Vec::from_iter(choices.iter().map(|choice| choice.value.clone())));
+        (!choices.is_empty()).then(|| view! { <CheckboxGroup name legend choices selected /> })
+    };
+    let environments = group("environments", "environments[]", t!(coverage.count_legend), environments);
+    let clusters = group("clusters", "clusters[]", t!(coverage.count_clusters_legend), clusters);
+    let errors = form.problems(&[("environments", t!(coverage.count_title))]);
+    let action = options.action.to_string();
     let card = view! {
         <Card title=t!(coverage.count_title) description=t!(coverage.count_text)>
             <Form action={form::action::<CountAsProduction>()}>
                 <ErrorSummary errors />
-                <input type="hidden" name="protected" value=action.to_string() />
-                <CheckboxGroup name="environments[]" legend=t!(coverage.count_legend) choices selected />
+                <input type="hidden" name="protected" value=action />
+                {environments}
+                {clusters}
                 <div class="actions"><Button variant=Variant::Primary>{t!(coverage.count_button)}</Button></div>
             </Form>
         </Card>

@@ -7,3 +7,4 @@ mod table;
 
 pub use bind::BindTargetsPage;
 pub use table::EnvironmentsPage;
+pub(super) use table::gaps_title;

@@ -7,7 +7,7 @@ use governance::wire::requests::RequestView;
 use governance::{Action, Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::coverage::{self, CoverageTable, TableQuery};
+use service::coverage::{self, CoverageTable, ProductionGaps, TableQuery};
 use service::directory;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -75,6 +75,7 @@ fn render(PageData { table, cluster_labels, query, teams, selected, waiting, mom
         projects,
         has_next_page,
         production_gaps,
+        gaps_by_kind,
         target_ids,
         never_requested,
         ..
@@ -109,7 +110,7 @@ view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_t
     });
     let shown = environments.iter().chain(&clusters).filter_map(|item| Some(item.target.resource?.id)).collect();
     let bar = selected.map(|selected| selection_bar(action, selected - &shown, &target_ids));
-    let gaps = gap_notice(action, if is_searching { 0 } else { production_gaps }, selected.is_some());
+    let gaps = if is_searching { None } else { gap_notice(action, production_gaps, gaps_by_kind, selected.is_some()) };
     let projects = match (environments.is_empty(), !is_searching) {
         (false, _) => project_rows(&environments, context),
         (true, false) => view! { <EmptyState icon=Glyph::Search title=t!(coverage.no_match) /> }.into_any(),
@@ -145,14 +146,24 @@ view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_t
     }
 }
 
-fn gap_notice(action: Action, count: usize, can_bind: bool) -> Option<impl IntoView> {
+/// Says what can be changed in production without approval. The home page says the same.
+pub(crate) fn gaps_title(gaps: &ProductionGaps) -> String {
+    match (gaps.environments, gaps.clusters) {
+        (count, 0) => t!(coverage.home_gaps, count),
+        (0, count) => t!(coverage.home_cluster_gaps, count),
+        _ => t!(coverage.home_all_gaps, total = gaps.total()),
+    }
+}
+
+fn gap_notice(action: Action, count: usize, by_kind: Option<ProductionGaps>, can_bind: bool) -> Option<impl IntoView> {
+    let count = by_kind.as_ref().map_or(count, ProductionGaps::total);
     let href = format!("/environments/bind?action={action}&gaps=true");
     let close = can_bind.then(|| {
         view! { <LinkButton href variant=Variant::Primary size=Size::Small>{t!(coverage.close_gaps, count)}</LinkButton> }
     });
-    let title = match action {
-        Action::ReleaseDeploy => t!(coverage.home_gaps, count),
-        _ => t!(coverage.gaps, count, action = actions::name(action)),
+    let title = match &by_kind {
+        Some(gaps) => gaps_title(gaps),
+        None => t!(coverage.gaps, count, action = actions::name(action)),
     };
     (count > 0).then(|| view! { <Notice tone=Tone::Warn title>{close}</Notice> })
 }

@@ -23,6 +23,7 @@ use crate::components::requests::row::RequestRow;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, Notice, PageHeader, Size, Tone};
 use crate::moment::Moment;
 use crate::onboarding::{self, SetupStep};
+use crate::pages::environments::gaps_title;
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
@@ -47,7 +48,7 @@ struct HomePageData {
     /// Metrics for the last 7 days, if the user can see Insights.
     recent: Option<RecentFigures>,
     /// The production environments that can deploy without approval. 0 if the user neither manages nor audits policies.
-    gaps: usize,
+    gaps: coverage::ProductionGaps,
 }
 
 async fn load() -> Result<HomePageData, AppError> {
@@ -101,7 +102,7 @@ async fn load() -> Result<HomePageData, AppError> {
     });
     let sees_gaps = viewer.can(Permission::PoliciesManage) || viewer.can(Permission::AuditRead);
     Ok(HomePageData {
-        gaps: if sees_gaps { coverage::production_gaps(&system, caller).await? } else { 0 },
+        gaps: if sees_gaps { coverage::production_gaps_by_kind(&system, caller).await? } else { Default::default() },
         set_up,
         counts,
         approvals,
@@ -153,9 +154,9 @@ fn render_page(data: HomePageData) -> impl IntoView {
     let actions = viewer
         .can(Permission::RequestsOpen)
         .then(|| view! { <LinkButton href="/requests/new" icon=Glyph::Plus>{t!(home.new_request)}</LinkButton> });
-    let gaps = (gaps > 0).then(|| {
+    let gaps = (gaps.total() > 0).then(|| {
         view! {
-            <Notice tone=Tone::Warn title=t!(coverage.home_gaps, count = gaps)>
+            <Notice tone=Tone::Warn title=gaps_title(&gaps)>
                 <a class="link" href="/environments">{t!(coverage.home_link)}</a>
             </Notice>
         }

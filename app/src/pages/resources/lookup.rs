@@ -103,7 +103,7 @@ pub(super) async fn find_resource(
             let all = directory::environments::list(system, caller).await?;
             let hosted = all.iter().filter(|one| one.cluster.as_ref().is_some_and(|host| host.id == id));
             let name = cluster_label(&cluster);
-            let is_production = cluster.environment.as_deref().is_some_and(means_production);
+            let is_production = directory::production::has_cluster(system, caller, ClusterId(id)).await?;
             let environment = cluster.environment.unwrap_or_else(|| t!(resources.none).to_owned());
             let labels = format_labels(&cluster.labels, &Labels::new());
             ResourceDetails {

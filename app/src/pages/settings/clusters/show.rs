@@ -8,7 +8,7 @@ use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Permission, Place};
 use leptos::prelude::*;
 use service::cluster_gates::{self, GateState};
-use service::directory::{clusters, environments};
+use service::directory::{clusters, environments, production};
 use words::view;
 
 use super::LABELS;
@@ -36,6 +36,7 @@ struct ClusterPageData {
     viewer: Viewer,
     cluster: ClusterView,
     hosted: Vec<Ref>,
+    is_production: bool,
     gate: ClusterGateView,
     state: GateState,
     access: AccessChoices,
@@ -52,15 +53,16 @@ async fn load() -> Result<ClusterPageData, AppError> {
         .filter(|environment| environment.cluster.as_ref().is_some_and(|host| host.id == id.0))
         .map(|environment| Ref::new(environment.id, format!("{} / {}", environment.project.name, environment.name)))
         .collect();
+    let is_production = production::has_cluster(&system, &viewer.caller, id).await?;
     let executor_section = load_executor(&system, &viewer, Place::Cluster(id)).await?;
     let gate = cluster_gates::show(&system, &viewer.caller, id).await?;
     let state = cluster_gates::states(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
     let access = AccessChoices::load(&system, &viewer.caller, id.into()).await?;
-    Ok(ClusterPageData { viewer, cluster, hosted, gate, state, access, executor_section })
+    Ok(ClusterPageData { viewer, cluster, hosted, is_production, gate, state, access, executor_section })
 }
 
 fn render(
-    ClusterPageData { viewer, cluster, hosted, gate, state, access, executor_section }: ClusterPageData,
+    ClusterPageData { viewer, cluster, hosted, is_production, gate, state, access, executor_section }: ClusterPageData,
 ) -> impl IntoView {
     let (id, can_manage_gate) = (ClusterId(cluster.id), viewer.can(Permission::PoliciesManage));
     let moment = viewer.moment;
@@ -81,7 +83,7 @@ fn render(
         }
     });
     let delete = cluster.clone();
-    let edit = can_manage.then(|| view! { <EditCluster cluster /> });
+    let edit = can_manage.then(|| view! { <EditCluster cluster is_production /> });
     let delete = can_manage.then(|| view! { <DeleteCard cluster=delete empty /> });
     view! {
         <SettingsFrame viewer section=SettingsSection::Clusters title actions=Some(actions.into_any())>
@@ -101,7 +103,7 @@ fn render(
 }
 
 #[component]
-fn EditCluster(cluster: ClusterView) -> impl IntoView {
+fn EditCluster(cluster: ClusterView, is_production: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateCluster>());
     let id = cluster.id.to_string();
     let stored = ClusterBody {
@@ -117,7 +119,7 @@ fn EditCluster(cluster: ClusterView) -> impl IntoView {
             <Form action={form::action::<UpdateCluster>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
-                <ClusterFields form stored />
+                <ClusterFields form stored is_production />
                 <ConfirmCoverageLoss impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(clusters.save)}</Button></div>
             </Form>

@@ -115,7 +115,7 @@ fn build_and_save(args: &Args, selection: Selection, progress: &mut dyn Write) -
 }
 
 fn print(report: &Report, out: &mut dyn Write) -> io::Result<()> {
-    let colour = match report.status() {
+    let colour = match report.status_for_people() {
         ReportStatus::Clean => GREEN,
         ReportStatus::Failed => RED,
         _ => YELLOW,

@@ -28,6 +28,8 @@ pub(crate) use loss::Uncovered;
 pub(crate) use request::{Opening, RecordedQuorum, parse_subject};
 pub use request::{environment_name_id, environment_names};
 pub use rights::GivenRight;
+#[cfg(feature = "report")]
+pub(crate) use rights::Right;
 pub(crate) use sessions::RecordedLater;
 pub(crate) use settings::{GateChange, ScheduleChange, ScheduleRules};
 pub(crate) use snapshot::Approver;

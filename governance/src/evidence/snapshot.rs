@@ -125,12 +125,17 @@ impl Approver {
         Self { approval, groups: choices.into_iter().find(|names| !names.is_empty()).unwrap_or_default().join(", ") }
     }
 
-    pub fn describe<N: std::fmt::Display>(&self, name_of: impl Fn(MemberId) -> N) -> String {
+    /// Returns "Priya", or "Aiko for Priya".
+    pub fn name<N: std::fmt::Display>(&self, name_of: impl Fn(MemberId) -> N) -> String {
         let by = name_of(self.approval.by);
-        let name = match self.approval.on_behalf_of() {
+        match self.approval.on_behalf_of() {
             Some(of) => t!(policy.approval_for, delegate = by, approver = name_of(of)),
             None => by.to_string(),
-        };
+        }
+    }
+
+    pub fn describe<N: std::fmt::Display>(&self, name_of: impl Fn(MemberId) -> N) -> String {
+        let name = self.name(name_of);
         if self.groups.is_empty() { name } else { t!(evidence.at_the_time, name, groups = self.groups) }
     }
 }

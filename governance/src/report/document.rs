@@ -1,6 +1,6 @@
 //! The report in words. The terminal, the HTML file and the page all show these parts.
 
-use super::exceptions::Exception;
+use super::requests::TrackedRequest;
 use super::{CheckResult, Report, ReportRow, WeakerPeriod};
 use crate::Timestamp;
 use crate::evidence::ApprovalBasis;
@@ -8,6 +8,7 @@ use crate::ids::RequestId;
 use crate::letters::capital;
 use crate::state::StateName;
 use crate::zone::Tz;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// A table of the report.
@@ -125,19 +126,26 @@ impl Report {
         self.requests.iter().filter(|request| request.basis == Some(basis)).count()
     }
 
-    /// Returns the table of everything that needs attention, unless it would be empty.
-    pub fn exceptions(&self) -> Vec<Section<'_>> {
-        let cells = |exception: Exception| {
-            (vec![exception.subject, self.time(exception.at), exception.why], exception.first_request)
+    /// Returns the table of the changes in production with their approvers, the newest first. `None` if it would be empty.
+    pub fn changes_section(&self) -> Option<Section<'_>> {
+        let mut changes = Vec::from_iter(self.requests.iter().filter(|request| request.is_change_in_production()));
+        changes.sort_by_key(|request| Reverse((request.ran_at, request.number)));
+        let cells = |request: &TrackedRequest| {
+            let approvers = match &self.other_approvers(request)[..] {
+                [] => request.basis.map_or("", ApprovalBasis::label).to_owned(),
+                names => names.join(", "),
+            };
+            let cells =
+                vec![self.request_title(request), self.time(request.time()), self.name(request.requester), approvers];
+            (cells, Some(request.id))
         };
-        let section = Section {
-            title: t!(report.exceptions_title),
+        (!changes.is_empty()).then(|| Section {
+            title: t!(report.changes_title),
             description: "",
-            columns: vec![t!(report.change), t!(report.when), t!(report.why)],
-            count: self.findings.len(),
-            rows: Box::new(self.describe_exceptions().map(cells)),
-        };
-        Vec::from_iter(self.has_exceptions().then_some(section))
+            columns: vec![t!(report.change), t!(report.when), t!(report.requester), t!(report.approvers)],
+            count: changes.len(),
+            rows: Box::new(changes.into_iter().map(cells)),
+        })
     }
 
     /// Returns the table of all requests. Leaves out the columns that would be empty.
@@ -152,8 +160,9 @@ impl Report {
             Vec::from_iter(COLUMNS.iter().zip(is_used).filter_map(|(column, is_used)| is_used.then_some(column)));
         let columns =
             [t!(report.request), t!(report.when)].into_iter().chain(used.iter().map(|(name, _)| *name)).collect();
-        let cells = move |row: ReportRow| {
-            let first = [format!("#{} {}", row.number, row.describe()), self.time(row.time())];
+        let cells = move |request: &TrackedRequest| {
+            let row = self.row(request);
+            let first = [self.request_title(request), self.time(request.time())];
             (first.into_iter().chain(used.iter().map(|(_, cell)| cell(&row))).collect(), Some(row.id))
         };
         Section {
@@ -161,7 +170,7 @@ impl Report {
             description: t!(report.all_text),
             columns,
             count: self.requests.len(),
-            rows: Box::new(self.rows().map(cells)),
+            rows: Box::new(self.requests.iter().map(cells)),
         }
     }
 
@@ -202,7 +211,7 @@ impl Report {
         })
     }
 
-    fn time(&self, at: Timestamp) -> String {
+    pub(super) fn time(&self, at: Timestamp) -> String {
         format_time(at, self.selection.timezone)
     }
 }

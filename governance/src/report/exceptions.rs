@@ -1,5 +1,6 @@
 //! Finds what needs an auditor's attention, and says why in one sentence (docs/audit.md).
 
+use super::details::Details;
 use super::document::format_time;
 use super::history::Session;
 use super::recorded::RecordedSession;
@@ -9,14 +10,14 @@ use super::{CheckResult, Report, WeakerPeriod};
 use crate::Timestamp;
 use crate::action::Executor;
 use crate::evidence::ApprovalBasis;
-use crate::ids::{MemberId, RequestId};
+use crate::ids::MemberId;
 use crate::letters::capital;
 use crate::list::abridge;
 use crate::zone::Tz;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The kinds in the order of the list. The most frequent one comes last, so that it hides no other.
+/// The kinds in the order of the JSON's list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum ExceptionKind {
@@ -39,8 +40,9 @@ pub(super) enum Finding {
     Recorded(usize),
 }
 
-/// An exception in words.
+/// An exception in words, as the JSON has it.
 #[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub(super) struct Exception {
     pub kind: ExceptionKind,
     pub subject: String,
@@ -50,8 +52,12 @@ pub(super) struct Exception {
     pub requests: Vec<u64>,
     /// The event that gave the right, weakened protection, or recorded the session.
     pub event: Option<u64>,
-    #[serde(skip)]
-    pub first_request: Option<RequestId>,
+    /// The position of its entry among those that people read, from 1 for the worst.
+    pub rank: usize,
+    /// Whether it's break-glass that was found justified in time.
+    pub reviewed: bool,
+    #[serde(flatten)]
+    pub details: Details,
 }
 
 impl TrackedRequest {
@@ -65,7 +71,7 @@ impl TrackedRequest {
 }
 
 impl Finding {
-    const fn kind(&self) -> ExceptionKind {
+    pub const fn kind(&self) -> ExceptionKind {
         match self {
             Self::Request(kind, _) => *kind,
             Self::Right(..) => ExceptionKind::ArrangedApproval,
@@ -127,63 +133,105 @@ impl Report {
     }
 
     pub(super) fn describe_exceptions(&self) -> impl Iterator<Item = Exception> {
-        self.findings.iter().map(|finding| self.describe_finding(finding))
+        let mut ranks = vec![0; self.findings.len()];
+        for (position, entry) in self.entries.iter().enumerate() {
+            for finding in &entry.findings {
+                ranks[*finding] = position + 1;
+            }
+        }
+        self.findings.iter().zip(ranks).map(|(finding, rank)| {
+            let requests = self.requests_of(finding);
+            let (subject, event) = match *finding {
+                Finding::Request(..) => (self.key_subject(&requests), None),
+                Finding::Right(right, _) => (self.key_subject(&requests), Some(self.history.rights[right].event)),
+                Finding::Period(position) => {
+                    (capital(&self.weaker[position].headline), Some(self.weaker[position].event))
+                }
+                Finding::Recorded(position) => {
+                    let recorded = &self.recorded[position];
+                    (recorded.headline(|action| action.to_string()), Some(recorded.event))
+                }
+            };
+            Exception {
+                kind: finding.kind(),
+                subject,
+                why: self.explain_finding(finding),
+                at: self.time_of(finding),
+                requests: requests.iter().map(|request| request.number).collect(),
+                event,
+                rank,
+                reviewed: self.entries[rank - 1].is_reviewed(),
+                details: self.details(finding),
+            }
+        })
     }
 
-    fn describe_finding(&self, finding: &Finding) -> Exception {
-        let zone = self.selection.timezone;
-        let (requests, why, event) = match *finding {
-            Finding::Request(kind, position) => {
-                (vec![&self.requests[position]], self.explain(kind, &self.requests[position], zone), None)
-            }
-            Finding::Right(right, ref positions) => {
-                let requests = Vec::from_iter(positions.iter().map(|position| &self.requests[*position]));
-                let why = self.explain_right(right, &requests, zone);
-                (requests, why, Some(self.history.rights[right].event))
-            }
-            Finding::Period(position) => return self.describe_period(&self.weaker[position]),
-            Finding::Recorded(position) => return self.describe_recorded(&self.recorded[position]),
-        };
+    pub(super) fn requests_of(&self, finding: &Finding) -> Vec<&TrackedRequest> {
+        match finding {
+            Finding::Request(_, position) => vec![&self.requests[*position]],
+            Finding::Right(_, positions) => positions.iter().map(|position| &self.requests[*position]).collect(),
+            Finding::Period(_) | Finding::Recorded(_) => Vec::new(),
+        }
+    }
+
+    pub(super) fn time_of(&self, finding: &Finding) -> Timestamp {
+        match finding {
+            Finding::Request(_, position) => self.requests[*position].time(),
+            Finding::Right(_, positions) => self.requests[positions[0]].time(),
+            Finding::Period(position) => self.weaker[*position].from,
+            Finding::Recorded(position) => self.recorded[*position].at,
+        }
+    }
+
+    /// Names the first request with its action's key, which programs can match.
+    fn key_subject(&self, requests: &[&TrackedRequest]) -> String {
         let first = self.row(requests[0]);
-        let mut subject = format!("#{} {}", first.number, first.describe());
-        if requests.len() > 1 {
-            let others = abridge(requests[1..].iter().map(|request| format!("#{}", request.number)));
-            subject = t!(report.and_others, subject, others);
-        }
-        let numbers = requests.iter().map(|request| request.number).collect();
-        let first_request = Some(first.id);
-        Exception { kind: finding.kind(), subject, why, at: first.time(), requests: numbers, event, first_request }
+        with_others(format!("#{} {}", first.number, first.describe()), &requests[1..])
     }
 
-    fn describe_period(&self, period: &WeakerPeriod) -> Exception {
-        let by = &period.by;
-        let why = match period.until {
-            _ if period.uncertain => t!(report.why_possibly_weaker, by),
-            Some(until) if until == period.from => t!(report.why_removed, by),
-            Some(until) => t!(report.why_weaker_until, by, until = format_time(until, self.selection.timezone)),
-            None => t!(report.why_weaker, by),
-        };
-        let (kind, subject, event) = (ExceptionKind::WeakerProtection, capital(&period.headline), Some(period.event));
-        Exception { kind, subject, why, at: period.from, requests: Vec::new(), event, first_request: None }
-    }
-
-    fn describe_recorded(&self, recorded: &RecordedSession) -> Exception {
+    pub(super) fn explain_finding(&self, finding: &Finding) -> String {
         let zone = self.selection.timezone;
-        let [from, until] = [recorded.stated.from, recorded.stated.until].map(|at| format_time(at, zone));
-        let why = self.history.sessions.get(&recorded.id).map(|session| {
-            let (holder, review) = (self.name(session.holder), self.describe_review(session, zone));
-            t!(report.why_recorded, holder, from, until, reason = session.reason, review)
-        });
-        let (kind, subject, why) = (ExceptionKind::RecordedLater, recorded.headline.clone(), why.unwrap_or_default());
-        Exception {
-            kind,
-            subject,
-            why,
-            at: recorded.at,
-            requests: Vec::new(),
-            event: Some(recorded.event),
-            first_request: None,
+        match *finding {
+            Finding::Request(kind, position) => self.explain(kind, &self.requests[position], zone),
+            Finding::Right(right, _) => self.explain_right(right, &self.requests_of(finding), zone),
+            Finding::Period(position) => explain_period(&self.weaker[position], zone),
+            Finding::Recorded(position) => self.explain_recorded(&self.recorded[position], zone),
         }
+    }
+
+    /// Explains several requests of one entry together.
+    pub(super) fn explain_repeats(&self, kind: ExceptionKind, requests: &[&TrackedRequest]) -> String {
+        let zone = self.selection.timezone;
+        let first = requests[0];
+        let count = requests.len();
+        let people = BTreeSet::from_iter(requests.iter().map(|request| request.requester));
+        let has_one_requester = people.len() == 1;
+        let requesters = abridge(people.into_iter().map(|id| self.name(id)));
+        let observed = &first.details.observed;
+        match (kind, first.session.and_then(|id| self.history.sessions.get(&id))) {
+            (ExceptionKind::BreakGlass, Some(session)) if !has_one_requester || session.holder != first.requester => {
+                let holder = self.name(session.holder);
+                let review = self.describe_review(session, zone);
+                t!(report.why_break_glass_for, holder, requesters, reason = session.reason, review)
+            }
+            (ExceptionKind::SelfApproved, _) => t!(report.why_self_approved_often, requesters, total = count),
+            (ExceptionKind::NoApproval, _) if observed.is_empty() => {
+                t!(report.why_no_approval_often, requesters, total = count)
+            }
+            (ExceptionKind::NoApproval, _) => {
+                let policies = abridge(observed.iter().cloned());
+                t!(report.why_test_mode_often, requesters, total = count, policies, count = observed.len())
+            }
+            _ => self.explain(kind, first, zone),
+        }
+    }
+
+    fn explain_recorded(&self, recorded: &RecordedSession, zone: Tz) -> String {
+        let Some(session) = self.history.sessions.get(&recorded.id) else { return String::new() };
+        let [from, until] = [recorded.stated.from, recorded.stated.until].map(|at| format_time(at, zone));
+        let holder = self.name(session.holder);
+        let review = self.describe_review(session, zone);
+        t!(report.why_recorded, holder, from, until, reason = session.reason, review)
     }
 
     fn explain(&self, kind: ExceptionKind, request: &TrackedRequest, zone: Tz) -> String {
@@ -219,7 +267,7 @@ impl Report {
     fn describe_review(&self, session: &Session, zone: Tz) -> String {
         let reviewer = self.name(session.reviewer);
         let when = session.reviewed_at.map(|at| format_time(at, zone)).unwrap_or_default();
-        match (session.justified, session.was_overdue) {
+        match (session.justified, session.was_overdue()) {
             (None, false) => t!(report.review_open).to_owned(),
             (None, true) => t!(report.review_overdue).to_owned(),
             (Some(true), false) => t!(report.review_justified, reviewer, when),
@@ -243,9 +291,27 @@ impl Report {
         t!(report.why_given_right, right, when, approvers, requesters, count)
     }
 
-    fn name(&self, member: Option<MemberId>) -> String {
+    pub(super) fn name(&self, member: Option<MemberId>) -> String {
         member.map_or_else(|| t!(report.unknown_person).to_owned(), |id| self.history.name(id))
     }
+}
+
+fn explain_period(period: &WeakerPeriod, zone: Tz) -> String {
+    let by = &period.by;
+    match period.until {
+        _ if period.uncertain => t!(report.why_possibly_weaker, by),
+        Some(until) if until == period.from => t!(report.why_removed, by),
+        Some(until) => t!(report.why_weaker_until, by, until = format_time(until, zone)),
+        None => t!(report.why_weaker, by),
+    }
+}
+
+/// Adds the numbers of further requests to the title of the first.
+pub(super) fn with_others(subject: String, others: &[&TrackedRequest]) -> String {
+    if others.is_empty() {
+        return subject;
+    }
+    t!(report.and_others, subject, others = abridge(others.iter().map(|request| format!("#{}", request.number))))
 }
 
 impl TrackedRequest {

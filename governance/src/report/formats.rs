@@ -140,6 +140,7 @@ impl Report {
                 "basis": bases,
                 "changes": self.change_counts(),
             },
+            "overdueReviews": self.overdue_reviews(),
             "weakerPeriods": self.weaker,
             "limits": self.limits().1,
         });
@@ -161,7 +162,7 @@ impl Report {
     fn write_html(&self, out: &mut impl Write) -> io::Result<()> {
         let title = escape_html(&self.title());
         writeln!(out, "{}<title>{title}</title>\n<h1>{title}</h1>", include_str!("head.html"))?;
-        let tone = match self.status() {
+        let tone = match self.status_for_people() {
             ReportStatus::Clean => "verdict clean",
             ReportStatus::Inconclusive => "verdict",
             ReportStatus::Exceptions => "verdict attention",
@@ -172,12 +173,12 @@ impl Report {
             writeln!(out, "<p class=\"verdict attention\">{}</p>", escape_html(warning))?;
         }
         self.exceptions().into_iter().try_for_each(|section| write_section(section, "table", out))?;
+        for section in self.changes_section().into_iter().chain(self.weaker_section()) {
+            write_section(section, "table", out)?;
+        }
         let terms =
             self.scope().into_iter().map(|(term, value)| format!("<dt>{term}</dt><dd>{}</dd>", escape_html(&value)));
         writeln!(out, "<h2>{}</h2>\n<dl>{}</dl>", t!(report.scope_title), terms.collect::<String>())?;
-        let counts = self.counts().into_iter().flatten().map(|(label, count)| format!("<p>{label} <b>{count}</b></p>"));
-        writeln!(out, "<div class=\"counts\">{}</div>", counts.collect::<String>())?;
-        self.weaker_section().into_iter().try_for_each(|section| write_section(section, "table", out))?;
         let (heading, limits) = self.limits();
         writeln!(out, "<h2>{heading}</h2>\n<ul>{}</ul>", elements("li", &limits))?;
         if !self.requests.is_empty() {

@@ -1,6 +1,7 @@
 //! The people, policies, delegations and break-glass sessions at the current event, according to the log alone.
 
 use super::places::{Attributes, Places};
+use super::removals::Removals;
 use crate::Timestamp;
 use crate::action::Action;
 use crate::audit::SealedEntry;
@@ -41,6 +42,7 @@ pub(super) struct History {
     pub rights: Vec<GivenRight>,
     /// The name of each right's team or role at that time.
     pub right_groups: Vec<String>,
+    pub removals: Removals,
     delegations: Vec<DelegationRef>,
     pub sessions: BTreeMap<BreakGlassSessionId, Session>,
     has_enforced: bool,
@@ -56,7 +58,19 @@ pub(super) struct Session {
     pub reviewer: Option<MemberId>,
     pub justified: Option<bool>,
     pub reviewed_at: Option<Timestamp>,
-    pub was_overdue: bool,
+    pub started_at: Timestamp,
+    /// When its review became overdue.
+    pub overdue_at: Option<Timestamp>,
+}
+
+impl Session {
+    pub const fn was_overdue(&self) -> bool {
+        self.overdue_at.is_some()
+    }
+
+    pub fn is_justified_in_time(&self) -> bool {
+        self.justified == Some(true) && !self.was_overdue()
+    }
 }
 
 impl History {
@@ -129,6 +143,7 @@ impl History {
         if !self.has_enforced {
             return;
         }
+        self.removals.read(entry, evidence);
         for given in evidence.given_rights(happening.kind(), entry.actor, entry.sequence, entry.at) {
             let team = |id| self.teams.get(&id).map_or("", |team| &team.name);
             let role = |id| self.roles.get(&id).map_or("", |role| &role.name);
@@ -151,10 +166,17 @@ impl History {
             self.is_upgrading() && CHANGE_KINDS.contains(&happening.kind()) && entry.detail.get(FIELD).is_none();
         match (happening, entry.session.and_then(|id| self.sessions.get_mut(&id))) {
             (Happening::BreakGlassStarted { reason, actions, until, .. }, None) => {
-                let (holder, actions, reason) = (entry.actor, actions.clone(), reason.clone());
-                let (reviewer, justified, reviewed_at, was_overdue) = Default::default();
-                let until = Some(*until);
-                let session = Session { holder, actions, until, reason, reviewer, justified, reviewed_at, was_overdue };
+                let session = Session {
+                    holder: entry.actor,
+                    actions: actions.clone(),
+                    until: Some(*until),
+                    reason: reason.clone(),
+                    reviewer: None,
+                    justified: None,
+                    reviewed_at: None,
+                    started_at: entry.at,
+                    overdue_at: None,
+                };
                 self.sessions.extend(entry.session.map(|id| (id, session)));
             }
             (Happening::BreakGlassRevoked { .. } | Happening::BreakGlassExpired { .. }, Some(session)) => {
@@ -164,7 +186,9 @@ impl History {
                 (session.reviewer, session.justified) = (entry.actor, Some(*justified));
                 session.reviewed_at = Some(entry.at);
             }
-            (Happening::BreakGlassReviewOverdue { .. }, Some(session)) => session.was_overdue = true,
+            (Happening::BreakGlassReviewOverdue { .. }, Some(session)) => {
+                _ = session.overdue_at.get_or_insert(entry.at)
+            }
             (Happening::DelegationCreated { delegation }, _) => self.delegations.push(delegation.clone()),
             (Happening::DelegationEnded { delegation, .. }, _) => {
                 let key = |one: &DelegationRef| (one.delegator.id, one.delegate.id, one.first_day);

@@ -2,10 +2,12 @@
 //! (docs/audit-format.md). The command and the server both use it.
 //!
 //! It reads the log once. `history` follows people and policies, `requests` follows each request, `quorum` checks its
-//! approvals, and `protection` finds the periods of weaker protection. `exceptions` picks what needs attention, and
-//! `verdict` and `document` put the result into words.
+//! approvals, and `protection` finds the periods of weaker protection. `exceptions` picks what stands out, `entries`
+//! orders that for people, and `details`, `verdict` and `document` put the result into words.
 
+mod details;
 mod document;
+mod entries;
 mod exceptions;
 mod formats;
 mod gate_loss;
@@ -18,6 +20,7 @@ mod policy_names;
 mod protection;
 mod quorum;
 mod recorded;
+mod removals;
 mod requests;
 mod rows;
 mod schedule_loss;
@@ -31,11 +34,14 @@ pub use rows::{CheckResult, ReportRow};
 pub use selection::Selection;
 pub use verdict::ReportStatus;
 
+use crate::action::Actions;
 use crate::audit::{ExportStream, Fault, Header, SealedEntry, UnreadableExport};
 use crate::event::Happening;
 use crate::evidence::{self, Evidence, ScheduleChange, StateChange};
+use crate::ids::RequestId;
 use crate::policy::PolicyBody;
 use crate::schedule::MAX_WINDOWS;
+use entries::Entry;
 use exceptions::Finding;
 use history::History;
 use policy_names::{PolicyNames, older_changes};
@@ -44,6 +50,7 @@ use recorded::RecordedSession;
 use requests::{Requests, TrackedRequest};
 use selection::Subjects;
 use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Builds a report from an export that arrives in pieces of any size.
 #[derive(Debug)]
@@ -80,7 +87,12 @@ pub struct Report {
     requests: Vec<TrackedRequest>,
     weaker: Vec<WeakerPeriod>,
     recorded: Vec<RecordedSession>,
+    /// The positions of the requests that started a period of weaker protection.
+    weakening_requests: BTreeMap<RequestId, usize>,
     findings: Vec<Finding>,
+    entries: Vec<Entry>,
+    /// The names of actions.
+    actions: Actions,
     /// Names the environments that look like the selected one, and aren't in the report.
     left_out: Option<String>,
 }
@@ -129,7 +141,10 @@ impl ReportStream {
         let (selected, warnings) = if problem.is_some() { Default::default() } else { selection.matching(&subjects) };
         requests.retain(|request| selected.contains(&request.subject));
         recorded.retain(|session| selected.contains(&session.subject));
+        let weakening = BTreeSet::from_iter(weaker.iter().filter_map(|period| period.request));
+        let positions = requests.iter().enumerate().map(|(position, request)| (request.id, position));
         let mut report = Report {
+            weakening_requests: positions.filter(|(id, _)| weakening.contains(id)).collect(),
             left_out: selection.left_out(&subjects, &active, &selected),
             header,
             selection,
@@ -143,8 +158,11 @@ impl ReportStream {
             weaker,
             recorded,
             findings: Vec::new(),
+            entries: Vec::new(),
+            actions: Actions::default(),
         };
         report.findings = report.find_exceptions(&selected);
+        report.entries = report.arrange_entries();
         Ok(report)
     }
 }
@@ -217,6 +235,12 @@ impl LogState {
 }
 
 impl Report {
+    /// Adds the names of your own actions, which an export lacks. Without them, tables show their keys.
+    #[must_use]
+    pub fn with_actions(self, actions: Actions) -> Self {
+        Self { actions, ..self }
+    }
+
     /// Whether the export is whole and intact, and no check failed. Requests that aren't checkable don't fail.
     pub fn is_ok(&self) -> bool {
         self.problem.is_none() && self.count(CheckResult::Failed) == 0

@@ -2,9 +2,11 @@
 
 use super::selection::Subject;
 use crate::Timestamp;
+use crate::analysis::Change;
 use crate::audit::SealedEntry;
 use crate::event::Happening;
 use crate::evidence::{Evidence, Uncovered};
+use crate::ids::RequestId;
 use crate::policy_file::Planned;
 use serde::Serialize;
 use std::sync::Arc;
@@ -27,6 +29,12 @@ pub struct WeakerPeriod {
     /// The targets that lost protection.
     #[serde(skip)]
     pub(super) subject: Arc<Subject>,
+    /// The request that made the change.
+    #[serde(skip)]
+    pub(super) request: Option<RequestId>,
+    /// Whether the change also made something stricter, as replacing one approver by another does.
+    #[serde(skip)]
+    pub(super) is_exchange: bool,
 }
 
 impl WeakerPeriod {
@@ -51,6 +59,8 @@ impl WeakerPeriod {
             uncertain: false,
             headline: summary.map_or(in_words, Planned::headline),
             subject: Arc::new(Subject::for_loss(entry, evidence, request)),
+            request: entry.request,
+            is_exchange: evidence.effect() == Some(Change::Both),
         }
     }
 }

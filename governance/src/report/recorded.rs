@@ -2,11 +2,13 @@
 
 use super::selection::{Selection, Subject};
 use crate::Timestamp;
+use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::event::Happening;
 use crate::evidence::Evidence;
 use crate::ids::BreakGlassSessionId;
 use crate::sessions::StatedPeriod;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 #[derive(Debug)]
@@ -15,8 +17,8 @@ pub(super) struct RecordedSession {
     pub event: u64,
     pub at: Timestamp,
     pub stated: StatedPeriod,
-    /// Its actions and targets in words.
-    pub headline: String,
+    actions: BTreeSet<Action>,
+    scope: String,
     pub subject: Arc<Subject>,
 }
 
@@ -24,15 +26,21 @@ impl RecordedSession {
     pub fn read(entry: &SealedEntry, happening: &Happening, evidence: &Evidence) -> Option<Self> {
         let recorded = evidence.recorded_later.as_ref()?;
         let Happening::BreakGlassStarted { actions, scope, .. } = happening else { return None };
-        let actions = Vec::from_iter(actions.iter().map(|action| action.key())).join(", ");
         Some(Self {
             id: entry.session?,
             event: entry.sequence,
             at: entry.at,
             stated: recorded.period.clone(),
-            headline: t!(report.recorded_subject, actions, scope),
+            actions: actions.clone(),
+            scope: scope.clone(),
             subject: Arc::new(Subject::for_targets(entry, &recorded.targets)),
         })
+    }
+
+    /// Returns its actions and targets in words.
+    pub fn headline(&self, name: impl Fn(Action) -> String) -> String {
+        let actions = Vec::from_iter(self.actions.iter().copied().map(name)).join(", ");
+        t!(report.recorded_subject, actions, scope = self.scope)
     }
 
     /// The time of recording always counts, so that stated times can't move a session out of every report.

@@ -1,7 +1,9 @@
 //! The report's result for each request.
 
 use super::Report;
+use super::history::Session;
 use super::requests::TrackedRequest;
+use super::selection::Subject;
 use crate::Timestamp;
 use crate::action::Action;
 use crate::credentials::IssuedCredentials;
@@ -10,6 +12,7 @@ use crate::evidence::{ApprovalBasis, Evidence};
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::payload::Digest;
 use crate::state::StateName;
+use crate::wire::events::request_title;
 use crate::zone::Tz;
 use serde::Serialize;
 
@@ -112,17 +115,18 @@ impl RequestDetails {
 }
 
 impl ReportRow {
-    pub(super) fn time(&self) -> Timestamp {
-        self.ran_at.or(self.approved_at).unwrap_or(self.opened_at)
-    }
-
     /// Names the action and its target. A policy change's target is only what it affected at the time, so it also says
     /// what changed: a binding to the organization can affect a single project.
     pub(super) fn describe(&self) -> String {
+        self.describe_as(Action::EnvironmentPolicyUpdate.key())
+    }
+
+    /// `policy_change` is the name for that action.
+    fn describe_as(&self, policy_change: &str) -> String {
         match self.action {
             None => self.target.clone(),
-            Some(action @ Action::EnvironmentPolicyUpdate) => {
-                let affecting = t!(report.affecting, action, target = self.target);
+            Some(Action::EnvironmentPolicyUpdate) => {
+                let affecting = t!(report.affecting, action = policy_change, target = self.target);
                 if self.changes.is_empty() { affecting } else { format!("{affecting} – {}", self.changes.join("; ")) }
             }
             Some(action) => action.describe_with_target(&self.target),
@@ -131,6 +135,10 @@ impl ReportRow {
 }
 
 impl TrackedRequest {
+    pub fn time(&self) -> Timestamp {
+        self.ran_at.or(self.approved_at).unwrap_or(self.opened_at)
+    }
+
     pub fn describe_problems(&self) -> Vec<String> {
         self.problems.iter().map(|(event, problem)| t!(report.at_event, problem, event)).collect()
     }
@@ -145,6 +153,17 @@ impl TrackedRequest {
 }
 
 impl Report {
+    /// Names a request as pages do: "#21 Roll back checkout / production".
+    pub(super) fn request_title(&self, request: &TrackedRequest) -> String {
+        let Subject { action, target, .. } = &*request.subject;
+        let is_named = |action: &Action| *action != Action::EnvironmentPolicyUpdate;
+        let title =
+            action.filter(is_named).and_then(|action| request_title(request.number, action, target, &self.actions));
+        title.unwrap_or_else(|| {
+            format!("#{} {}", request.number, self.row(request).describe_as(t!(report.policy_change)))
+        })
+    }
+
     /// Returns the requests in the order of their opening. People have their newest names.
     pub fn rows(&self) -> impl Iterator<Item = ReportRow> {
         self.requests.iter().map(|request| self.row(request))
@@ -191,7 +210,7 @@ impl Report {
             let_through_by_id: holder,
             session_reviewer_id: session.and_then(|session| session.reviewer),
             session_reviewed_at: session.and_then(|session| session.reviewed_at),
-            session_review_overdue: session.map(|session| session.was_overdue),
+            session_review_overdue: session.map(Session::was_overdue),
             token_audiences: credentials.map(|issued| issued.audiences.clone()).unwrap_or_default(),
             token_subject: credentials.map(|issued| issued.subject.clone()),
         }

@@ -5,7 +5,7 @@ use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::evidence::{Evidence, Opening, TargetNames, parse_subject};
 use crate::ids::Ref;
-use crate::list::join_with_conjunction;
+use crate::list::{abridge, join_with_conjunction};
 use crate::names;
 use crate::nearest::nearest;
 use crate::policy::production::{means_production, names_only_other_environments, names_production};
@@ -127,6 +127,25 @@ impl Subject {
         let has_unknown_environment =
             ids.environment.is_none() && (ids.cluster.is_some() || action == Some(Action::EnvironmentPolicyUpdate));
         Self { action, target: target.to_owned(), is_production, resources, has_unknown_environment, ..Self::default() }
+    }
+
+    /// Names the part of production among the targets: "production of api, web", "eu-1". `None` if the log doesn't say.
+    pub fn describe_production(&self) -> Option<String> {
+        let names = |scope: Scope| {
+            let of_scope = self.resources.iter().filter(move |resource| resource.0 == scope);
+            of_scope.filter_map(|resource| resource.2.clone())
+        };
+        let environments = Vec::from_iter(names(Scope::Environment).filter(|name| means_production(name)));
+        let projects = Vec::from_iter(names(Scope::Project));
+        let clusters = Vec::from_iter(names(Scope::Cluster));
+        match (&projects[..], &environments[..]) {
+            ([project], [environment]) => Some(format!("{project} / {environment}")),
+            ([], _) | (_, []) => (!clusters.is_empty()).then(|| abridge(clusters.into_iter())),
+            _ => {
+                let environments = abridge(environments.into_iter());
+                Some(t!(report.environments_of, environments, projects = abridge(projects.into_iter())))
+            }
+        }
     }
 
     pub fn organization_wide(&self) -> Self {

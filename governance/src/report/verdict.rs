@@ -1,10 +1,9 @@
 //! The report's first line.
 
-use super::exceptions::Finding;
 use super::{CheckResult, Report};
 use serde::Serialize;
 
-/// The overall result, which decides the verdict's colour.
+/// The overall result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -31,9 +30,20 @@ pub(super) struct ChangeCounts {
 
 impl Report {
     pub fn status(&self) -> ReportStatus {
+        self.status_if(self.has_exceptions())
+    }
+
+    /// Returns the status that decides the verdict's colour. Unlike for programs, a reviewed emergency isn't trouble, and
+    /// an overdue review is.
+    pub fn status_for_people(&self) -> ReportStatus {
+        let (attention, _) = self.split_entries();
+        self.status_if(!attention.is_empty() || !self.overdue_reviews().is_empty())
+    }
+
+    fn status_if(&self, has_exceptions: bool) -> ReportStatus {
         if !self.is_ok() {
             ReportStatus::Failed
-        } else if self.has_exceptions() {
+        } else if has_exceptions {
             ReportStatus::Exceptions
         } else if self.change_counts().production == 0
             || self.count(CheckResult::NotCheckable) > 0
@@ -49,7 +59,7 @@ impl Report {
         !self.findings.is_empty()
     }
 
-    /// Says how many changes in production someone else approved, and then counts what needs attention.
+    /// Says how many changes in production someone else approved, and then counts the entries of each table of exceptions.
     pub fn verdict(&self) -> String {
         if let Some(problem) = &self.problem {
             return problem.clone();
@@ -60,16 +70,14 @@ impl Report {
             count if count == approved => t!(report.verdict_all, count),
             count => t!(report.verdict_some, count, approved),
         };
-        let others = self.requests.iter().filter(|request| !request.is_change_in_production());
-        let periods = self.findings.iter().filter(|finding| matches!(finding, Finding::Period(_)));
+        let (attention, reviewed) = self.split_entries();
         let counted = |count: usize, sentence: fn(usize) -> String| (count > 0).then(|| sentence(count));
         let sentences = [
             counted(self.count(CheckResult::Failed), |count| t!(report.verdict_failed, count)),
             Some(changes),
-            counted(production - approved, |count| t!(report.verdict_attention, count)),
-            counted(others.filter(|one| self.needs_attention(one)).count(), |count| t!(report.verdict_others, count)),
-            counted(self.recorded.len(), |count| t!(report.verdict_recorded, count)),
-            counted(periods.count(), |count| t!(report.verdict_weaker, count)),
+            counted(attention.len(), |count| t!(report.verdict_attention, count)),
+            counted(self.further_overdue_reviews().len(), |count| t!(report.verdict_overdue, count)),
+            counted(reviewed.len(), |count| t!(report.verdict_reviewed, count)),
             counted(self.count(CheckResult::NotCheckable), |count| t!(report.verdict_older, count)),
         ];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")

@@ -161,14 +161,19 @@ impl EventView {
     pub fn readable_subject(&self, actions: &Actions) -> String {
         let in_words = || {
             let (number, action, target) = evidence::parse_subject(&self.subject).filter(|_| self.request.is_some())?;
-            if target.contains(&format!(" ({} ", t!(access.mark))) {
-                return Some(t!(access.subject, number, target));
-            }
-            let definition = actions.definition(action).filter(|_| action != Action::BreakGlassInitiate)?;
-            Some(format!("#{number} {} {target}", definition.verb))
+            request_title(number, action, target, actions)
         };
         in_words().unwrap_or_else(|| self.subject.clone())
     }
+}
+
+/// Names a request by its action's verb and its logged target. `None` for an unknown action, and for a start of break-glass.
+pub(crate) fn request_title(number: u64, action: Action, target: &str, actions: &Actions) -> Option<String> {
+    if target.contains(&format!(" ({} ", t!(access.mark))) {
+        return Some(t!(access.subject, number, target));
+    }
+    let definition = actions.definition(action).filter(|_| action != Action::BreakGlassInitiate)?;
+    Some(format!("#{number} {} {target}", definition.verb))
 }
 
 /// A break-glass session's id and holder.

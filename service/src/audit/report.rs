@@ -27,6 +27,7 @@ pub async fn report(system: &System, caller: &Caller, mut selection: Selection) 
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;
     selection.timezone = facts::settings(&tx, caller.organization).await?.timezone;
+    let actions = facts::directory(&tx, caller.organization).await?.actions().clone();
     drop(tx);
     if selection.from.zip(selection.until).is_some_and(|(from, until)| from > until) {
         return Err(Error::field("from", t!(insights.from_after_until)));
@@ -41,6 +42,6 @@ pub async fn report(system: &System, caller: &Caller, mut selection: Selection) 
     {
         stream = blocking(move || stream.push(&bytes).map(|()| stream)).await?.map_err(unreadable)?;
     }
-    let report = blocking(move || stream.finish()).await?.map_err(unreadable)?;
+    let report = blocking(move || stream.finish()).await?.map_err(unreadable)?.with_actions(actions);
     Ok(AuditReport { report, file_stem: export.file_name.trim_end_matches(".jsonl").replacen("audit", "report", 1) })
 }

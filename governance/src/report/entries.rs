@@ -1,0 +1,203 @@
+//! Arranges the exceptions for people: the worst first, repeats together, and reviewed emergencies apart.
+
+use super::details::OverdueReview;
+use super::exceptions::{ExceptionKind, Finding, with_others};
+use super::history::Session;
+use super::{Report, Section};
+use crate::action::{Action, Actions, Risk};
+use crate::ids::{BreakGlassSessionId, RequestId};
+use crate::letters::capital;
+use chrono::TimeDelta;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A right that ends this soon can have been given for one approval. A colleague who leaves has usually had it longer.
+const SHORT_LIVED_RIGHT: TimeDelta = TimeDelta::days(30);
+
+/// The worst comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Severity {
+    FailedCheck,
+    Unjustified,
+    ShortLivedRight,
+    /// A critical action, such as a deletion, that no one else approved.
+    CriticalUnapproved,
+    Weaker,
+    /// Break-glass without a review, or with a late one.
+    Unreviewed,
+    /// A change that is stricter in one way and weaker in another, or only possibly weaker.
+    PartlyWeaker,
+    SelfApproved,
+    Unapproved,
+    NewRight,
+    Reviewed,
+}
+
+/// One row for people, which holds one finding or its repeats.
+#[derive(Debug)]
+pub(super) struct Entry {
+    severity: Severity,
+    /// Positions in the report's findings.
+    pub findings: Vec<usize>,
+}
+
+/// What the findings of one entry have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Repeat<'a> {
+    Never(usize),
+    Session(BreakGlassSessionId),
+    Change(ExceptionKind, Option<Action>, &'a str, &'a [String]),
+}
+
+impl Entry {
+    pub fn is_reviewed(&self) -> bool {
+        self.severity == Severity::Reviewed
+    }
+}
+
+impl Report {
+    pub(super) fn arrange_entries(&self) -> Vec<Entry> {
+        let mut by_repeat: BTreeMap<(Severity, Repeat), Vec<usize>> = BTreeMap::new();
+        for (position, finding) in self.findings.iter().enumerate() {
+            let key = (self.severity(finding), self.repeat(finding).unwrap_or(Repeat::Never(position)));
+            by_repeat.entry(key).or_default().push(position);
+        }
+        let entries = by_repeat.into_iter().map(|((severity, _), findings)| Entry { severity, findings });
+        let mut entries = Vec::from_iter(entries);
+        entries
+            .sort_by_key(|entry| (entry.severity, self.time_of(&self.findings[entry.findings[0]]), entry.findings[0]));
+        entries
+    }
+
+    fn repeat(&self, finding: &Finding) -> Option<Repeat<'_>> {
+        let Finding::Request(kind, position) = *finding else { return None };
+        let request = &self.requests[position];
+        match kind {
+            ExceptionKind::BreakGlass => request.session.map(Repeat::Session),
+            ExceptionKind::SelfApproved | ExceptionKind::NoApproval => {
+                Some(Repeat::Change(kind, request.subject.action, &request.subject.target, &request.details.observed))
+            }
+            _ => None,
+        }
+    }
+
+    fn severity(&self, finding: &Finding) -> Severity {
+        match *finding {
+            Finding::Request(ExceptionKind::FailedCheck, _) => Severity::FailedCheck,
+            Finding::Request(ExceptionKind::BreakGlass, _) | Finding::Recorded(_) => {
+                match self.session_of(finding).and_then(|id| self.history.sessions.get(&id)) {
+                    Some(Session { justified: Some(false), .. }) => Severity::Unjustified,
+                    Some(session) if session.is_justified_in_time() => Severity::Reviewed,
+                    _ => Severity::Unreviewed,
+                }
+            }
+            Finding::Request(_, position) if self.requests[position].subject.action.is_some_and(is_critical) => {
+                Severity::CriticalUnapproved
+            }
+            Finding::Request(ExceptionKind::SelfApproved, _) => Severity::SelfApproved,
+            Finding::Request(..) => Severity::Unapproved,
+            Finding::Right(position, _) => {
+                let given = &self.history.rights[position];
+                let taken_back = self.history.removals.find(given);
+                let is_short_lived = taken_back.is_some_and(|(_, at)| at - given.at <= SHORT_LIVED_RIGHT);
+                if is_short_lived { Severity::ShortLivedRight } else { Severity::NewRight }
+            }
+            Finding::Period(position) => {
+                let period = &self.weaker[position];
+                if period.is_exchange || period.uncertain { Severity::PartlyWeaker } else { Severity::Weaker }
+            }
+        }
+    }
+
+    fn session_of(&self, finding: &Finding) -> Option<BreakGlassSessionId> {
+        match *finding {
+            Finding::Request(ExceptionKind::BreakGlass, position) => self.requests[position].session,
+            Finding::Recorded(position) => Some(self.recorded[position].id),
+            _ => None,
+        }
+    }
+
+    /// Returns the entries that need attention, and the reviewed emergencies.
+    pub(super) fn split_entries(&self) -> (&[Entry], &[Entry]) {
+        self.entries.split_at(self.entries.partition_point(|entry| !entry.is_reviewed()))
+    }
+
+    /// Returns the overdue reviews that no entry mentions, such as that of a session which ran nothing.
+    pub(super) fn further_overdue_reviews(&self) -> Vec<OverdueReview> {
+        let mentioned = BTreeSet::from_iter(self.findings.iter().filter_map(|finding| self.session_of(finding)));
+        let mut reviews = self.overdue_reviews();
+        reviews.retain(|review| !mentioned.contains(&review.session));
+        reviews
+    }
+
+    /// Returns the tables of what needs attention, of further overdue reviews, and of reviewed emergencies. Leaves out
+    /// empty ones.
+    pub fn exceptions(&self) -> Vec<Section<'_>> {
+        let (attention, reviewed) = self.split_entries();
+        let overdue = self.further_overdue_reviews();
+        let describe_review = |review: OverdueReview| {
+            let subject = t!(report.session_of, holder = review.holder);
+            let why = t!(report.why_overdue, reason = review.reason, when = self.time(review.overdue_at));
+            (vec![subject, self.time(review.started_at), why], None)
+        };
+        let overdue = Section {
+            title: t!(report.overdue_title),
+            description: "",
+            columns: vec![t!(report.session), t!(report.when), t!(report.why)],
+            count: overdue.len(),
+            rows: Box::new(overdue.into_iter().map(describe_review)),
+        };
+        let sections = [
+            self.entry_section(t!(report.exceptions_title), "", attention),
+            overdue,
+            self.entry_section(t!(report.reviewed_title), t!(report.reviewed_text), reviewed),
+        ];
+        sections.into_iter().filter(|section| section.count > 0).collect()
+    }
+
+    fn entry_section<'a>(
+        &'a self,
+        title: &'static str,
+        description: &'static str,
+        entries: &'a [Entry],
+    ) -> Section<'a> {
+        Section {
+            title,
+            description,
+            columns: vec![t!(report.change), t!(report.when), t!(report.why)],
+            count: entries.len(),
+            rows: Box::new(entries.iter().map(|entry| self.describe_entry(entry))),
+        }
+    }
+
+    /// Returns an entry's cells, and the request that it links to.
+    fn describe_entry(&self, entry: &Entry) -> (Vec<String>, Option<RequestId>) {
+        let first = &self.findings[entry.findings[0]];
+        let findings = entry.findings.iter().map(|position| &self.findings[*position]);
+        let requests = Vec::from_iter(findings.flat_map(|finding| self.requests_of(finding)));
+        let (subject, linked) = match *first {
+            Finding::Period(position) => {
+                let period = &self.weaker[position];
+                (capital(&period.headline), period.request)
+            }
+            Finding::Recorded(position) => {
+                (self.recorded[position].headline(|action| self.actions.short_name(action).into_owned()), None)
+            }
+            Finding::Request(..) | Finding::Right(..) => {
+                (with_others(self.request_title(requests[0]), &requests[1..]), Some(requests[0].id))
+            }
+        };
+        let mut why = match entry.findings.len() {
+            1 => self.explain_finding(first),
+            _ => self.explain_repeats(first.kind(), &requests),
+        };
+        if let Some(details) = self.details(first).details {
+            why = format!("{why} {details}");
+        }
+        (vec![subject, self.time(self.time_of(first)), why], linked)
+    }
+}
+
+/// An export doesn't define your own actions. So only built-in ones count, and the order is the same everywhere.
+fn is_critical(action: Action) -> bool {
+    Actions::default().definition(action).is_some_and(|definition| definition.risk == Risk::Critical)
+}

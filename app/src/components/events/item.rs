@@ -28,9 +28,6 @@ pub fn EventItem(
     /// Whether the time has its date in the `audit` log, because the heading above names another day.
     #[prop(optional)]
     dated: bool,
-    /// Makes the item stand for several events. Holds its ID, and the view that replaces the event's details.
-    #[prop(optional)]
-    fold: Option<(String, AnyView)>,
 ) -> impl IntoView {
     let (icon, tone) = icon_and_tone(&event);
     let actor = event.actor_name();
@@ -66,9 +63,8 @@ pub fn EventItem(
         let subject = readable_subject(&event);
         view! { <p class="event-about"><a class="link" href=format!("/approvals/{}", request.id)>{subject}</a></p> }
     });
-    let (id, steps) = fold.unzip();
-    let id = id.unwrap_or_else(|| format!("event-{}", event.sequence));
-    let about = audit.then(|| (version_difference(&event), audit_footer(&event, steps)));
+    let id = format!("event-{}", event.sequence);
+    let about = audit.then(|| (version_difference(&event), audit_footer(&event)));
     let prominent = is_highlighted(&event);
     view! {
         <TimelineItem id icon tone prominent sentence time>
@@ -91,7 +87,7 @@ pub fn version_difference(event: &EventView) -> Option<AnyView> {
 }
 
 /// Renders the audit log's extra line: an importance badge, the subject and the details.
-fn audit_footer(event: &EventView, steps: Option<AnyView>) -> impl IntoView + use<> {
+fn audit_footer(event: &EventView) -> impl IntoView + use<> {
     let subject = readable_subject(event);
     let subject = match subject_path(event) {
         Some(href) => view! { <a class="link" href=href>{subject}</a> }.into_any(),
@@ -101,7 +97,7 @@ fn audit_footer(event: &EventView, steps: Option<AnyView>) -> impl IntoView + us
         <div class="event-about">
             {is_highlighted(event).then(|| highlight_badge(event))}
             {subject}
-            {steps.unwrap_or_else(|| details_disclosure(event).into_any())}
+            {details_disclosure(event)}
         </div>
     }
 }
@@ -116,7 +112,7 @@ fn is_highlighted(event: &EventView) -> bool {
 }
 
 /// Renders the badge that says why an event is highlighted.
-fn highlight_badge(event: &EventView) -> AnyView {
+pub fn highlight_badge(event: &EventView) -> AnyView {
     let (tone, icon, word) = match event.kind {
         None => (Tone::Danger, Glyph::TriangleAlert, t!(audit.unreadable_badge)),
         Some(EventKind::BreakGlassBypassed) => (Tone::Hazard, Glyph::Siren, t!(audit.skipped_badge)),

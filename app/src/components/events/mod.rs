@@ -4,4 +4,4 @@ mod icon;
 mod item;
 
 pub use icon::icon_and_tone;
-pub use item::{EventItem, version_difference};
+pub use item::{EventItem, highlight_badge, version_difference};

@@ -1,13 +1,14 @@
 //! Groups audit events by day and by break-glass session.
 
-use governance::event::EventKind;
+use std::collections::BTreeMap;
+
+use governance::event::{EventKind, Happening};
 use governance::wire::events::{EventView, SessionRef};
 use leptos::prelude::*;
 use words::view;
 
 use super::fold::EventRow;
 use crate::components::break_glass::HazardBand;
-use crate::components::events::EventItem;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::Timeline;
 use crate::moment::Moment;
@@ -31,18 +32,33 @@ pub fn EventDays(
         moment,
         |row| row.newest().at,
         |rows| {
-            let parts = group_by_session(rows).iter().map(|part| render_group(rows, part, moment)).collect_view();
+            let sessions = sessions_of(rows);
+            let render = |part: &Vec<usize>| render_group(rows, part, sessions[part[0]], moment);
+            let parts = group_by_session(&sessions).iter().map(render).collect_view();
             view! { <div class="day-events">{parts}</div> }
         },
     )
 }
 
-/// Splits a day's events into groups of indices. A group is either all events of one session, or a run of consecutive
-/// events without a session.
-fn group_by_session(events: &[EventRow]) -> Vec<Vec<usize>> {
+/// Returns the session of each row. The request that started a session belongs to it, too.
+fn sessions_of(rows: &[EventRow]) -> Vec<Option<&SessionRef>> {
+    let mut by_start = BTreeMap::new();
+    for event in rows.iter().map(EventRow::newest) {
+        if let (Some(session), Some(Happening::BreakGlassStarted { number, .. })) = (&event.session, event.happening())
+        {
+            by_start.insert(number, session);
+        }
+    }
+    let started = |event: &EventView| by_start.get(&event.request.as_ref()?.number).copied();
+    rows.iter().map(EventRow::newest).map(|event| event.session.as_ref().or_else(|| started(event))).collect()
+}
+
+/// Splits a day's rows into groups of indices. A group is either all rows of one session, or a run of consecutive rows
+/// without a session.
+fn group_by_session(sessions: &[Option<&SessionRef>]) -> Vec<Vec<usize>> {
     let mut parts: Vec<Vec<usize>> = Vec::new();
-    let session = |at: usize| events.get(at).map(EventRow::newest).and_then(session_of);
-    for at in 0..events.len() {
+    let session = |at: usize| sessions[at];
+    for at in 0..sessions.len() {
         let existing_group = match session(at) {
             Some(one) => parts.iter_mut().find(|part| part.first().and_then(|first| session(*first)) == Some(one)),
             None => parts.last_mut().filter(|part| part.first().is_some_and(|first| session(*first).is_none())),
@@ -55,21 +71,16 @@ fn group_by_session(events: &[EventRow]) -> Vec<Vec<usize>> {
     parts
 }
 
-fn session_of(event: &EventView) -> Option<&SessionRef> {
-    event.session.as_ref()
-}
-
-fn render_group(events: &[EventRow], indices: &[usize], moment: Moment) -> AnyView {
+fn render_group(events: &[EventRow], indices: &[usize], session: Option<&SessionRef>, moment: Moment) -> AnyView {
     let group_events: Vec<&EventView> = indices.iter().filter_map(|at| events.get(*at)).map(EventRow::newest).collect();
-    let Some((session, newest)) = group_events.first().and_then(|newest| Some((session_of(newest)?, newest))) else {
+    let Some((session, newest)) = session.zip(group_events.first()) else {
         let rows = indices.iter().filter_map(|at| events.get(*at)).map(|row| row.render(moment)).collect_view();
         return view! { <Timeline>{rows}</Timeline> }.into_any();
     };
     let mut last = None;
-    let items = indices.iter().zip(&group_events).map(|(at, event)| {
+    let items = indices.iter().map(|at| {
         let skipped = last.replace(*at).and_then(|last| events.get(last + 1..*at));
-        let event = (*event).clone();
-        view! { {skipped.and_then(skipped_events_link)} <EventItem event moment audit=true /> }
+        (skipped.and_then(skipped_events_link), events[*at].render(moment))
     });
     let items = items.collect_view();
     let timeline = view! { <Timeline>{items}</Timeline> };

@@ -2,18 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use governance::event::{EventKind, Happening};
+use governance::event::EventKind;
 use governance::ids::RequestId;
-use governance::people::summarize_names;
-use governance::request::{Basis, Verdict};
 use governance::wire::events::EventView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::components::events::EventItem;
-use crate::components::requests::badges::state_appearance;
+use super::story::{Story, begun_state, is_change};
+use crate::actions;
+use crate::components::events::{EventItem, highlight_badge, icon_and_tone, version_difference};
 use crate::components::requests::hidden_chars::reveal_hidden;
-use crate::kit::{Disclosure, Timeline};
+use crate::kit::{Disclosure, Timeline, TimelineItem};
 use crate::moment::Moment;
 
 /// The most events on a page of folded rows. A deployment has about six.
@@ -22,83 +21,97 @@ const MAX_ROWS: usize = 50;
 
 /// One event, or several of one request, the newest first. It stands at the position of its newest event.
 #[derive(Clone, Debug)]
-pub struct EventRow(Vec<EventView>);
+pub struct EventRow {
+    events: Vec<EventView>,
+    /// Whether the request is the row's subject. Otherwise, the row is its one event.
+    is_request: bool,
+}
 
 impl EventRow {
     pub fn unfolded(events: Vec<EventView>) -> Vec<Self> {
-        events.into_iter().map(|event| Self(vec![event])).collect()
+        events.into_iter().map(|event| Self { events: vec![event], is_request: false }).collect()
     }
 
-    /// A row shows one of its events. So it holds at most one that is important, and further ones get their own rows.
+    /// A closed row shows one important event. So further ones get their own rows.
     pub fn folded(events: Vec<EventView>) -> Vec<Self> {
         let mut rows: Vec<Self> = Vec::new();
         let mut positions = BTreeMap::new();
         for event in events {
             let position = foldable_request(&event).map(|id| *positions.entry(id).or_insert(rows.len()));
+            let is_request = position == Some(rows.len());
             match position.and_then(|position| rows.get_mut(position)) {
-                Some(Self(row)) if !event.prominent || row.iter().all(|other| !other.prominent) => row.push(event),
-                _ => rows.push(Self(vec![event])),
+                Some(row) if !event.prominent || row.important().is_none() => row.events.push(event),
+                _ => rows.push(Self { events: vec![event], is_request }),
             }
         }
         rows
     }
 
     pub fn newest(&self) -> &EventView {
-        &self.0[0]
+        &self.events[0]
+    }
+
+    fn important(&self) -> Option<&EventView> {
+        self.events.iter().find(|event| event.prominent)
     }
 
     /// Returns the ID of the row's element. The timeline's island reads the number at its end.
     pub fn id(&self) -> String {
-        format!("{}-{}", if self.0.len() > 1 { "change" } else { "event" }, self.newest().sequence)
+        format!("{}-{}", if self.is_request { "change" } else { "event" }, self.newest().sequence)
     }
 
     pub fn render(&self, moment: Moment) -> AnyView {
-        let events = &self.0;
+        let newest = self.newest();
         let day = |event: &EventView| moment.local(event.at).date_naive();
-        let steps = events.iter().map(|event| {
-            let dated = day(event) != day(self.newest());
+        let steps = self.events.iter().map(|event| {
+            let dated = day(event) != day(newest);
             view! { <EventItem event=event.clone() moment audit=true dated /> }
         });
         let steps = steps.collect_view();
-        // Among equals, the last one wins, which is the oldest.
-        let lead = events.iter().max_by_key(|event| (event.prominent, is_change(event)));
-        let Some(lead) = lead.filter(|_| events.len() > 1) else { return steps.into_any() };
-        let opening = events.iter().find(|event| event.kind == Some(EventKind::RequestOpened));
-        let text = lead.text.clone().or_else(|| opening?.text.clone());
-        let event = EventView { text, at: self.newest().at, ..lead.clone() };
-        let summary = self.summary();
-        let steps = view! { <Disclosure summary class="disclosure-small event-steps"><Timeline>{steps}</Timeline></Disclosure> };
-        let fold = (self.id(), steps.into_any());
-        view! { <EventItem event moment audit=true fold /> }.into_any()
-    }
-
-    /// Says what the folded events come to: "Succeeded · Ana, Cy approved · 6 events".
-    fn summary(&self) -> String {
-        let events = &self.0;
-        let (mut state, mut approvers, mut is_allowed) = (None, Vec::new(), false);
-        for event in events.iter().rev() {
-            match event.happening() {
-                Some(Happening::RequestReviewed { verdict: Verdict::Approve, .. }) => {
-                    approvers.push(event.actor_name())
-                }
-                Some(Happening::ReviewRetracted) => approvers.retain(|name| *name != event.actor_name()),
-                Some(Happening::RequestApproved { basis }) => is_allowed = basis == Basis::NoPolicy,
-                Some(Happening::RequestReopened { .. }) => state = None,
-                _ => {}
-            }
-            state = event.kind.and_then(EventKind::resulting_state).or(state);
+        let (true, Some(request)) = (self.is_request, &newest.request) else { return steps.into_any() };
+        let story = Story { events: &self.events, moment };
+        // The subject of a change is what it changed, such as a policy.
+        let own = self.events.iter().find(|event| !is_change(event));
+        let title =
+            own.map_or_else(|| format!("#{}", request.number), |event| event.readable_subject(&actions::known()));
+        let sentence = view! {
+            <a class="link" href=format!("/approvals/{}", request.id)>{reveal_hidden(&title).0}</a>
+            " · "
+            {reveal_hidden(&story.latest()).0}
+        };
+        let sentence = sentence.into_any();
+        let (icon, tone) = icon_and_tone(self.important().unwrap_or(newest));
+        let prominent = self.important().is_some();
+        let important = self.important().map(|event| important_line(event, story));
+        let summary = reveal_hidden(&story.summary()).0;
+        let id = self.id();
+        let time = moment.time_with_seconds(newest.at);
+        view! {
+            <TimelineItem id icon tone prominent sentence time>
+                {important}
+                <div class="event-about">
+                    <Disclosure summary class="disclosure-small event-steps"><Timeline>{steps}</Timeline></Disclosure>
+                </div>
+            </TimelineItem>
         }
-        let changes = events.iter().filter(|event| is_change(event)).count();
-        let names = summarize_names(approvers.iter().map(String::as_str), approvers.len() as u64);
-        let parts = [
-            (changes > 1).then(|| t!(audit.more_changes, count = changes - 1)),
-            state.map(|state| state_appearance(state).2.to_owned()),
-            is_allowed.then(|| t!(audit.no_approval).to_owned()),
-            (!approvers.is_empty()).then(|| t!(audit.approved_by, names = reveal_hidden(&names).0)),
-            Some(t!(audit.events, count = events.len())),
-        ];
-        parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+        .into_any()
     }
+}
+
+/// Shows an important event while its row is closed, with its own time.
+fn important_line(event: &EventView, story: Story) -> AnyView {
+    let is_in_first_line = event.sequence == story.events[0].sequence && begun_state(event).is_none();
+    let mut parts = Vec::new();
+    if is_change(event) {
+        parts.push(event.readable_subject(&actions::known()));
+    }
+    if !is_in_first_line {
+        parts.push(format!("{} ({})", event.headline(), story.when(event)));
+    }
+    let text = reveal_hidden(&parts.join(": ")).0;
+    let badge = highlight_badge(event);
+    let difference = version_difference(event);
+    view! { <p class="event-about">{badge} <span>{text}</span></p> {difference} }.into_any()
 }
 
 /// Returns the number of events to keep on a page. A page has at most [`MAX_ROWS`] rows, and ends where it splits the fewest
@@ -129,9 +142,4 @@ pub fn page_length(events: &[EventView], has_older: bool) -> usize {
 fn foldable_request(event: &EventView) -> Option<RequestId> {
     let request = event.request.as_ref()?;
     (event.kind.is_some() && event.session.is_none()).then_some(request.id)
-}
-
-/// Whether the event records what Countersign changed when it ran a request.
-fn is_change(event: &EventView) -> bool {
-    event.kind.is_some_and(|kind| !kind.key().starts_with("request."))
 }

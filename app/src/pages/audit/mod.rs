@@ -7,6 +7,7 @@ mod fold;
 mod kinds;
 mod log;
 mod report;
+mod story;
 mod verify;
 
 pub use days::EventDays;

@@ -1,6 +1,6 @@
 //! The time at which a page is rendered, and the time zone in which it displays timestamps.
 
-use chrono::DateTime;
+use chrono::{DateTime, NaiveDate};
 use governance::Timestamp;
 use governance::zone::Tz;
 use leptos::prelude::*;
@@ -31,6 +31,10 @@ impl Moment {
     /// Converts a timestamp to the organization's time zone.
     pub fn local(&self, at: Timestamp) -> DateTime<Tz> {
         at.with_timezone(&self.zone)
+    }
+
+    pub fn today(&self) -> NaiveDate {
+        self.local(self.now).date_naive()
     }
 
     /// Renders a time relative to now, with the full date on hover.

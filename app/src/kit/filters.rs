@@ -24,11 +24,14 @@ pub fn Filters(
     /// The number of active filters. If set, the fields are behind one button, so set it for forms with many fields.
     #[prop(optional)]
     active: Option<u64>,
+    /// The control for the period, which stands between the search and the other fields.
+    #[prop(optional_no_strip)]
+    period: Option<AnyView>,
     /// The form's ID, for fields outside it.
     #[prop(optional)]
     id: Option<&'static str>,
     #[prop(optional)] class: &'static str,
-    /// The selects and date inputs, each with its `label`, and any hidden fields to preserve.
+    /// The selects, each with its `label`, and any hidden fields to preserve.
     children: Children,
 ) -> impl IntoView {
     let fields = match active {
@@ -42,6 +45,7 @@ pub fn Filters(
     view! {
         <form method="get" id=id class=classes(&["filters", class]) role="search" aria-label=label autocomplete=id.is_none().then_some("off")>
             {non_empty(search).map(|label| view! { <SearchInput label value=searched /> })}
+            {period.map(|period| view! { <div class="filters-period">{period}</div> })}
             {fields}
         </form>
     }

@@ -17,9 +17,7 @@ use crate::components::requests::badges::state_appearance;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::resources::cluster_label;
 use crate::kit::{ActiveFilter, Checkbox, Choice, Filters, Select};
-use crate::pages::filters::{
-    DayFields, FROM, UNTIL, choice_label, day_filter_label, environment_name_choices, service_account_choice,
-};
+use crate::pages::filters::{choice_label, environment_name_choices, has_chip, service_account_choice};
 
 /// The options of the inbox's filter selects.
 pub struct InboxFilterChoices {
@@ -104,10 +102,14 @@ pub fn order_labels(order: Order) -> (&'static str, &'static str, &'static str) 
 }
 
 /// Returns the form and the active filters.
-pub fn filter_form(query: &InboxQuery, choices: InboxFilterChoices) -> (AnyView, Vec<ActiveFilter>) {
+pub fn filter_form(
+    query: &InboxQuery,
+    choices: InboxFilterChoices,
+    period: Option<AnyView>,
+) -> (AnyView, Vec<ActiveFilter>) {
     let fields = choices.into_selects(query);
     let filters = active_filters(query, &fields);
-    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
+    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT && has_chip(name)).count() as u64;
     let selects = fields.into_iter().map(|FilterSelect { name, label, blank, choices }| {
         view! { <Select name label blank choices selected=query.value(name) /> }
     });
@@ -116,19 +118,16 @@ pub fn filter_form(query: &InboxQuery, choices: InboxFilterChoices) -> (AnyView,
         .view
         .has_stale_filter()
         .then(|| view! { <Checkbox name=field::STALE label=t!(inbox.stale_only) checked=query.stale /> });
-    let days = query.days;
-    let days = (query.view == InboxTab::Decided).then(|| view! { <DayFields days /> });
     // The default order is omitted from the URL, so it's the blank option.
     let default_label = order_labels(Order::default()).0;
     let orders = Order::ALL.into_iter().filter(|order| *order != Order::default());
     let orders = orders.map(|order| Choice::new(order.word(), order_labels(order).0)).collect();
     let (tab, order) = (query.view.key(), query.order.word());
     let form = view! {
-        <Filters label=t!(inbox.filters_label) search=t!(inbox.search_label) searched=query.value(field::TEXT) active class="inbox-filters">
+        <Filters label=t!(inbox.filters_label) search=t!(inbox.search_label) searched=query.value(field::TEXT) active period class="inbox-filters">
             {tab.map(|key| view! { <input type="hidden" name="view" value=key /> })}
             {selects}
             {stale}
-            {days}
             <label class="filters-named inbox-order">
                 {rich!(inbox.order, select = <Select name="order" blank=default_label choices=orders selected=order />)}
             </label>
@@ -143,14 +142,13 @@ fn active_filters(query: &InboxQuery, fields: &[FilterSelect]) -> Vec<ActiveFilt
         let field = fields.iter().find(|field| field.name == name);
         let label = match (name, field) {
             (field::STALE, _) => t!(inbox.stale_only).to_owned(),
-            (FROM | UNTIL, _) => day_filter_label(name, value),
             (field::TEXT, _) => t!(inbox.active_search, text = reveal_hidden(value).0),
             (_, Some(field)) => format!("{}: {}", field.label, choice_label(&field.choices, value)),
             (name, None) => format!("{name}: {value}"),
         };
         ActiveFilter::new(label, query.url_without(name))
     };
-    query.active_params().into_iter().map(filter).collect()
+    query.active_params().into_iter().filter(|(name, _)| has_chip(name)).map(filter).collect()
 }
 
 #[cfg(test)]

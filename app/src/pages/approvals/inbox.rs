@@ -27,7 +27,7 @@ use crate::kit::{
     Card, Choice, Disclosure, FilterChips, FilterForm, Glyph, Icon, LinkButton, PageHeader, Pagination, Tab, Tabs,
 };
 use crate::moment::Moment;
-use crate::pages::filters::{PeriodMenu, ignored_filters_notice, period_links, unknown_name_notices};
+use crate::pages::filters::{ignored_filters_notice, period_menu, unknown_name_notices};
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -150,9 +150,9 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     let reloads_for = if query.view == InboxTab::Waiting { "needed" } else { "" };
     let title = t!(inbox.tab_title, tab = query.view.title());
     let (announcement, unfiltered_url) = (summary.clone(), query.unfiltered_url());
-    let periods = (query.view == InboxTab::Decided).then(|| periods_and_export(&query, moment));
+    let period = (query.view == InboxTab::Decided).then(|| period_and_export(&query, moment));
     let ignored = ignored_filters_notice(&query.warnings, query.page_url(None));
-    let (form, filters) = filter_form(&query, choices);
+    let (form, filters) = filter_form(&query, choices, period);
     view! {
         <Title text=title />
         <div class="page page-inbox">
@@ -160,7 +160,6 @@ fn render_page(data: InboxPageData) -> impl IntoView {
             <div id="inbox-tabs" data-live=""><Tabs label=t!(inbox.title) tabs=tabs.collect() /></div>
             <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
             <div id="inbox-found" class="stack" data-found=announcement>
-                {periods}
                 {ignored}
                 {unknown_name_notices(unknown.0.iter().map(|error| &error.message))}
                 <FilterChips filters clear=unfiltered_url />
@@ -185,14 +184,12 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     }
 }
 
-fn periods_and_export(query: &InboxQuery, moment: Moment) -> AnyView {
-    let tabs = period_links(query.days, moment.local(moment.now).date_naive(), |days| query.url_for_days(days));
+fn period_and_export(query: &InboxQuery, moment: Moment) -> AnyView {
+    let period = period_menu(query.days, moment, |days| query.url_for_days(days));
     let href = query.export_url(moment.zone);
     view! {
-        <div class="inbox-periods">
-            <PeriodMenu periods=tabs />
-            <LinkButton href icon=Glyph::Download>{t!(inbox.export)}</LinkButton>
-        </div>
+        {period}
+        <span id="inbox-export" data-part=""><LinkButton href icon=Glyph::Download>{t!(inbox.export)}</LinkButton></span>
     }
     .into_any()
 }

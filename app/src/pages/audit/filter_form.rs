@@ -12,29 +12,29 @@ use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{ActiveFilter, Checkbox, Filters, Glyph, Icon, Menu, MenuItem, Select};
 use crate::moment::Moment;
 use crate::pages::approvals::{InboxQuery, InboxTab};
-use crate::pages::filters::{DayFields, FilterChoices, Period, choice_label, day_filter_label};
+use crate::pages::filters::{FilterChoices, Period, choice_label, has_chip, period_menu};
 
 /// Renders the filter form. The request and session filters have no control, so they're kept in hidden fields and
 /// removed through their chips.
-pub fn filter_form(query: &AuditQuery, choices: &FilterChoices) -> AnyView {
+pub fn filter_form(query: &AuditQuery, choices: &FilterChoices, moment: Moment) -> AnyView {
     let params = query.active_params();
     let hidden_fields = params.iter().filter(|(name, _)| [field::REQUEST, field::SESSION].contains(name));
     let hidden_fields: Vec<_> =
         hidden_fields.map(|(name, value)| view! { <input type="hidden" name=*name value=value.clone() /> }).collect();
     let kinds: Vec<String> =
         params.iter().filter(|(name, _)| *name == field::KIND).map(|(_, value)| value.clone()).collect();
-    let active = params.iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
+    let active = params.iter().filter(|(name, _)| *name != field::TEXT && has_chip(name)).count() as u64;
     let value = |name: &str| query.value(name);
     let (text, actor, resource) = (value(field::TEXT), value(field::ACTOR), value(field::RESOURCE));
-    let (days, prominent) = (query.days, query.prominent);
+    let prominent = query.prominent;
+    let period = Some(period_menu(query.days, moment, |days| query.url_for_days(days)));
     let (members, resources) = (choices.actors(&actor), choices.resources(&resource));
     view! {
-        <Filters label=t!(audit.filters_label) search=t!(audit.search_placeholder) searched=text active>
+        <Filters label=t!(audit.filters_label) search=t!(audit.search_placeholder) searched=text active period>
             {hidden_fields}
             <KindPicker name=field::KIND chosen=kinds />
             <Select name=field::ACTOR label=t!(audit.actor_label) blank=t!(audit.anyone) choices=members selected=actor />
             <Select name=field::RESOURCE label=t!(audit.resource_label) blank=t!(audit.anywhere) choices=resources selected=resource />
-            <DayFields days />
             <Checkbox name=field::PROMINENT label=t!(audit.important_only) checked=prominent />
         </Filters>
     }
@@ -56,11 +56,11 @@ pub fn active_filters(query: &AuditQuery, choices: &FilterChoices) -> Vec<Active
             field::REQUEST => t!(audit.active_request, request = reveal_hidden(&value).0),
             field::SESSION => t!(audit.active_session).to_owned(),
             field::PROMINENT => t!(audit.important_only).to_owned(),
-            _ => day_filter_label(name, &value),
+            _ => value.clone(),
         };
         ActiveFilter::new(label, query.url_without(name, &value))
     };
-    query.active_params().into_iter().map(filter).collect()
+    query.active_params().into_iter().filter(|(name, _)| has_chip(name)).map(filter).collect()
 }
 
 /// Renders the export menu. It says what the export contains and what each format is for, and links to the public key
@@ -110,6 +110,7 @@ pub fn export_menu(query: &AuditQuery, verification: &VerificationView, moment: 
             <p class="menu-label">{description}</p>
             {formats.collect_view()}
             {key}
+            <MenuItem href="/audit/verify" icon=Glyph::ShieldCheck>{t!(verifier.title)}</MenuItem>
             <p class="menu-label">{t!(audit.export_requests)}</p>
             {quarters.collect_view()}
         </Menu>

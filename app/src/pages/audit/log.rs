@@ -13,13 +13,13 @@ use super::days::EventDays;
 use super::filter_form::{active_filters, export_menu, filter_form};
 use super::filters::AuditQuery;
 use super::fold::{MAX_FOLDED_EVENTS, page_length};
-use super::report::report_menu;
+use super::tabs::{LOG_PATH, audit_tabs};
 use crate::components::audit_status::AuditStatus;
 use crate::components::shell::Shortcuts;
 use crate::islands::audit_timeline::{AuditTimeline, EVENT_LIST_ID, TimelinePage};
 use crate::kit::{Card, EmptyState, FilterChips, FilterForm, Glyph, LinkButton, PageHeader};
 use crate::moment::Moment;
-use crate::pages::filters::{FilterChoices, PeriodMenu, ignored_filters_notice, period_links};
+use crate::pages::filters::{FilterChoices, ignored_filters_notice};
 use crate::session::{caller, system};
 use crate::{AppError, page};
 
@@ -79,9 +79,7 @@ fn render_page(data: AuditPageData) -> impl IntoView {
     let older = results.next.as_deref().map(|next| query.page_url(Some(next)));
     let (count, is_search) = (results.items.len(), query.text.is_some());
     let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
-    let today = moment.local(moment.now).date_naive();
-    let tabs = period_links(query.days, today, |days| query.url_for_days(days));
-    let (form, filters) = (filter_form(&query, &choices), active_filters(&query, &choices));
+    let (form, filters) = (filter_form(&query, &choices, moment), active_filters(&query, &choices));
     let export = export_menu(&query, &verification, moment);
     let announcement = t!(audit.events, count);
     let list = match (results.items.is_empty(), older.clone()) {
@@ -111,15 +109,11 @@ fn render_page(data: AuditPageData) -> impl IntoView {
             <PageHeader
                 title=t!(audit.title)
                 description=t!(audit.description, zone = moment.zone)
-                actions=view! {
-                    <LinkButton href="/audit/verify" icon=Glyph::ShieldCheck>{t!(verifier.title)}</LinkButton>
-                    <div id="audit-export">{export}</div>
-                    {report_menu(moment)}
-                }.into_any()
+                badges=audit_tabs(LOG_PATH, query.days)
+                actions=view! { <div id="audit-export">{export}</div> }.into_any()
             />
             <AuditStatus verification moment />
-            <div id="audit-time"><PeriodMenu periods=tabs /></div>
-            <FilterForm parts="audit-export audit-time audit-found">{form}</FilterForm>
+            <FilterForm parts="audit-export audit-tabs audit-found">{form}</FilterForm>
             <div id="audit-found" class="stack" data-found=announcement>
                 {ignored_filters_notice(&query.warnings, query.page_url(None))}
                 <FilterChips filters clear="/audit" />

@@ -8,6 +8,7 @@ mod kinds;
 mod log;
 mod report;
 mod story;
+mod tabs;
 mod verify;
 
 pub use days::EventDays;

@@ -6,22 +6,27 @@ use leptos_meta::Title;
 use service::audit;
 use words::view;
 
+use super::tabs::{REPORT_PATH, audit_tabs};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{
-    Button, Card, Cell, CodeBlock, Column, Crumb, Fact, Facts, Glyph, Icon, LinkButton, Menu, MenuItem, Notice,
-    PageHeader, Row, Select, Stat, Table, Tone,
+    ActiveFilter, Card, Cell, CodeBlock, Column, Disclosure, Fact, Facts, FilterChips, Filters, Glyph, Icon, Menu,
+    MenuItem, Notice, PageHeader, Row, Select, Table, Tone,
 };
 use crate::moment::Moment;
 use crate::pages::filters::{
-    DayFields, DayRange, FROM, FilterChoices, Period, PeriodMenu, UNTIL, format_timestamp, ignored_filters_notice,
-    period_links, unknown_name_notices,
+    DayRange, FROM, FilterChoices, UNTIL, format_timestamp, ignored_filters_notice, period_menu, unknown_name_notices,
 };
 use crate::pages::link::link;
 use crate::session::{caller, system};
 use crate::{AppError, page};
 
-const PERIODS: [Period; 4] = [Period::LastQuarter, Period::ThisQuarter, Period::LastMonth, Period::ThisMonth];
 const TARGET_FIELDS: [&str; 3] = ["project", "environment", "cluster"];
+/// The label of each target's field, and of its empty option.
+const TARGET_LABELS: [(&str, &str); 3] = [
+    (t!(inbox.project_label), t!(inbox.any_project)),
+    (t!(inbox.environment_label), t!(inbox.any_environment)),
+    (t!(inbox.cluster_label), t!(inbox.any_cluster)),
+];
 const MAX_ROWS_PER_SECTION: usize = 100;
 /// Keeps times, results and most names on one line.
 const MAX_UNWRAPPED_BYTES: usize = 20;
@@ -43,7 +48,22 @@ impl ReportQuery {
     }
 
     fn page_url(&self, days: DayRange) -> String {
-        self.url("/audit/report", &days.query_params())
+        self.url(REPORT_PATH, &days.query_params())
+    }
+
+    /// `target` is a position in [`TARGET_FIELDS`].
+    fn url_without(&self, target: usize) -> String {
+        let mut targets = self.targets.clone();
+        targets[target] = None;
+        Self { targets, ..Self::default() }.page_url(self.days)
+    }
+
+    fn active_filters(&self) -> Vec<ActiveFilter> {
+        let filter = |(target, value): (usize, &Option<String>)| {
+            let label = format!("{}: {}", TARGET_LABELS[target].0, reveal_hidden(value.as_deref()?).0);
+            Some(ActiveFilter::new(label, self.url_without(target)))
+        };
+        self.targets.iter().enumerate().filter_map(filter).collect()
     }
 
     /// Returns the command that gives the same report from an export.
@@ -65,23 +85,6 @@ impl ReportQuery {
             &[("format", Some(format.key().to_owned())), ("bom", bom), (FROM, from), (UNTIL, until)],
         )
     }
-}
-
-/// Renders the audit page's menu of periods.
-pub(super) fn report_menu(moment: Moment) -> AnyView {
-    let items = PERIODS.map(|period| {
-        let href =
-            ReportQuery::default().page_url(period.days(moment.local(moment.now).date_naive()).unwrap_or_default());
-        view! { <MenuItem href icon=Glyph::ScrollText>{period.title()}</MenuItem> }
-    });
-    let button = view! { <Icon glyph=Glyph::CheckCheck /> {t!(audit.report_button)} }.into_any();
-    view! {
-        <Menu id="audit-report-menu" label=t!(audit.report_periods) button class="btn btn-secondary" end=true>
-            <p class="menu-label">{t!(audit.report_description)}</p>
-            {items.collect_view()}
-        </Menu>
-    }
-    .into_any()
 }
 
 #[component]
@@ -110,80 +113,81 @@ pub fn ReportPage() -> impl IntoView {
 }
 
 fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment: Moment) -> AnyView {
-    let downloads = ReportFormat::ALL.iter().map(|format| {
-        view! { <LinkButton href=query.download_url(*format, moment) icon=Glyph::Download>{format.key().to_uppercase()}</LinkButton> }
-    });
-    let (actions, breadcrumb) = (downloads.collect_view().into_any(), vec![Crumb::new(t!(audit.title), "/audit")]);
-    let tabs = period_links(query.days, moment.local(moment.now).date_naive(), |days| query.page_url(days));
-    let (tone, advice) = match report.status() {
+    let (tone, advice) = match report.status_for_people() {
         ReportStatus::Failed => (Tone::Danger, t!(audit.report_failed)),
         ReportStatus::Exceptions => (Tone::Warn, t!(audit.report_exceptions)),
         ReportStatus::Clean => (Tone::Ok, t!(audit.report_clean)),
         _ => (Tone::Neutral, t!(audit.report_intact)),
     };
     let left_out = report.left_out().map(|sentence| {
-        let mut targets = query.targets.clone();
-        targets[1] = None;
-        let href = ReportQuery { targets, ..ReportQuery::default() }.page_url(query.days);
+        let href = query.url_without(1);
         view! { <Notice tone=Tone::Warn title=reveal_hidden(sentence).0><a class="link" href=href>{t!(audit.report_all_environments)}</a></Notice> }
     });
-    let counts = report.counts().into_iter().map(|group| {
-        let figures =
-            group.into_iter().map(|(label, count)| view! { <Stat label value=count.to_string() /> }).collect_view();
-        view! { <Card><div class="figures">{figures}</div></Card> }
-    });
-    let scope = report
-        .scope()
-        .into_iter()
-        .map(|(term, value)| view! { <Fact term>{reveal_hidden(&value).0}</Fact> })
-        .collect_view();
-    let (limits_title, limits) = report.limits();
-    let command = query.command(moment);
+    let sections = report.exceptions().into_iter().chain(report.changes_section()).map(render_section).collect_view();
+    let description = t!(audit.report_description, zone = moment.zone.name());
+    let filters = query.active_filters();
+    let clear = ReportQuery::default().page_url(query.days);
     view! {
         <div class="page">
-            <PageHeader title=t!(audit.report_title) description=t!(audit.report_description) breadcrumb actions />
-            <PeriodMenu periods=tabs />
-            {filter_form(query, choices)}
+            <PageHeader title=t!(audit.title) description badges=audit_tabs(REPORT_PATH, query.days) actions=export_menu(query, moment) />
+            {filter_form(query, choices, moment)}
             {ignored_filters_notice(&query.warnings, query.page_url(query.days))}
+            <FilterChips filters clear />
             {unknown_name_notices(report.warnings())}
             <Notice tone title=reveal_hidden(&report.verdict()).0>{advice}</Notice>
             {left_out}
-            {report.exceptions().into_iter().map(render_section).collect_view()}
-            {counts.collect_view()}
+            {sections}
             {report.weaker_section().map(render_section)}
-            <Card title=limits_title>
+            {limits_and_scope(report, query.command(moment))}
+        </div>
+    }
+    .into_any()
+}
+
+fn export_menu(query: &ReportQuery, moment: Moment) -> AnyView {
+    let item = |format: &ReportFormat| {
+        let name = format.key().to_uppercase();
+        view! { <MenuItem href=query.download_url(*format, moment) icon=Glyph::Download>{name}</MenuItem> }
+    };
+    let items = ReportFormat::ALL.iter().map(item).collect_view();
+    let button = view! { <Icon glyph=Glyph::Download /> {t!(audit.export)} }.into_any();
+    view! {
+        <div><Menu id="report-export-menu" label=t!(audit.export_report_label) button class="btn btn-secondary" end=true>{items}</Menu></div>
+    }
+    .into_any()
+}
+
+fn limits_and_scope(report: &Report, command: String) -> AnyView {
+    let fact = |(term, value): (&'static str, String)| view! { <Fact term>{reveal_hidden(&value).0}</Fact> };
+    let scope = report.scope().into_iter().map(fact).collect_view();
+    let (limits_title, limits) = report.limits();
+    view! {
+        <div>
+            <Disclosure summary=limits_title>
                 <div class="grid gap-3">
                     <ul class="grid gap-1 list-disc ps-5">{limits.into_iter().map(|limit| view! { <li>{limit}</li> }).collect_view()}</ul>
                     <p>{t!(audit.report_offline)}</p>
                     <CodeBlock text=command label=t!(verifier.command_label) wrap=true />
                 </div>
-            </Card>
-            <Card title=t!(audit.report_scope)><Facts>{scope}</Facts></Card>
+            </Disclosure>
+            <Disclosure summary=t!(audit.report_scope)><Facts>{scope}</Facts></Disclosure>
         </div>
     }
     .into_any()
 }
 
 /// Renders a form that waits for its button, because each report reads the whole log.
-fn filter_form(query: &ReportQuery, choices: &FilterChoices) -> AnyView {
+fn filter_form(query: &ReportQuery, choices: &FilterChoices, moment: Moment) -> AnyView {
     let values = query.targets.each_ref().map(|value| value.as_deref().unwrap_or_default());
-    let labels = [
-        (t!(inbox.project_label), t!(inbox.any_project)),
-        (t!(inbox.environment_label), t!(inbox.any_environment)),
-        (t!(inbox.cluster_label), t!(inbox.any_cluster)),
-    ];
     let selects = choices.target_names(values).into_iter().enumerate().map(|(index, choices)| {
-        let (name, (label, blank), selected) = (TARGET_FIELDS[index], labels[index], values[index].to_owned());
-        view! { <Select name label blank choices selected /> }
+        let (label, blank) = TARGET_LABELS[index];
+        let selected = values[index].to_owned();
+        view! { <Select name=TARGET_FIELDS[index] label blank choices selected /> }
     });
-    view! {
-        <form method="get" class="filters" aria-label=t!(audit.report_scope)>
-            <div class="filters-fields">{selects.collect_view()}</div>
-            <DayFields days=query.days />
-            <Button>{t!(audit.report_update)}</Button>
-        </form>
-    }
-    .into_any()
+    let selects = selects.collect_view();
+    let active = query.targets.iter().flatten().count() as u64;
+    let period = Some(period_menu(query.days, moment, |days| query.page_url(days)));
+    view! { <Filters label=t!(audit.report_filters_label) active period>{selects}</Filters> }.into_any()
 }
 
 fn render_section(section: Section) -> AnyView {

@@ -21,10 +21,7 @@ use crate::kit::{
     Pagination, Select, Variant,
 };
 use crate::moment::Moment;
-use crate::pages::filters::{
-    DayFields, FROM, FilterChoices, PeriodMenu, UNTIL, choice_label, day_filter_label, ignored_filters_notice,
-    period_links,
-};
+use crate::pages::filters::{FilterChoices, choice_label, has_chip, ignored_filters_notice, period_menu};
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -104,9 +101,7 @@ fn render_page(data: SessionsPageData) -> impl IntoView {
     let record = can_record
         .then(|| view! { <LinkButton href="/break-glass/record">{t!(break_glass_record.button)}</LinkButton> });
     let export = view! { <LinkButton href=query.export_url(moment.zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
-    let today = moment.local(moment.now).date_naive();
-    let tabs = period_links(query.days, today, |days| query.url_for_days(days));
-    let (form, filters) = (filter_form(&query, &choices), active_filters(&query, &choices));
+    let (form, filters) = (filter_form(&query, &choices, moment), active_filters(&query, &choices));
     let first = query.after.as_ref().map(|_| query.page_url(None));
     let next_url = results.next.as_deref().map(|next| query.page_url(Some(next)));
     let oldest_first = matches!(query.sessions, SessionFilter::Owing | SessionFilter::Overdue);
@@ -135,8 +130,7 @@ fn render_page(data: SessionsPageData) -> impl IntoView {
             </div>
             {initiators.map(|names| view! { <p>{describe_initiators(&names)}</p> })}
             <div id="sessions-waiting" class="stack" data-live=""><PendingSessionRequests requests=waiting me moment /></div>
-            <div id="sessions-time"><PeriodMenu periods=tabs /></div>
-            <FilterForm parts="sessions-head sessions-time sessions">{form}</FilterForm>
+            <FilterForm parts="sessions-head sessions">{form}</FilterForm>
             <div id="sessions" class="stack" data-live="" data-live-sessions="" data-found=announcement>
                 {ignored_filters_notice(&query.warnings, query.page_url(None))}
                 <FilterChips filters clear="/break-glass" />
@@ -161,7 +155,7 @@ fn unreviewed_notice(unreviewed_count: u64) -> Option<AnyView> {
 /// Renders the empty state that replaces the table.
 fn empty_state(query: &SessionListQuery, next_url: Option<String>) -> AnyView {
     let params = query.active_params();
-    let has_only_date_filters = !params.is_empty() && params.iter().all(|(name, _)| [FROM, UNTIL].contains(name));
+    let has_only_date_filters = !params.is_empty() && params.iter().all(|(name, _)| !has_chip(name));
     if let Some(next_url) = next_url {
         view! {
             <EmptyState icon=Glyph::Search title=t!(break_glass.search_paused_title) text=t!(break_glass.search_paused_text)>
@@ -208,19 +202,19 @@ const STATUS_OPTIONS: [(SessionFilter, &str); 7] = [
     (SessionFilter::Unjustified, t!(break_glass.not_justified)),
 ];
 
-fn filter_form(query: &SessionListQuery, choices: &FilterChoices) -> AnyView {
+fn filter_form(query: &SessionListQuery, choices: &FilterChoices, moment: Moment) -> AnyView {
     let value = |name: &str| query.value(name);
     let (text, holder, resource) = (value(field::TEXT), value(field::HOLDER), value(field::RESOURCE));
     let (members, resources) = (choices.members(&holder), choices.resources(&resource));
     let reviews = STATUS_OPTIONS.map(|(sessions, label)| Choice::new(sessions.key(), label)).to_vec();
-    let (days, review) = (query.days, query.sessions.key());
-    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
+    let review = query.sessions.key();
+    let period = Some(period_menu(query.days, moment, |days| query.url_for_days(days)));
+    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT && has_chip(name)).count() as u64;
     view! {
-        <Filters label=t!(break_glass.filters_label) search=t!(break_glass.search_placeholder) searched=text active>
+        <Filters label=t!(break_glass.filters_label) search=t!(break_glass.search_placeholder) searched=text active period>
             <Select name=field::HOLDER label=t!(break_glass.person_label) blank=t!(break_glass.anyone) choices=members selected=holder />
             <Select name=field::RESOURCE label=t!(break_glass.where_label) blank=t!(break_glass.anywhere) choices=resources selected=resource />
             <Select name=field::SESSIONS label=t!(break_glass.review_label) blank=t!(break_glass.any_review) choices=reviews selected=review />
-            <DayFields days />
         </Filters>
     }
     .into_any()
@@ -239,11 +233,11 @@ fn active_filters(query: &SessionListQuery, choices: &FilterChoices) -> Vec<Acti
                 let review = STATUS_OPTIONS.into_iter().find(|(sessions, _)| *sessions == query.sessions);
                 review.map_or(value, |(_, label)| label.to_owned())
             }
-            _ => day_filter_label(name, &value),
+            _ => value,
         };
         ActiveFilter::new(label, query.url_without(name))
     };
-    query.active_params().into_iter().map(filter).collect()
+    query.active_params().into_iter().filter(|(name, _)| has_chip(name)).map(filter).collect()
 }
 
 /// Lists the requests to start a session that are waiting for approval. Renders nothing if there are none.

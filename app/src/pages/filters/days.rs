@@ -8,7 +8,8 @@ use leptos::prelude::*;
 use words::view;
 
 use super::{parse_or_none, parse_query_param};
-use crate::kit::{Glyph, Icon, Menu, MenuItem, Tab, TextInput};
+use crate::kit::{Button, Glyph, Icon, Menu, MenuItem, Tab, TextInput};
+use crate::moment::Moment;
 
 /// The query parameter for the first day.
 pub const FROM: &str = "from";
@@ -16,7 +17,7 @@ pub const FROM: &str = "from";
 /// The query parameter for the last day.
 pub const UNTIL: &str = "until";
 
-/// An inclusive range of days in the organization's time zone.
+/// An inclusive range of days.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DayRange {
     pub from: Option<NaiveDate>,
@@ -49,6 +50,17 @@ impl DayRange {
         [(FROM, from), (UNTIL, until)].map(|(name, day)| (name, day.map(|day| day.to_string())))
     }
 
+    /// Names a range that is no [`Period`]: "9 Mar 2026 to 29 Mar 2026".
+    fn label(self) -> String {
+        let Self { from, until } = self.effective();
+        match [from, until].map(|day| day.map(|day| day.format("%-d %b %Y").to_string())) {
+            [Some(from), Some(until)] => t!(filters.between_days, from, until),
+            [Some(day), None] => t!(filters.from_day, day),
+            [None, Some(day)] => t!(filters.until_day, day),
+            [None, None] => t!(filters.all_time).to_owned(),
+        }
+    }
+
     /// Returns the start of the first day and the exclusive end of the last day.
     pub fn instants(self, zone: Tz) -> [Option<Timestamp>; 2] {
         let Self { from, until } = self.effective();
@@ -62,20 +74,9 @@ pub fn format_timestamp(at: Option<Timestamp>) -> Option<String> {
     at.map(|at| at.to_rfc3339_opts(SecondsFormat::Secs, true))
 }
 
-/// Returns the chip label of a date filter, such as "From 31 Jan 2026".
-pub fn day_filter_label(name: &str, value: &str) -> String {
-    let day = value.parse::<NaiveDate>().map_or_else(|_| value.to_owned(), |day| day.format("%-d %b %Y").to_string());
-    if name == FROM { t!(filters.from_day, day) } else { t!(filters.until_day, day) }
-}
-
-/// Renders the two date inputs of a filter form. They keep their values even if the range is reversed and ignored.
-#[component]
-pub fn DayFields(days: DayRange) -> impl IntoView {
-    let value = |day: Option<NaiveDate>| day.map(|day| day.to_string()).unwrap_or_default();
-    view! {
-        <label class="filters-named">{rich!(filters.from_field, input = <TextInput kind="date" name=FROM value=value(days.from) />)}</label>
-        <label class="filters-named">{rich!(filters.until_field, input = <TextInput kind="date" name=UNTIL value=value(days.until) />)}</label>
-    }
+/// Whether a query parameter is a filter with its own chip. The period's control shows the period itself.
+pub fn has_chip(name: &str) -> bool {
+    ![FROM, UNTIL].contains(&name)
 }
 
 /// A range of whole days relative to today.
@@ -149,22 +150,38 @@ fn start_of_week(day: NaiveDate) -> Option<NaiveDate> {
     day.checked_sub_days(Days::new(day.weekday().num_days_from_monday().into()))
 }
 
-/// Renders a menu of periods, whose button names the current one.
-#[component]
-pub fn PeriodMenu(periods: Vec<Tab>) -> impl IntoView {
-    let current = periods.iter().find(|period| period.current).map(|period| period.label.clone());
-    let current = current.unwrap_or_else(|| t!(filters.chosen_days).to_owned());
-    let button = view! { <Icon glyph=Glyph::CalendarClock /> {current} <Icon glyph=Glyph::ChevronDown /> }.into_any();
+/// Renders the one control for a list's period, for the `period` of [`Filters`](crate::kit::Filters). Its menu has links
+/// to the named periods, and two date fields. `href` builds the list's URL for a range.
+pub fn period_menu(days: DayRange, moment: Moment, href: impl Fn(DayRange) -> String) -> AnyView {
+    let periods = period_links(days, moment.today(), href);
+    let named = periods.iter().find(|period| period.current);
+    let name = named.map_or_else(|| days.label(), |period| period.label.clone());
+    // The date fields are outside the parts that a filter replaces, so that they keep the focus.
+    let button = view! {
+        <Icon glyph=Glyph::CalendarClock />
+        <span id="period-name" data-part="">{name}</span>
+        <Icon glyph=Glyph::ChevronDown />
+    };
     let item = |Tab { label, href, current, .. }| view! { <MenuItem href current>{label}</MenuItem> };
+    // The fields keep their values even if the range is reversed and ignored.
+    let [from, until] = [days.from, days.until].map(|day| day.map(|day| day.to_string()).unwrap_or_default());
+    let zone = t!(filters.days_in_zone, zone = moment.zone.name());
     view! {
-        <div>
-            <Menu id="periods" label=t!(filters.period_label) button class="btn btn-secondary">{periods.into_iter().map(item).collect_view()}</Menu>
-        </div>
+        <Menu id="periods" label=t!(filters.period_label) button=button.into_any() class="btn btn-secondary" end=true>
+            <div id="period-links" data-part="">{periods.into_iter().map(item).collect_view()}</div>
+            <div class="period-days">
+                <label class="filters-named">{rich!(filters.from_field, input = <TextInput kind="date" name=FROM value=from />)}</label>
+                <label class="filters-named">{rich!(filters.until_field, input = <TextInput kind="date" name=UNTIL value=until />)}</label>
+                <p class="field-hint">{zone}</p>
+                <Button class="filters-send">{t!(filters.show_days)}</Button>
+            </div>
+        </Menu>
     }
+    .into_any()
 }
 
-/// Returns links to "All time" and to each period. `href` builds the list's URL for a range.
-pub fn period_links(current: DayRange, today: NaiveDate, href: impl Fn(DayRange) -> String) -> Vec<Tab> {
+/// Returns links to "All time" and to each period.
+fn period_links(current: DayRange, today: NaiveDate, href: impl Fn(DayRange) -> String) -> Vec<Tab> {
     let current = current.effective();
     let tab = |title: &str, days: DayRange| Tab::new(title, href(days), days == current);
     let all = tab(t!(filters.all_time), DayRange::default());
@@ -200,9 +217,10 @@ mod tests {
     }
 
     #[test]
-    fn day_filter_label_has_a_readable_date() {
-        assert_eq!(day_filter_label(FROM, "2026-03-09"), "From 9 Mar 2026");
-        assert_eq!(day_filter_label(UNTIL, "2026-03-29"), "Until 29 Mar 2026");
+    fn label_has_readable_dates() {
+        assert_eq!(range("2026-03-09", "").label(), "From 9 Mar 2026");
+        assert_eq!(range("", "2026-03-29").label(), "Until 29 Mar 2026");
+        assert_eq!(range("2026-03-09", "2026-03-29").label(), "9 Mar 2026 to 29 Mar 2026");
     }
 
     #[test]

@@ -9,9 +9,8 @@ use words::view;
 use super::filters::{InsightsQuery, format_span, requests_url, step_requests_url};
 use super::signals::{ApprovalPatternsCard, BreakGlassUsageCard, PendingByAgeCard, UnusedPoliciesCard};
 use crate::components::insights::{Chart, ChartColumnData, GroupTable, Legend, PeriodTable, format_short_duration};
-use crate::kit::{Card, Disclosure, EmptyState, Glyph, LinkButton, Notice, PageHeader, Pagination, Stat, Tab};
+use crate::kit::{Card, Disclosure, EmptyState, Glyph, Icon, LinkButton, Menu, MenuItem, Notice, PageHeader, Pagination, Stat, Tab};
 use crate::moment::Moment;
-use crate::pages::filters::PeriodMenu;
 use crate::session::{caller, system};
 use crate::{AppError, page};
 
@@ -70,7 +69,7 @@ fn render_page(query: InsightsQuery, view: InsightsView) -> impl IntoView {
                 description=t!(insights.description)
                 actions=export.into_any()
             />
-            <PeriodMenu periods=tabs.to_vec() />
+            {period_menu(tabs.to_vec())}
             {counting}
             <Pagination
                 newest=query.until.map(|_| query.latest().page_url())
@@ -201,6 +200,19 @@ fn chart_column(bucket: &StepView, length: Option<LengthView>, whole: Span) -> C
         href: step_requests_url(days, whole),
         percentiles: length,
     }
+}
+
+/// Renders a menu of periods, whose button names the current one.
+fn period_menu(periods: Vec<Tab>) -> AnyView {
+    let current = periods.iter().find(|period| period.current).map(|period| period.label.clone());
+    let button = view! { <Icon glyph=Glyph::CalendarClock /> {current} <Icon glyph=Glyph::ChevronDown /> }.into_any();
+    let item = |Tab { label, href, current, .. }| view! { <MenuItem href current>{label}</MenuItem> };
+    view! {
+        <div>
+            <Menu id="periods" label=t!(filters.period_label) button class="btn btn-secondary">{periods.into_iter().map(item).collect_view()}</Menu>
+        </div>
+    }
+    .into_any()
 }
 
 #[cfg(test)]

@@ -35,6 +35,13 @@ permissions! {
     OrganizationManage = "organization.manage", t!(permissions.organization_manage);
 }
 
+impl Permission {
+    /// Whether it manages something or starts break-glass, so that giving it is an important event.
+    pub fn is_powerful(self) -> bool {
+        self == Self::BreakGlassInitiate || self.key().ends_with(".manage")
+    }
+}
+
 impl FromStr for Permission {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {

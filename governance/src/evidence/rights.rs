@@ -112,6 +112,24 @@ impl Evidence {
             .any(|change| matches!(change, StateChange::TeamJoined { .. } | StateChange::RoleGranted { .. }))
     }
 
+    /// Returns the roles that the event gives. A baseline only repeats them.
+    pub fn given_roles(&self) -> Vec<OrgRoleId> {
+        let mut roles = Vec::new();
+        for change in &self.changes {
+            match change {
+                StateChange::Baseline => return Vec::new(),
+                StateChange::RoleGranted { role, .. } => roles.push(*role),
+                _ => {}
+            }
+        }
+        roles
+    }
+
+    /// Returns the service account's token whose secret the event's actor saw.
+    pub fn token_with_new_secret(&self) -> Option<TokenId> {
+        self.rights.iter().find_map(|right| if let Right::Token { token } = right { Some(*token) } else { None })
+    }
+
     /// Whether the event gives someone a team or a role that this policy names.
     pub fn gives_membership_for(&self, policy: &Template) -> bool {
         self.changes.iter().any(|change| match change {

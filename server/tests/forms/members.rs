@@ -125,3 +125,35 @@ async fn a_change_that_makes_a_policy_unsatisfiable_shows_a_warning_and_needs_co
     owner.assert_notice("Ana was deactivated.");
     assert_eq!(count_inactive_members(&acme).await, 1);
 }
+
+#[tokio::test]
+async fn leavers_tokens_are_listed_until_someone_else_rotates_them_and_a_new_admin_stands_out() {
+    let acme = acme().await;
+    acme.join("Bo").await;
+    let marcus = acme.join_as("Marcus", &["admin", "member"], &[]).await;
+    let important = acme.rest.get("/audit-events?prominent=true").await;
+    let subjects = Vec::from_iter(important["items"].as_array().unwrap().iter().map(|event| &event["subject"]));
+    assert_eq!(subjects, ["member Marcus"]);
+
+    let account = acme.create("/service-accounts", json!({ "name": "Deployments", "scopes": ["requests.open"] })).await;
+    let tokens = format!("/service-accounts/{account}/tokens");
+    marcus.rest().post(&tokens, json!({ "name": "jenkins" })).await;
+    let owner = acme.owner().await.main();
+    owner.rest().post(&tokens, json!({ "name": "drone" })).await;
+    let id = acme.rest.get("/members?q=Marcus").await["items"][0]["id"].clone();
+    let page = format!("/settings/members/{}", id.as_str().unwrap());
+    owner.open(&format!("{page}/deactivate")).await;
+    owner.assert_shows("They saw the secret of 1 token that keeps working");
+    owner.assert_shows("jenkins, of Deployments");
+    owner.assert_lacks("drone");
+    owner.save_for_axe();
+    owner.press("Deactivate").await;
+
+    owner.open(&page).await;
+    owner.press("Rotate").await;
+    owner.dialog("Rotate").press("Rotate").await;
+    assert_eq!(owner.path(), format!("/settings/service-accounts/{account}"));
+    owner.assert_shows("csn_");
+    owner.open(&page).await;
+    owner.assert_lacks("jenkins");
+}

@@ -13,12 +13,14 @@ mod create;
 pub mod job;
 mod list;
 mod newest_request;
+mod seen_tokens;
 mod tokens;
 
 pub use change::change;
 pub use create::{create, create_with_access};
 pub use list::{list, names, show};
 pub use newest_request::newest_request;
+pub use seen_tokens::tokens_seen_by;
 pub use tokens::{add_trust, issue, trust, trust_pipeline};
 
 use crate::store::Tx;

@@ -109,7 +109,7 @@ pub fn TokenRow(
 }
 
 #[component]
-fn RotateTokenDialog(token: TokenView, has_previous_secret: bool, return_to: String) -> impl IntoView {
+pub(super) fn RotateTokenDialog(token: TokenView, has_previous_secret: bool, return_to: String) -> impl IntoView {
     let TokenView { id, name, .. } = token;
     let dialog = format!("rotate-{id}");
     view! {

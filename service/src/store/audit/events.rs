@@ -4,6 +4,7 @@
 use super::{self as audit, given_rights};
 use crate::store::database::json;
 use crate::store::entities::{events, organizations};
+use crate::store::organization::teams;
 use crate::store::outgoing::reactions;
 use crate::store::{Tx, TxConnection, policies};
 use crate::{Caller, Error, OrInternal, System};
@@ -93,6 +94,10 @@ async fn is_important(
     evidence: &Evidence,
 ) -> Result<bool, Error> {
     if event.prominent() || evidence.is_important() {
+        return Ok(true);
+    }
+    let is_founding = matches!(event.happening, Happening::OrganizationCreated);
+    if !is_founding && teams::has_powerful_role(tx, &evidence.given_roles()).await? {
         return Ok(true);
     }
     // An identity provider's first sync would otherwise bury every other important event.

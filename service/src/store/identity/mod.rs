@@ -12,6 +12,7 @@ pub mod logins;
 pub mod pipeline_sessions;
 pub mod providers;
 pub mod scim;
+pub(crate) mod secret_viewers;
 pub mod service_accounts;
 pub mod sessions;
 pub mod setup_links;

@@ -4,6 +4,7 @@ use crate::Error;
 use crate::store::database::json;
 use crate::store::entities::{org_roles, teams};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
+use governance::Permission;
 use governance::ids::{OrgRoleId, OrganizationId, TeamId};
 use governance::people::{OrgRole, Team};
 use sea_orm::sea_query::Expr;
@@ -76,4 +77,20 @@ pub async fn delete_role(tx: &Tx, id: OrgRoleId) -> Result<(), Error> {
     org_roles::Entity::delete_by_id(id.0).exec(&**tx).await?;
     tx.evidence().delete_role(id);
     Ok(())
+}
+
+/// Whether any of these roles has a powerful permission. Reads no roster, which each write to a member would load again.
+pub(in crate::store) async fn has_powerful_role(tx: &Tx, ids: &[OrgRoleId]) -> Result<bool, Error> {
+    if ids.is_empty() {
+        return Ok(false);
+    }
+    let roles =
+        org_roles::Entity::find().filter(org_roles::Column::Id.is_in(ids.iter().map(|id| id.0))).all(&**tx).await?;
+    for role in roles {
+        let permissions: Vec<Permission> = json::deserialize(&role.permissions)?;
+        if permissions.into_iter().any(Permission::is_powerful) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

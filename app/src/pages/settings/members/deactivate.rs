@@ -3,13 +3,14 @@
 use governance::Permission;
 use governance::ids::MemberId;
 use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
-use governance::wire::directory::MemberView;
+use governance::wire::directory::{MemberView, TokenView};
 use leptos::prelude::*;
 use service::directory::{duplicates, members};
+use service::service_accounts;
 use words::view;
 
 use super::show::can_deactivate;
-use crate::components::settings::{ImpactWarning, SettingsFrame, SettingsSection};
+use crate::components::settings::{ImpactWarning, SeenTokens, SettingsFrame, SettingsSection};
 use crate::kit::{Button, Card, Crumb, ErrorSummary, Form, FormFooter, LinkButton, Notice, Tone, Variant};
 use crate::pages::settings::require_permission;
 use crate::server_functions::members::DeactivateMember;
@@ -25,6 +26,7 @@ struct DeactivationPageData {
     impact: Impact,
     reopened: Vec<ReopenedRequest>,
     expiring: Vec<ExpiringRequest>,
+    tokens: Vec<TokenView>,
 }
 
 /// Asks whether to deactivate a member, and shows what that would block, reopen or expire. It's a separate page because
@@ -49,11 +51,12 @@ async fn load() -> Result<Option<DeactivationPageData>, AppError> {
     let duplicates = duplicates::list(&system, &viewer.caller).await?.into_iter();
     let duplicates = duplicates.filter(|other| other.duplicate_of.as_ref().is_some_and(|counted| counted.id == id.0));
     let duplicates = duplicates.map(|other| other.email).collect();
-    Ok(Some(DeactivationPageData { viewer, member, duplicates, impact, reopened, expiring }))
+    let tokens = service_accounts::tokens_seen_by(&system, &viewer.caller, id).await?;
+    Ok(Some(DeactivationPageData { viewer, member, duplicates, impact, reopened, expiring, tokens }))
 }
 
 fn render(deactivation: DeactivationPageData) -> impl IntoView {
-    let DeactivationPageData { viewer, member, duplicates, impact, reopened, expiring } = deactivation;
+    let DeactivationPageData { viewer, member, duplicates, impact, reopened, expiring, tokens } = deactivation;
     let posted = form::state_for::<DeactivateMember>();
     let errors = posted.problems(&[]);
     let outdated = posted.impact().is_some().then(|| {
@@ -62,11 +65,13 @@ fn render(deactivation: DeactivationPageData) -> impl IntoView {
     let title = t!(members.deactivate_question, name = member.name);
     let confirm = if impact.blocks() { t!(members.deactivate_anyway) } else { t!(members.deactivate_title) };
     let (id, href) = (member.id.to_string(), format!("/settings/members/{}", member.id));
+    let can_rotate = viewer.can(Permission::TokensManage);
     let between = vec![Crumb::new(member.name, href.clone())];
     view! {
         <SettingsFrame viewer section=SettingsSection::Members title parent_crumbs=between>
             <ErrorSummary title=t!(members.not_deactivated) errors />
             {outdated}
+            <SeenTokens tokens can_rotate />
             <Card>
                 <Form action={form::action::<DeactivateMember>()}>
                     <p>{t!(members.deactivate_text)}</p>

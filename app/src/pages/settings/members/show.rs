@@ -7,7 +7,7 @@ use governance::erasure::is_erased;
 use governance::ids::MemberId;
 use governance::wire::Ref;
 use governance::wire::delegations::DelegationView;
-use governance::wire::directory::{MemberView, OrgRoleView};
+use governance::wire::directory::{MemberView, OrgRoleView, TokenView};
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 use service::accounts::email::is_member_verified;
@@ -15,13 +15,14 @@ use service::accounts::providers::ProviderManagedFields;
 use service::delegations;
 use service::directory::{members, org_roles, teams};
 use service::resource_access::team_projects;
+use service::service_accounts;
 use words::view;
 
 use crate::components::OneTimeSecretCard;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
     ConfirmImpact, DangerCard, DeactivatedBadge, DuplicateCard, EraseCard, LinkChips, ManagedFields, MemberFacts,
-    MembershipFields, SettingsFrame, SettingsSection,
+    MembershipFields, SeenTokens, SettingsFrame, SettingsSection,
 };
 use crate::form::FormHandle;
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
@@ -45,6 +46,8 @@ struct MemberPageData {
     /// The delegations from and to this member. Empty unless the viewer can manage members.
     delegations: Vec<DelegationView>,
     effective_delegators: BTreeSet<MemberId>,
+    /// The tokens whose secrets a deactivated member saw. An identity provider deactivates without asking anyone.
+    seen_tokens: Vec<TokenView>,
     moment: Moment,
 }
 
@@ -69,8 +72,14 @@ async fn load() -> Result<MemberPageData, AppError> {
         Some(other) => Some(members::show(&system, &viewer.caller, other.id.into()).await?),
         None => None,
     };
+    let seen_tokens = if !member.active && viewer.can(Permission::MembersManage) {
+        service_accounts::tokens_seen_by(&system, &viewer.caller, id).await?
+    } else {
+        Vec::new()
+    };
     let own_teams = member.teams.iter().map(|team| team.id.into()).collect();
     Ok(MemberPageData {
+        seen_tokens,
         projects: team_projects(&system, &viewer.caller, &own_teams).await?,
         verified: (verified || verifiable).then_some(verified),
         member,
@@ -105,6 +114,7 @@ fn render(data: MemberPageData) -> impl IntoView {
         managed,
         delegations,
         effective_delegators,
+        seen_tokens,
         projects,
         moment,
     } = data;
@@ -114,6 +124,7 @@ view! { <Card title=t!(projects.caption) description=t!(projects.of_member)><Lin
     // An erased member can't be changed anymore.
     let erased = is_erased(&member.email);
     let can_edit = viewer.can(Permission::MembersManage) && !erased;
+    let can_rotate = viewer.can(Permission::TokensManage);
     let badges = view! { <DeactivatedBadge active=member.active /> };
     let deactivated_by = managed.deactivated(MemberId(member.id)).map(str::to_owned);
     let edit = can_edit.then(|| view! { <EditCard member=member.clone() teams roles managed /> });
@@ -142,6 +153,7 @@ view! { <Card title=t!(projects.caption) description=t!(projects.of_member)><Lin
             <ErrorSummary title=t!(members.not_reactivated) errors={form::state_for::<ReactivateMember>().problems(&[])} />
             <ErrorSummary title=t!(members.delegation_not_ended) errors={form::state_for::<EndDelegation>().problems(&[])} />
             {link}
+            <SeenTokens tokens=seen_tokens can_rotate />
             <MemberFacts member verified moment />
             {duplicate}
             {projects}

@@ -8,27 +8,50 @@ use service::{Caller, Error, System};
 
 use crate::AppError;
 use crate::kit::{Time, format_relative};
-use crate::session::{caller, system};
+use crate::session::{caller, system, visit};
 
-/// The current time and the organization's time zone.
+/// The current time, and the time zone in which a page shows times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
     pub now: Timestamp,
     pub zone: Tz,
 }
 
+/// The zone of schedules, policies, exports, Insights and the report, which are the same for everyone.
+/// [`crate::page::load_in_frame`] puts it into the context.
+#[derive(Clone, Copy, Debug)]
+pub struct OrganizationZone(pub Tz);
+
 impl Moment {
-    /// Loads the moment for the caller of the current HTTP request.
+    /// Loads the moment for the caller of the current HTTP request, in their own time zone.
     pub async fn load() -> Result<Self, AppError> {
+        Ok(Self::load_in_organization().await?.for_reader(visit()?.zones().reader()))
+    }
+
+    /// Like [`Self::load`], in the organization's time zone.
+    pub async fn load_in_organization() -> Result<Self, AppError> {
         Ok(Self::for_caller(&system()?, &caller().await?).await?)
     }
 
+    /// Returns the moment in the organization's time zone.
     pub async fn for_caller(system: &System, caller: &Caller) -> Result<Self, Error> {
         let organization = service::directory::organization::show(system, caller).await?;
-        Ok(Self { now: system.now(), zone: organization.timezone.parse().unwrap_or(Tz::UTC) })
+        let zone = organization.timezone.parse().unwrap_or(Tz::UTC);
+        Ok(Self { now: system.now(), zone })
     }
 
-    /// Converts a timestamp to the organization's time zone.
+    /// Without a reader's zone, keeps its own.
+    #[must_use]
+    pub fn for_reader(self, zone: Option<Tz>) -> Self {
+        Self { zone: zone.unwrap_or(self.zone), ..self }
+    }
+
+    /// Returns the moment in the organization's time zone, while a page is rendered.
+    #[must_use]
+    pub fn in_organization(self) -> Self {
+        self.for_reader(use_context().map(|OrganizationZone(zone)| zone))
+    }
+
     pub fn local(&self, at: Timestamp) -> DateTime<Tz> {
         at.with_timezone(&self.zone)
     }

@@ -97,6 +97,7 @@ fn render_in_frame(page: PageFuture) -> AnyView {
             None => None,
         };
         provide_context(viewer.actions.clone());
+        provide_context(viewer.organization_zone);
         let page = match page {
             Ok(view) => view(),
             Err(refused) if refused.status == 401 => return Either::Right(error_page(refused)),

@@ -8,6 +8,7 @@ mod proof;
 pub mod trail;
 mod viewer;
 mod visit;
+mod zone;
 
 use std::net::IpAddr;
 
@@ -19,6 +20,7 @@ use service::{Caller, System};
 pub use proof::{AvailableFactors, SecondFactorInput};
 pub use viewer::Viewer;
 pub use visit::{SessionUser, Visit};
+pub use zone::ZoneCookies;
 
 use crate::AppError;
 

@@ -71,7 +71,7 @@ pub fn AppLayout(
             }
             .into_any()
             bar
-            me=MenuUser { name: viewer.caller.name.clone(), email: viewer.email.clone() }
+            me=MenuUser { name: viewer.caller.name.clone(), email: viewer.email.clone(), zone: viewer.moment.zone.name() }
             theme
             flash
             live=LiveUpdateState {

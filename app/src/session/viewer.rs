@@ -8,12 +8,13 @@ use governance::audit::Fault;
 use governance::ids::EnvironmentId;
 use governance::wire::accounts::Membership;
 use governance::wire::notifications::{AlertView, NotificationView};
+use governance::zone::Tz;
 use service::audit;
 use service::break_glass::{self, VisibleActiveSessions};
 use service::notifications::{self, NotificationBell};
 use service::{Caller, Error, System, access, directory, live, requests, restores};
 
-use crate::moment::Moment;
+use crate::moment::{Moment, OrganizationZone};
 
 /// The logged-in member's data for the navigation and banners around every page.
 #[derive(Clone, Debug)]
@@ -44,12 +45,18 @@ pub struct Viewer {
     pub must_check_restore: bool,
     /// The built-in and custom actions of the current organization.
     pub actions: Actions,
-    /// The current time, in the organization's time zone.
+    /// The current time, in the viewer's time zone.
     pub moment: Moment,
+    pub organization_zone: OrganizationZone,
 }
 
 impl Viewer {
-    pub(super) async fn load(system: &System, caller: Caller, memberships: Vec<Membership>) -> Result<Self, Error> {
+    pub(super) async fn load(
+        system: &System,
+        caller: Caller,
+        memberships: Vec<Membership>,
+        zone: Option<Tz>,
+    ) -> Result<Self, Error> {
         let sequence = live::sequence(system, &caller).await?;
         let email = directory::members::show(system, &caller, caller.member).await?.email;
         let permissions = access::permissions(system, &caller).await?;
@@ -78,7 +85,8 @@ impl Viewer {
             audit_fault: alarm,
             must_check_restore,
             actions,
-            moment,
+            organization_zone: OrganizationZone(moment.zone),
+            moment: moment.for_reader(zone),
         })
     }
 

@@ -17,7 +17,7 @@ use tower_cookies::cookie::time::Duration;
 use tower_cookies::{Cookie, Cookies};
 use tower_sessions::Session;
 
-use super::{Viewer, trail};
+use super::{Viewer, ZoneCookies, trail};
 use crate::form::UnsentForm;
 
 /// The minimum time between updates of a session's last use. Updating on every request would cause too many writes.
@@ -90,6 +90,10 @@ impl Visit {
         &self.browser
     }
 
+    pub fn zones(&self) -> ZoneCookies {
+        ZoneCookies(self.cookies.clone())
+    }
+
     /// Returns the session's id, or `None` if the session hasn't been stored yet.
     pub fn session_id(&self) -> Option<String> {
         self.session.id().map(|id| id.to_string())
@@ -134,7 +138,8 @@ impl Visit {
             return Ok(viewer);
         }
         let caller = self.caller().await?;
-        let viewer = Viewer::load(&self.system, caller, self.with_cache(|cache| cache.memberships.clone())).await?;
+        let memberships = self.with_cache(|cache| cache.memberships.clone());
+        let viewer = Viewer::load(&self.system, caller, memberships, self.zones().reader()).await?;
         self.with_cache(|cache| cache.viewer = Some(viewer.clone()));
         Ok(viewer)
     }

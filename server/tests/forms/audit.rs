@@ -128,3 +128,41 @@ async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out
     owner.follow("Report on all environments").await;
     owner.card("Needs your attention: 2").assert_shows("ran without approval, because no policy required one.");
 }
+
+#[tokio::test]
+async fn times_are_the_readers_and_the_report_keeps_the_organizations() {
+    let acme = acme().await;
+    service::audit::installation_key(&acme.site.system).await.unwrap();
+    let owner = acme.owner().await.main();
+    let first_time = owner.find("#event-1 time");
+    for (choice, zone, time) in
+        [("Asia/Tokyo", "Asia/Tokyo", "21:00:00"), ("The browser's time zone", "UTC", "12:00:00")]
+    {
+        owner.open("/account").await;
+        owner.select("Show times in", choice);
+        owner.press("Use this time zone").await;
+        owner.open("/audit?from=2026-01-07").await;
+        owner.assert_shows(&format!("Times are in {zone}."));
+        assert!(first_time.text().starts_with(time), "{first_time}");
+        assert!(owner.find("#audit-export-menu a").nth(0).attribute("href").contains("2026-01-07T00"));
+        for path in ["/audit/report", "/calendar"] {
+            owner.open(path).await;
+            owner.assert_shows("Times are in UTC.");
+        }
+    }
+}
+
+#[tokio::test]
+async fn searches_find_a_request_by_its_id() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let wanted = request_deployment(&acme, "production").await;
+    request_deployment(&acme, "staging").await;
+    let id = wanted.trim_start_matches("/approvals/");
+    let found = acme.rest.get(&format!("/audit-events?q={id}")).await;
+    assert_eq!(found["items"], acme.rest.get(&format!("/audit-events?request={id}")).await["items"]);
+    assert_eq!(found["items"][0]["request"]["id"], id);
+    let owner = acme.owner().await.main();
+    owner.open(&format!("/search?q={id}")).await;
+    assert!(owner.html().contains(&wanted));
+}

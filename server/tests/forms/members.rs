@@ -147,11 +147,10 @@ async fn leavers_tokens_are_listed_until_someone_else_rotates_them_and_a_new_adm
     owner.assert_shows("jenkins, of Deployments");
     owner.assert_lacks("drone");
     owner.save_for_axe();
-    owner.press("Deactivate").await;
+    owner.press("Deactivate member").await;
 
     owner.open(&page).await;
-    owner.press("Rotate").await;
-    owner.dialog("Rotate").press("Rotate").await;
+    owner.open_dialog("Rotate jenkins", "Rotate the secret of jenkins?").press("Rotate secret").await;
     assert_eq!(owner.path(), format!("/settings/service-accounts/{account}"));
     owner.assert_shows("csn_");
     owner.open(&page).await;

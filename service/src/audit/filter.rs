@@ -34,7 +34,7 @@ pub struct AuditFilter {
     pub until: Option<Timestamp>,
     /// Matches only events that are flagged as important.
     pub prominent: bool,
-    /// Text to find in an event's subject or detail, ignoring case.
+    /// Text to find in an event's subject or detail, ignoring case. A request's ID finds its events.
     pub text: Option<String>,
 }
 
@@ -66,6 +66,13 @@ impl AuditFilter {
             None => None,
         };
         let Some(mut criteria) = self.resolve_names(context, request) else { return Ok(None) };
+        // An event names its request in a column, which the search for text doesn't read.
+        if let (None, Some(id)) = (request, criteria.text.as_deref().and_then(|text| text.parse().ok()))
+            && requests::digest(tx, context.organization, id).await?.is_some()
+        {
+            criteria.request = Some(id);
+            criteria.text = None;
+        }
         if criteria.target != Target::ORGANIZATION {
             let facts = facts::load(tx, context.organization).await?;
             criteria.target_events = log::protection_changes(tx, context.organization, criteria.target, &facts).await?;

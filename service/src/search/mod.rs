@@ -1,4 +1,4 @@
-//! Global search, by request number or by words.
+//! Global search, by a request's number or ID, or by words.
 //!
 //! Requests are searched with the text filter of request lists. Everything else is searched in the cached facts.
 
@@ -56,6 +56,11 @@ pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Sear
     let mut ids: Vec<RequestId> = Vec::new();
     if let Some(number) = parse_request_number(text) {
         ids.extend(requests::find_by_number(&tx, caller.organization, number).await?);
+    }
+    if let Ok(id) = text.trim().parse()
+        && requests::digest(&tx, caller.organization, id).await?.is_some()
+    {
+        ids.push(id);
     }
     let mut ids = caller.reader().readable(&tx, ids, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;

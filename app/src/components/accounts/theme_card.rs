@@ -1,10 +1,14 @@
-//! The setting for the colour theme.
+//! The settings for the colour theme and the time zone, which a browser keeps.
 
+use governance::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 
 use crate::components::shell::Theme;
-use crate::kit::{Button, Card, Form};
+use crate::form;
+use crate::kit::{Button, Card, Choice, Field, Form, Select};
+use crate::server_functions::accounts::ChooseZone;
+use crate::session::visit;
 
 /// Buttons to choose the light, dark or system theme.
 #[component]
@@ -27,6 +31,22 @@ pub fn ThemeCard(theme: Theme) -> impl IntoView {
                 <input type="hidden" name="return_to" value="/account" />
                 {choices}
             </Form>
+            <ZoneForm />
         </Card>
+    }
+}
+
+#[component]
+fn ZoneForm() -> impl IntoView {
+    let selected = visit().ok().and_then(|visit| visit.zones().chosen()).map(|zone| zone.name()).unwrap_or_default();
+    let choices = Tz::all().map(|zone| Choice::new(zone.name(), zone.name())).collect();
+    let error = form::state_for::<ChooseZone>().error("zone");
+    view! {
+        <Form action={form::action::<ChooseZone>()} class="mt-4">
+            <Field name="zone" label=t!(account.zone) hint=t!(account.zone_hint) error>
+                <Select choices selected blank=t!(account.browser_zone) />
+            </Field>
+            <div class="actions"><Button>{t!(account.save_zone)}</Button></div>
+        </Form>
     }
 }

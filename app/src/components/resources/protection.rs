@@ -34,7 +34,9 @@ fn badge(protection: &Protection, is_urgent: bool, protected: Tone) -> AnyView {
 
 pub fn frozen_label(frozen: &EarliestStart, moment: Moment) -> AnyView {
     let text = match frozen.at {
-        Some(until) => t!(coverage.frozen_until, when = governance::time::instant_in_words(until, moment.zone)),
+        Some(until) => {
+            t!(coverage.frozen_until, when = governance::time::instant_in_words(until, moment.in_organization().zone))
+        }
         None => t!(coverage.frozen).to_owned(),
     };
     view! { <Badge plain=true tone=Tone::Info icon=Glyph::Snowflake>{text}</Badge> }.into_any()

@@ -5,6 +5,7 @@ use words::view;
 
 use super::{
     BrandMark, Flash, MenuUser, NavItem, OrganizationLink, Theme,
+    browser_zone::BrowserZone,
     flash::FlashArea,
     live::{LiveUpdateState, LiveUpdates},
     navigation::Navigation,
@@ -75,6 +76,7 @@ pub fn Frame(
             <noscript><p class="unsaved-note">{t!(controls.unsaved)} " " <a href="">{t!(controls.discard_edits)}</a></p></noscript>
             <LiveUpdates from=live />
             <SubmitOnceScript />
+            <BrowserZone />
             <Script name="drafts.js" text=include_str!("../../../../public/drafts.js") />
         </div>
     }

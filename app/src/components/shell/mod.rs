@@ -5,6 +5,7 @@
 
 mod bare;
 mod brand;
+mod browser_zone;
 mod flash;
 mod frame;
 mod live;

@@ -9,6 +9,8 @@ use crate::kit::{Avatar, Form, Glyph, Menu, MenuItem};
 pub struct MenuUser {
     pub name: String,
     pub email: String,
+    /// The time zone in which pages show times.
+    pub zone: &'static str,
 }
 
 /// Links to the account page and the manual, and has a button that posts to `/logout`.
@@ -21,6 +23,7 @@ pub(super) fn UserMenu(me: MenuUser) -> impl IntoView {
             <div class="menu-head">
                 <p class="font-medium">{me.name}</p>
                 <p class="text-sm text-muted truncate">{me.email}</p>
+                <p class="text-sm text-muted">{t!(frame.time_zone, zone = me.zone)}</p>
             </div>
             <MenuItem href="/account" icon=Glyph::User>
                 {t!(frame.account)}

@@ -186,7 +186,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
 
 fn period_and_export(query: &InboxQuery, moment: Moment) -> AnyView {
     let period = period_menu(query.days, moment, |days| query.url_for_days(days));
-    let href = query.export_url(moment.zone);
+    let href = query.export_url(moment.in_organization().zone);
     view! {
         {period}
         <span id="inbox-export" data-part=""><LinkButton href icon=Glyph::Download>{t!(inbox.export)}</LinkButton></span>

@@ -41,7 +41,7 @@ impl InboxSidebar {
         let list = InboxQuery::from_url();
         // Use the inbox's page size, so that the list includes the current request.
         let seek = PageRequest { after: list.after.clone(), limit: None };
-        let query = list.to_service_query(Moment::for_caller(system, caller).await?.zone);
+        let query = list.to_service_query(Moment::load().await?.zone);
         let mut lines = match requests::list_with_context(system, caller, &query, &seek).await {
             Ok(found) => found.items,
             Err(Error::Invalid(_)) => Vec::new(),

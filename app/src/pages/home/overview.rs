@@ -84,8 +84,7 @@ async fn load() -> Result<HomePageData, AppError> {
         reviews.retain(|session| session.can_review);
         reviews.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     }
-    let Moment { now, zone } = viewer.moment;
-    let today = start_of_day(now.with_timezone(&zone).date_naive(), zone);
+    let today = start_of_day(viewer.moment.today(), viewer.moment.zone);
     let set_up = onboarding::load_steps(&viewer).await?;
     let counts = viewer.counts;
     let mut own = if counts.mine > 0 { load_own_open_requests(&system, caller).await? } else { Vec::new() };

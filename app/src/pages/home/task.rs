@@ -63,7 +63,7 @@ pub fn ReviewTask(session: SessionView, moment: Moment) -> impl IntoView {
 #[component]
 pub fn FollowUpTask(follow_up: OwnFollowUp, moment: Moment) -> impl IntoView {
     let OwnFollowUp { id, session, what, due } = follow_up;
-    let late = due < moment.local(moment.now).date_naive();
+    let late = due < moment.in_organization().today();
     let when = day_in_words(due);
     let due_text = if late { t!(home.was_due, when) } else { t!(home.due, when) };
     view! {

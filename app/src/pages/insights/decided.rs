@@ -82,7 +82,7 @@ struct DecidedPageData {
 pub fn DecidedPage() -> impl IntoView {
     page::load_in_frame(
         async {
-            let moment = Moment::load().await?;
+            let moment = Moment::load_in_organization().await?;
             let today = moment.local(moment.now).date_naive();
             let filter = filter_from_url();
             // Future days have no requests, so end the range today at the latest.

@@ -9,7 +9,9 @@ use words::view;
 use super::filters::{InsightsQuery, format_span, requests_url, step_requests_url};
 use super::signals::{ApprovalPatternsCard, BreakGlassUsageCard, PendingByAgeCard, UnusedPoliciesCard};
 use crate::components::insights::{Chart, ChartColumnData, GroupTable, Legend, PeriodTable, format_short_duration};
-use crate::kit::{Card, Disclosure, EmptyState, Glyph, Icon, LinkButton, Menu, MenuItem, Notice, PageHeader, Pagination, Stat, Tab};
+use crate::kit::{
+    Card, Disclosure, EmptyState, Glyph, Icon, LinkButton, Menu, MenuItem, Notice, PageHeader, Pagination, Stat, Tab,
+};
 use crate::moment::Moment;
 use crate::session::{caller, system};
 use crate::{AppError, page};
@@ -19,7 +21,7 @@ use crate::{AppError, page};
 pub fn InsightsPage() -> impl IntoView {
     page::load_in_frame(
         async {
-            let moment = Moment::load().await?;
+            let moment = Moment::load_in_organization().await?;
             let query = InsightsQuery::from_url(moment.local(moment.now).date_naive());
             let view = service::insights::show(&system()?, &caller().await?, query.period, query.until).await?;
             Ok::<_, AppError>((query, view))

@@ -44,7 +44,7 @@ async fn load() -> Result<ReplayPageData, AppError> {
         Err(refused) if refused.errors.is_empty() => return Err(refused),
         outcome => outcome,
     };
-    Ok(ReplayPageData { policy, options, outcome, moment: Moment::load().await? })
+    Ok(ReplayPageData { policy, options, outcome, moment: Moment::load_in_organization().await? })
 }
 
 fn render(data: ReplayPageData) -> impl IntoView {

@@ -151,7 +151,9 @@ fn freeze_state(
             view! { {frozen_label(&frozen, moment)} <div class="text-sm text-muted">{by_hand} {schedules}</div> }
                 .into_any()
         }
-        (None, Some(at)) => t!(resources.next_freeze, when = instant_in_words(at, moment.zone)).into_any(),
+        (None, Some(at)) => {
+            t!(resources.next_freeze, when = instant_in_words(at, moment.in_organization().zone)).into_any()
+        }
         (None, None) => t!(resources.not_frozen).into_any(),
     };
     view! { <Fact term=t!(resources.freeze)><div class="flex flex-wrap items-center gap-3"><div>{value}</div>{button}</div></Fact> }

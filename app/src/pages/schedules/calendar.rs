@@ -42,14 +42,14 @@ pub fn EnvironmentCalendarPage() -> impl IntoView {
 async fn load() -> Result<(Option<CalendarView>, Vec<Choice>, Moment), AppError> {
     let projects = directory::projects::list(&system()?, &caller().await?).await?;
     let Some(environment) = page::query("environment").or_else(|| default_environment(&projects)) else {
-        return Ok((None, Vec::new(), Moment::load().await?));
+        return Ok((None, Vec::new(), Moment::load_in_organization().await?));
     };
     let (calendar, moment) = load_calendar(environment).await?;
     Ok((Some(calendar), environment_choices(&projects), moment))
 }
 
 async fn load_calendar(environment: String) -> Result<(CalendarView, Moment), AppError> {
-    let moment = Moment::load().await?;
+    let moment = Moment::load_in_organization().await?;
     let day = page::query("from").and_then(|day| day.parse::<NaiveDate>().ok());
     let monday = day.unwrap_or_else(|| moment.local(moment.now).date_naive()).week(Weekday::Mon).checked_first_day();
     let target = TargetBody { environment: Some(environment), ..TargetBody::default() };

@@ -60,7 +60,7 @@ async fn load(id: Option<ScheduleId>) -> Result<EditorPageData, AppError> {
         fields = ScheduleForm::from(&form);
         fields.base_version = current.unwrap_or(fields.base_version);
     } else if id.is_none() {
-        fields.timezone = Moment::load().await?.zone.name().to_owned();
+        fields.timezone = Moment::load_in_organization().await?.zone.name().to_owned();
         fields.places = vec![PRODUCTION.to_owned()];
     }
     let notice = apply_intent(&system, &caller, &facts, &mut fields).await.unwrap_or_else(|refused| {

@@ -46,7 +46,7 @@ async fn load() -> Result<SchedulePageData, AppError> {
         versions: service::schedules::versions(&system, &viewer.caller, id, &seek).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
         can_manage: viewer.can(Permission::PoliciesManage),
-        moment: Moment::load().await?,
+        moment: Moment::load_in_organization().await?,
     })
 }
 

@@ -1,6 +1,7 @@
 //! Server functions for accounts: setup, login, passwords, email addresses and sessions.
 
 mod change_password;
+mod choose_zone;
 mod email;
 mod log_in;
 mod password_reset;
@@ -10,6 +11,7 @@ mod set_up;
 mod use_login_link;
 
 pub use change_password::ChangePassword;
+pub use choose_zone::ChooseZone;
 pub use email::{ChangeEmail, RequestVerification, VerifyEmail};
 pub use log_in::LogIn;
 pub use password_reset::{RequestPasswordReset, ResetPassword};

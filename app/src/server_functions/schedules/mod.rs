@@ -47,7 +47,7 @@ pub async fn preview_schedule(#[server(flatten)] schedule: ScheduleForm) -> Resu
 }
 
 pub async fn load_form_facts() -> Result<FormFacts, AppError> {
-    let (system, caller, moment) = (system()?, caller().await?, Moment::load().await?);
+    let (system, caller, moment) = (system()?, caller().await?, Moment::load_in_organization().await?);
     let names = directory::production::names(&system, &caller).await?;
     let production = names.iter().map(|name| format!("{}{name}", fields::NAMED)).collect();
     Ok(FormFacts { today: moment.local(moment.now).date_naive(), production })

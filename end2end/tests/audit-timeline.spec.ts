@@ -58,10 +58,10 @@ test("a change that needs no approval stays one row while it runs", async ({ res
   await visit(owner, "/audit");
   const request = await rest.post("/requests", deployRequest());
   const rows = owner.locator("li[id^=change-]");
-  await expect(rows).toHaveText([/No approval needed · 2 events/]);
+  await expect(rows).toHaveText([/· Approved.*No approval needed/]);
   await createEvents(rest, "Team", 1);
   await rest.post(`/requests/${request.id}/claim`, { payloadDigest: request.payload.digest });
-  await expect(rows).toHaveText([/Running · No approval needed · 3 events/]);
+  await expect(rows).toHaveText([/· Running.*No approval needed/]);
   await expect(rows.getByRole("listitem")).toHaveCount(0);
   await rows.locator("summary").first().click();
   await expect(rows.getByRole("listitem")).toHaveCount(3);
@@ -69,8 +69,9 @@ test("a change that needs no approval stays one row while it runs", async ({ res
 
   await startSession(owner);
   await expect(owner.locator("#audit-events .hazard-story")).toContainText("started");
-  // The request for the session is one more row. Its start stays in view.
+  // The request for the session is one more row, inside the session. Its start stays in view.
   await expect(rows).toHaveCount(2);
+  await expect(owner.locator(".hazard li[id^=change-]")).toHaveCount(1);
 });
 
 test("a filtered list takes only matching events, also when it was empty", async ({ rest, owner, visit, waitForHydration }) => {

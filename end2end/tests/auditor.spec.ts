@@ -56,18 +56,20 @@ test("skipped policies, a quarter's approvals and its report are each 3 clicks a
 
   // Did every approval meet its policies?
   await clickLinks(page, ["Audit"]);
-  await page.getByRole("button", { name: /^Report/ }).click();
-  await page.locator("#audit-report-menu").getByRole("link", { name: "This quarter" }).click();
+  await clickLinks(page, ["Report"]);
+  await choosePeriod(page, "This quarter");
   await expect(page).toHaveURL(/\/audit\/report\?from=[\d-]+&until=[\d-]+$/);
   await expect(main(page)).toContainText(/countersign-audit\.pem --from '[\d-]{10}' --until '[\d-]{10}' --timezone '\w/);
 
   await choosePeriod(page, "All time");
+  await openFilters(page);
   await page.getByLabel("Environment", { exact: true }).selectOption("production");
-  await page.getByRole("button", { name: "Update report" }).click();
+  await main(page).getByRole("button", { name: "Apply", exact: true }).click();
   await expect(main(page)).toContainText("environment production");
-  await expect(main(page)).toContainText(/\d+ of \d+ changes in production were approved by someone else\. \d+ needs? your attention\./);
+  await expect(main(page)).toContainText(/\d+ of \d+ changes in production were approved by someone else\. \d+ entries need your attention\./);
   await expect(page.getByRole("row").filter({ hasText: "INC-2274" })).toContainText("found not justified");
   await axe(page);
+  await page.getByRole("button", { name: /^Export/ }).click();
   const [file] = await Promise.all([page.waitForEvent("download"), clickLinks(page, ["HTML"])]);
   expect(await readFile(await file.path(), "utf8")).toMatch(/environment production.*Priya Raman \(SRE[^)]* at the time\)/s);
 });
@@ -98,4 +100,15 @@ test("on a phone, sessions are compact cards, and filters collapse and show how 
   await expect(actor).toBeVisible();
   await fold.click();
   await expect(actor).toBeHidden();
+});
+
+test("the log's first screen holds eight requests, at the times of the browser", async ({ page, visit }) => {
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await signIn(page, RUTH);
+  await visit(page, "/");
+  await visit(page, "/audit");
+  await expect(main(page)).toContainText("Times are in Europe/Berlin.");
+  const heights = await page.locator("li[id^=change-]:not(.event-prominent)").evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().height));
+  const top = (await page.locator(".day-events").first().boundingBox())?.y ?? Infinity;
+  expect(top + 8 * Math.max(...heights.slice(0, 8))).toBeLessThan(900);
 });

@@ -101,7 +101,8 @@ async fn a_request_is_one_row_across_days_and_important_events_stay_in_view() {
     owner.open("/audit").await;
     let row = owner.find("li[id^=change-]").containing("requested approval").containing("Bo approved");
     assert_eq!(row.count(), 1);
-    row.assert_shows("Approved · Bo approved · 3 events");
+    row.assert_shows("Deploy api / production · Approved");
+    row.assert_shows("requested it on 7 Jan 2026, 12:00 · Bo approved");
     for environment in ["production", "staging"] {
         owner.main().assert_shows(&format!("unbound the policy from api / {environment}"));
     }
@@ -121,12 +122,13 @@ async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out
     service::audit::installation_key(&acme.site.system).await.unwrap();
     let owner = acme.owner().await.main();
     owner.open("/audit/report?environment=production").await;
-    owner.assert_shows("0 of 1 change in production was approved by someone else. 1 needs your attention.");
+    owner.assert_shows("0 of 1 change in production was approved by someone else. 1 entry needs your attention.");
     owner.assert_shows("This report leaves out prod-us");
     owner.assert_lacks("Periods of weaker protection");
     owner.save_for_axe();
     owner.follow("Report on all environments").await;
     owner.card("Needs your attention: 2").assert_shows("ran without approval, because no policy required one.");
+    owner.card("Changes in production: 2").assert_shows("#3 Deploy api / prod-us");
 }
 
 #[tokio::test]

@@ -4,6 +4,7 @@ mod access;
 mod account;
 mod acme;
 mod audit;
+mod audit_rows;
 mod break_glass;
 mod built_in_actions;
 mod cluster_gate;

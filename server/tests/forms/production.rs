@@ -229,3 +229,49 @@ async fn forms_ask_before_they_take_a_target_out_of_a_freeze() {
         assert_eq!(acme.rest.get(&path).await[field], Value::Null);
     }
 }
+
+#[tokio::test]
+async fn cluster_that_hosts_production_is_a_gap_until_it_counts_as_production() {
+    let acme = acme().await;
+    acme.join("Bo").await;
+    service::audit::installation_key(&acme.site.system).await.unwrap();
+    let cluster = acme.create("/clusters", json!({ "slug": "eu-1", "name": "Europe" })).await;
+    acme.create("/clusters", json!({ "slug": "lab", "name": "Lab" })).await;
+    acme.create("/projects", json!({ "slug": "shop", "name": "Shop" })).await;
+    acme.create("/environments", json!({ "project": "shop", "name": "production", "cluster": "eu-1" })).await;
+    acme.create("/environments", json!({ "project": "shop", "name": "staging", "cluster": "lab" })).await;
+    let releases = ["release.deploy", "promotion.execute", "rollback.execute"];
+    protect(&acme, &[&releases[..], &["manifest.apply", "command.execute", "resource.delete", "token.issue"]].concat())
+        .await;
+    let delete = async |cluster: &str| {
+        let body = json!({ "action": "resource.delete", "target": { "cluster": cluster }, "reason": "Tidy" });
+        acme.rest.post("/requests", body).await
+    };
+    for name in ["eu-1", "lab"] {
+        let request = delete(name).await;
+        let claim = json!({ "payloadDigest": request["payload"]["digest"] });
+        acme.rest.post(&format!("/requests/{}/claim", request["id"].as_str().unwrap()), claim).await;
+    }
+    for filter in ["", "?environment=production"] {
+        let report = acme.rest.get(&format!("/audit-events/report{filter}")).await;
+        assert_eq!(report["exceptions"].as_array().unwrap().len(), 1, "{report}");
+        assert_eq!(report["exceptions"][0]["subject"], "#2 resource.delete to eu-1");
+    }
+    let coverage = acme.rest.get("/coverage?action=resource.delete&production=true").await;
+    let gaps = coverage["items"].as_array().unwrap().iter().filter(|item| item["needsApproval"] != "always");
+    assert_eq!(Vec::from_iter(gaps.map(|item| &item["target"]["name"])), ["eu-1"]);
+
+    let owner = acme.owner().await.main();
+    owner.open(&format!("/settings/clusters/{cluster}")).await;
+    assert_eq!(owner.field("Counts as environment").value(), "production");
+    owner.field("Counts as environment").assert_described("Suggested, because this cluster hosts production");
+    owner.open("/").await;
+    owner.assert_shows("1 production cluster can be changed without approval");
+    owner.follow("View environments").await;
+    owner.follow("Close this gap…").await;
+    owner.save_for_axe();
+    owner.press("Count as production").await;
+    owner.assert_lacks("without approval");
+    assert_eq!(delete("eu-1").await["state"], "pending");
+    assert_eq!(delete("lab").await["state"], "approved");
+}

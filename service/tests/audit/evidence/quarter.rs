@@ -103,8 +103,7 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
     let report = company.report(|selection| selection.environment = Some("production".into())).await;
     assert_eq!(
         report.verdict(),
-        "41 of 46 changes in production were approved by someone else. 5 need your attention. \
-         3 changes of settings weakened protection in production."
+        "41 of 46 changes in production were approved by someone else. 8 entries need your attention."
     );
     assert!(report.is_ok() && report.status() == ReportStatus::Exceptions);
     assert_eq!(

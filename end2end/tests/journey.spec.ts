@@ -134,7 +134,7 @@ test("an action is requested, approved by two people, run once and audited", { t
       expect(positions).toEqual([...positions].sort((one, other) => other - one));
     };
     const rows = main(owner).getByRole("listitem");
-    const summary = /Succeeded · Bo and Ana approved/;
+    const summary = /Bo and Ana approved/;
     expectInOrder(await rows.allInnerTexts(), [/created the policy/, /bound the policy to .*production/, /created the API token/, summary]);
     const request = rows.filter({ hasText: summary });
     await request.getByText(summary).click();

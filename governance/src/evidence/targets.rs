@@ -1,7 +1,7 @@
 //! The targets that an event concerns, by which the report selects it.
 
 use crate::ids::Ref;
-use crate::policy::production::{hosted_production, names_production};
+use crate::policy::production::{hosted_production, is_production, names_production};
 use crate::resources::{Directory, Place, Scope, Target};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -13,6 +13,9 @@ pub(crate) struct TargetNames {
     /// Includes the names that environments and clusters count as, and the production that a whole cluster hosts.
     pub environments: BTreeSet<String>,
     pub clusters: Vec<Ref>,
+    /// The full names of the targets that are production. The lists above don't say which environment is whose.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub production: BTreeSet<String>,
 }
 
 impl TargetNames {
@@ -22,7 +25,9 @@ impl TargetNames {
         let clusters = BTreeSet::from_iter(targets.iter().filter_map(|target| directory.cluster_of(target)));
         let names = targets.iter().flat_map(|target| directory.environment_names(target).all());
         let hosted = targets.iter().flat_map(|target| hosted_production(target, directory));
+        let production = targets.iter().filter(|target| is_production(target, directory));
         Self {
+            production: production.map(|target| target.narrowest_place().name(directory)).collect(),
             projects: projects.into_iter().map(|id| named(id.0, Place::Project(id))).collect(),
             environments: names.chain(hosted).map(str::to_owned).collect(),
             clusters: clusters.into_iter().map(|id| named(id.0, Place::Cluster(id))).collect(),

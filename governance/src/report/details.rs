@@ -63,15 +63,20 @@ impl Report {
             sentences.push(format!("{}.", capital(change)));
         }
         sentences.extend(period.subject.describe_production().map(|targets| t!(report.affects, targets)));
-        let approvers = self.request_of_period(period).map(|request| self.other_approvers(request)).unwrap_or_default();
-        sentences.push(match &approvers[..] {
-            [] => t!(report.change_not_approved).to_owned(),
-            names => t!(report.change_approved, approvers = names.join(", ")),
-        });
-        Details { details: Some(sentences.join(" ")), taken_back_at: None, approvers }
+        let request = self.request_of_period(period);
+        let approvers = request.map(|request| self.other_approvers(request)).unwrap_or_default();
+        // The request can lie outside the report, or be too old to say.
+        let is_known = period.request.is_none() || request.is_some_and(|request| request.is_checkable);
+        if !approvers.is_empty() {
+            sentences.push(t!(report.change_approved, approvers = approvers.join(", ")));
+        } else if is_known {
+            sentences.push(t!(report.change_not_approved).to_owned());
+        }
+        let details = (!sentences.is_empty()).then(|| sentences.join(" "));
+        Details { details, taken_back_at: None, approvers }
     }
 
-    pub(super) fn request_of_period(&self, period: &WeakerPeriod) -> Option<&TrackedRequest> {
+    fn request_of_period(&self, period: &WeakerPeriod) -> Option<&TrackedRequest> {
         self.weakening_requests.get(&period.request?).map(|position| &self.requests[*position])
     }
 
@@ -84,14 +89,14 @@ impl Report {
         approvers.map(|approver| approver.name(|id| self.history.name(id))).collect()
     }
 
-    /// Returns the sessions that started or became overdue in the period, whatever their targets. The oldest comes first.
+    /// Returns the sessions that started before the period's end, whatever their targets. The oldest comes first.
     pub(super) fn overdue_reviews(&self) -> Vec<OverdueReview> {
         let mut found = Vec::new();
         for (id, session) in &self.history.sessions {
             let (Some(overdue_at), None, None) = (session.overdue_at, session.justified, &self.problem) else {
                 continue;
             };
-            if self.selection.contains(session.started_at) || self.selection.contains(overdue_at) {
+            if self.selection.until.is_none_or(|until| session.started_at < until) {
                 found.push(OverdueReview {
                     session: *id,
                     holder: self.name(session.holder),

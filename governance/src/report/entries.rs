@@ -3,6 +3,7 @@
 use super::details::OverdueReview;
 use super::exceptions::{ExceptionKind, Finding, with_others};
 use super::history::Session;
+use super::requests::TrackedRequest;
 use super::{Report, Section};
 use crate::action::{Action, Actions, Risk};
 use crate::ids::{BreakGlassSessionId, RequestId};
@@ -12,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A right that ends this soon can have been given for one approval. A colleague who leaves has usually had it longer.
 const SHORT_LIVED_RIGHT: TimeDelta = TimeDelta::days(30);
+
+const MAX_NAMED_SUBJECTS: usize = 10;
 
 /// The worst comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -169,6 +172,22 @@ impl Report {
         }
     }
 
+    /// Names each action and target once, with the numbers of its repeats. A session can have run quite different things.
+    fn name_requests(&self, requests: &[&TrackedRequest]) -> String {
+        let mut by_subject: BTreeMap<_, Vec<&TrackedRequest>> = BTreeMap::new();
+        for request in requests {
+            by_subject.entry((request.subject.action, &request.subject.target)).or_default().push(request);
+        }
+        let mut groups = Vec::from_iter(by_subject.into_values());
+        groups.sort_by_key(|group| group[0].number);
+        let name = |group: &Vec<&TrackedRequest>| with_others(self.request_title(group[0]), &group[1..]);
+        let mut names = Vec::from_iter(groups.iter().take(MAX_NAMED_SUBJECTS).map(name));
+        if groups.len() > MAX_NAMED_SUBJECTS {
+            names.push(t!(report.more_changes, count = groups.len() - MAX_NAMED_SUBJECTS));
+        }
+        names.join("; ")
+    }
+
     /// Returns an entry's cells, and the request that it links to.
     fn describe_entry(&self, entry: &Entry) -> (Vec<String>, Option<RequestId>) {
         let first = &self.findings[entry.findings[0]];
@@ -182,9 +201,7 @@ impl Report {
             Finding::Recorded(position) => {
                 (self.recorded[position].headline(|action| self.actions.short_name(action).into_owned()), None)
             }
-            Finding::Request(..) | Finding::Right(..) => {
-                (with_others(self.request_title(requests[0]), &requests[1..]), Some(requests[0].id))
-            }
+            Finding::Request(..) | Finding::Right(..) => (self.name_requests(&requests), Some(requests[0].id)),
         };
         let mut why = match entry.findings.len() {
             1 => self.explain_finding(first),

@@ -47,6 +47,8 @@ pub(super) struct Subject {
     /// Whether it has only environments such as staging.
     pub is_outside_production: bool,
     resources: Vec<Resource>,
+    /// The full names of a loss's targets in production. Empty before 0.6.0.
+    production: BTreeSet<String>,
     /// Whether the request is too old to say which environments its cluster or its policy change concerned.
     has_unknown_environment: bool,
     /// Whether the request changed what is bound to the organization. Its opening lists only resources with environments.
@@ -83,8 +85,9 @@ impl Subject {
         }
     }
 
-    pub fn for_targets(entry: &SealedEntry, TargetNames { projects, environments, clusters }: &TargetNames) -> Self {
-        Self::from_lists(entry, projects, environments, clusters)
+    pub fn for_targets(entry: &SealedEntry, targets: &TargetNames) -> Self {
+        let TargetNames { projects, environments, clusters, production } = targets;
+        Self { production: production.clone(), ..Self::from_lists(entry, projects, environments, clusters) }
     }
 
     /// Returns the targets that lost protection in an event. Before 0.5.0, those are all that its `request` affected. If
@@ -129,23 +132,14 @@ impl Subject {
         Self { action, target: target.to_owned(), is_production, resources, has_unknown_environment, ..Self::default() }
     }
 
-    /// Names the part of production among the targets: "production of api, web", "eu-1". `None` if the log doesn't say.
+    /// Names the targets in production. An older log says only which projects or clusters had them, or not even that.
     pub fn describe_production(&self) -> Option<String> {
         let names = |scope: Scope| {
-            let of_scope = self.resources.iter().filter(move |resource| resource.0 == scope);
-            of_scope.filter_map(|resource| resource.2.clone())
+            let of_scope = self.resources.iter().filter(|resource| resource.0 == scope);
+            Vec::from_iter(of_scope.filter_map(|resource| resource.2.clone()))
         };
-        let environments = Vec::from_iter(names(Scope::Environment).filter(|name| means_production(name)));
-        let projects = Vec::from_iter(names(Scope::Project));
-        let clusters = Vec::from_iter(names(Scope::Cluster));
-        match (&projects[..], &environments[..]) {
-            ([project], [environment]) => Some(format!("{project} / {environment}")),
-            ([], _) | (_, []) => (!clusters.is_empty()).then(|| abridge(clusters.into_iter())),
-            _ => {
-                let environments = abridge(environments.into_iter());
-                Some(t!(report.environments_of, environments, projects = abridge(projects.into_iter())))
-            }
-        }
+        let choices = [Vec::from_iter(self.production.iter().cloned()), names(Scope::Project), names(Scope::Cluster)];
+        choices.into_iter().find(|names| !names.is_empty()).map(|names| abridge(names.into_iter()))
     }
 
     pub fn organization_wide(&self) -> Self {

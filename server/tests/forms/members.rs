@@ -154,5 +154,9 @@ async fn leavers_tokens_are_listed_until_someone_else_rotates_them_and_a_new_adm
     assert_eq!(owner.path(), format!("/settings/service-accounts/{account}"));
     owner.assert_shows("csn_");
     owner.open(&page).await;
+    owner.assert_shows("The secret from before its rotation works for now.");
+    acme.site.clock.advance(chrono::TimeDelta::hours(25));
+    let owner = acme.owner().await.main();
+    owner.open(&page).await;
     owner.assert_lacks("jenkins");
 }

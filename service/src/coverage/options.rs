@@ -2,10 +2,13 @@
 
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions};
 use crate::{Caller, Error, System};
+use governance::analysis::ProtectionAnalysis;
 use governance::changes::{self, BindingOption};
 use governance::ids::{ClusterId, EnvironmentId};
+use governance::policy::production::PRODUCTION;
+use governance::resources::Cluster;
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Permission, Target};
+use governance::{Action, Facts, Permission, Target, Timestamp};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -19,6 +22,8 @@ pub struct BindingOptions {
     pub protected_as_production: BTreeSet<EnvironmentId>,
     /// The clusters with a gap that host production, and count as no environment.
     pub hosts_of_production: BTreeSet<ClusterId>,
+    /// Whether one of those would keep a gap if it counted as production, because no policy there covers an action.
+    pub hosts_need_policy: bool,
 }
 
 /// `chosen` has the IDs of environments and clusters. `None` stands for all gaps in production. Needs `policies.manage`.
@@ -42,7 +47,7 @@ pub async fn binding_options(
     let cluster_actions = actions_for_clusters(action, &facts);
     if cluster_actions != actions && (chosen.is_some() || action == Action::ReleaseDeploy) {
         let clusters = cache::clusters(system, caller, &facts, &cluster_actions).await?;
-        lists.push((cluster_actions, clusters));
+        lists.push((cluster_actions.clone(), clusters));
     }
     let mut targets = Vec::new();
     let mut wanted = Vec::new();
@@ -59,9 +64,24 @@ pub async fn binding_options(
     let analyze = move || BindingOptions {
         action,
         targets,
+        hosts_need_policy: keeps_gap_as_production(&facts, &cluster_actions, &hosts_of_production, now),
         hosts_of_production,
         policies: changes::binding_options(&facts, &wanted, now),
         protected_as_production: changes::protected_as_production(&facts, &actions, &gaps, now),
     };
     system.analyses().run(analyze).await
+}
+
+fn keeps_gap_as_production(facts: &Facts, actions: &[Action], clusters: &BTreeSet<ClusterId>, now: Timestamp) -> bool {
+    if clusters.is_empty() {
+        return false;
+    }
+    let mut changed = facts.clone();
+    for cluster in clusters.iter().filter_map(|id| facts.directory.cluster(*id)) {
+        let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
+        changed.directory = changed.directory.with_cluster(cluster);
+    }
+    let items =
+        CoverageItem::weakest_on_clusters(actions, &changed.directory, &mut ProtectionAnalysis::new(&changed, now));
+    items.iter().any(|(target, item)| target.cluster.is_some_and(|id| clusters.contains(&id)) && item.has_gap())
 }

@@ -8,7 +8,7 @@ use governance::Permission;
 use governance::ids::MemberId;
 use governance::wire::directory::TokenView;
 
-/// Returns the usable tokens of service accounts whose current secret this member created. Needs `members.manage`.
+/// Returns the usable tokens of service accounts with a working secret that this member created. Needs `members.manage`.
 #[operation]
 pub async fn tokens_seen_by(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<TokenView>, Error> {
     let tx = system.store.read().await?;
@@ -21,7 +21,7 @@ pub async fn tokens_seen_by(system: &System, caller: &Caller, member: MemberId) 
     });
     if !found.is_empty() {
         let events = SecretEvents::load(&tx, caller.organization).await?;
-        found.retain(|token| events.has_seen(member, token));
+        found.retain(|token| events.has_seen(member, token, now));
     }
     Ok(found.into_iter().map(|token| token.into_view(&roster, now)).collect())
 }

@@ -1,7 +1,7 @@
 //! Form fields that are shared by the create and edit forms in the settings.
 
 use governance::Permission;
-use governance::policy::production::PRODUCTION;
+use governance::policy::production::{PRODUCTION, means_production};
 use governance::wire::Ref;
 use governance::wire::directory::{ClusterBody, MemberView, OrgRoleBody, OrgRoleView, ProjectBody, TeamBody};
 use leptos::prelude::*;
@@ -159,6 +159,7 @@ pub fn ClusterFields(
 ) -> impl IntoView {
     let (preset, hint) = match stored.environment.as_deref() {
         None if is_production => (PRODUCTION, t!(clusters.counts_as_preset)),
+        Some(name) if is_production && !means_production(name) => (name, t!(clusters.counts_as_other)),
         name => (name.unwrap_or_default(), t!(clusters.counts_as_hint)),
     };
     let environment = form.value("environment", preset);

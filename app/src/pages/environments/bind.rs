@@ -38,13 +38,13 @@ async fn load() -> Result<(BindingOptions, bool), AppError> {
 fn render((options, is_for_gaps): (BindingOptions, bool)) -> impl IntoView {
     let offer = count_offer(&options);
     let offered = options.protected_as_production.len() + options.hosts_of_production.len();
-    let BindingOptions { action, targets, policies, .. } = options;
+    let BindingOptions { action, targets, policies, hosts_need_policy, .. } = options;
     let selected = targets.iter().filter_map(|(_, item)| item.target.resource).filter(|_| !is_for_gaps);
     let selected = Vec::from_iter(selected.map(|resource| resource.id.to_string()));
     let mut query = vec![("action", Some(action.key()))];
     query.extend(selected.iter().map(|id| ("target", Some(id.as_str()))));
     let (count, back) = (targets.len(), link("/environments", &query));
-    let is_offer_enough = offer.is_some() && offered == count && policies.is_empty();
+    let is_offer_enough = offer.is_some() && offered == count && !hosts_need_policy && policies.is_empty();
     let title = if offer.is_some() { t!(coverage.protect_title, count) } else { t!(coverage.bind_title, count) };
     let description = if is_offer_enough { "" } else { t!(coverage.bind_description) };
     let chips = targets.iter().map(|(_, item)| {

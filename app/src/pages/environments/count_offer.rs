@@ -35,6 +35,7 @@ pub(super) fn count_offer(options: &BindingOptions) -> Option<AnyView> {
     let environments = group("environments", "environments[]", t!(coverage.count_legend), environments);
     let clusters = group("clusters", "clusters[]", t!(coverage.count_clusters_legend), clusters);
     let errors = form.problems(&[("environments", t!(coverage.count_title))]);
+    let remaining = options.hosts_need_policy.then(|| view! { <p>{t!(coverage.count_not_enough)}</p> });
     let action = options.action.to_string();
     let card = view! {
         <Card title=t!(coverage.count_title) description=t!(coverage.count_text)>
@@ -43,6 +44,7 @@ pub(super) fn count_offer(options: &BindingOptions) -> Option<AnyView> {
                 <input type="hidden" name="protected" value=action />
                 {environments}
                 {clusters}
+                {remaining}
                 <div class="actions"><Button variant=Variant::Primary>{t!(coverage.count_button)}</Button></div>
             </Form>
         </Card>

@@ -45,10 +45,16 @@ impl SecretEvents {
         Ok(Self(rows.into_iter().map(event).collect()))
     }
 
-    /// Whether the member created the token's current secret.
-    pub fn has_seen(&self, member: MemberId, token: &Token) -> bool {
-        if let Some(newest) = self.0.iter().find(|event| event.token == Some(token.id)) {
-            return newest.by == Some(member);
+    /// Whether the member created a secret of the token that still works. After a rotation, two can.
+    pub fn has_seen(&self, member: MemberId, token: &Token, now: Timestamp) -> bool {
+        let has_previous = token.previous.as_ref().is_some_and(|(_, until)| now < *until);
+        let working = if has_previous { 2 } else { 1 };
+        let newest = Vec::from_iter(self.0.iter().filter(|event| event.token == Some(token.id)).take(working));
+        if newest.iter().any(|event| event.by == Some(member)) {
+            return true;
+        }
+        if newest.len() == working {
+            return false;
         }
         // Older events have only a name, which tokens can share. In doubt, the token counts as seen.
         let subject = t!(subjects.token, name = token.name);

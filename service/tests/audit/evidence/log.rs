@@ -41,8 +41,11 @@ async fn weaker_protection_is_important_and_has_its_dates() {
     }
     bindings::unbind(system, di, binding, "").await.unwrap();
 
+    let important = sentences(&scene, AuditFilter { prominent: true, ..AuditFilter::default() }).await;
+    let (roles, weakenings) = important.split_at(2);
+    assert!(roles.iter().all(|sentence| sentence.contains("breaker")), "Ana and Bo can break the glass: {roles:?}");
     assert_eq!(
-        sentences(&scene, AuditFilter { prominent: true, ..AuditFilter::default() }).await,
+        weakenings,
         [
             "saved version 2 of the policy",
             "set the binding to api / production to test mode",
@@ -86,7 +89,7 @@ async fn report_says_what_a_policy_change_changed() {
     let scene = break_glass_fixture().await;
     let html = written(&scene.report().await, ReportFormat::Html);
     let change = "policy Second look: bound the policy to the organization (enforce)";
-    assert!(html.contains(&format!("#2 environment.policy_update affecting api – {change}")), "{html}");
+    assert!(html.contains(&format!("#2 Policy change affecting api – {change}")), "{html}");
     assert!(!html.contains("policy_update to"), "{html}");
     assert!(written(&scene.report().await, ReportFormat::Csv).contains(&format!(",{change},")));
 }

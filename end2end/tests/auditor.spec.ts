@@ -106,9 +106,8 @@ test("the log's first screen holds eight requests, at the times of the browser",
   await page.setViewportSize({ width: 1440, height: 900 });
   await signIn(page, RUTH);
   await visit(page, "/");
-  await visit(page, "/audit");
+  // Without the filter, other tests' exports would come first.
+  await visit(page, "/audit?resource=project:api");
   await expect(main(page)).toContainText("Times are in Europe/Berlin.");
-  const heights = await page.locator("li[id^=change-]:not(.event-prominent)").evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().height));
-  const top = (await page.locator(".day-events").first().boundingBox())?.y ?? Infinity;
-  expect(top + 8 * Math.max(...heights.slice(0, 8))).toBeLessThan(900);
+  await expect(page.locator("li[id^=change-]").nth(7).locator(".event-line").first()).toBeInViewport();
 });

@@ -37,6 +37,33 @@ pub async fn list(
     filter: &AuditFilter,
     seek: &PageRequest,
 ) -> Result<Page<EventView>, Error> {
+    find(system, caller, filter, seek, Details::Whole).await
+}
+
+/// Like [`list`], for people to read. A very long event, such as a large organization's baseline, has a note in place
+/// of its evidence's changes.
+#[operation]
+pub async fn list_shortened(
+    system: &System,
+    caller: &Caller,
+    filter: &AuditFilter,
+    seek: &PageRequest,
+) -> Result<Page<EventView>, Error> {
+    find(system, caller, filter, seek, Details::Shortened).await
+}
+
+enum Details {
+    Whole,
+    Shortened,
+}
+
+async fn find(
+    system: &System,
+    caller: &Caller,
+    filter: &AuditFilter,
+    seek: &PageRequest,
+    details: Details,
+) -> Result<Page<EventView>, Error> {
     let after = seek.parse_cursor::<Cursor>()?;
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;
@@ -47,7 +74,11 @@ pub async fn list(
     if after.is_some_and(|after| !after.is_valid_for(&criteria)) {
         return Err(Error::field("after", t!(errors.page_of_other_order)));
     }
-    let page = log::find(&tx, caller.organization, &criteria, after, seek.limit(), &context.roster).await?;
+    let AuditContext { organization, roster, .. } = context;
+    let page = match details {
+        Details::Whole => log::find(&tx, organization, &criteria, after, seek.limit(), &roster).await?,
+        Details::Shortened => log::find_shortened(&tx, organization, &criteria, after, seek.limit(), &roster).await?,
+    };
     Ok(Page { items: page.events, next: page.next.map(|next| next.to_string()) })
 }
 

@@ -57,8 +57,9 @@ async fn load_events(
     moment: Moment,
 ) -> Result<(Page<EventView>, bool), AppError> {
     let filter = query.filter(moment.zone);
-    let list =
-        async |limit| audit::list(system, caller, &filter, &PageRequest { after: query.after.clone(), limit }).await;
+    let list = async |limit| {
+        audit::list_shortened(system, caller, &filter, &PageRequest { after: query.after.clone(), limit }).await
+    };
     // These filters ask for single events.
     if filter.request.is_some()
         || filter.prominent

@@ -5,6 +5,7 @@ mod place;
 mod policy;
 mod rows;
 pub mod search;
+mod shorten;
 mod text;
 
 pub use cursor::Cursor;
@@ -53,6 +54,27 @@ pub async fn find(
         return text::find(tx, organization, criteria, after, limit, roster).await;
     }
     let search::EventRowPage { rows, next } = search::find(tx, organization, criteria, after, limit).await?;
+    Ok(EventViewPage { events: build_views(tx, rows, roster).await?, next })
+}
+
+/// Like [`find`], without the longest lists of changes. A search for text needs those, so it keeps them.
+pub(crate) async fn find_shortened(
+    tx: &Tx,
+    organization: OrganizationId,
+    criteria: &EventCriteria,
+    after: Option<Cursor>,
+    limit: u64,
+    roster: &Roster,
+) -> Result<EventViewPage, Error> {
+    if criteria.text.is_some() {
+        return find(tx, organization, criteria, after, limit, roster).await;
+    }
+    let search::EventRowPage { mut rows, next } = search::find(tx, organization, criteria, after, limit).await?;
+    for row in &mut rows {
+        if let Some(shorter) = shorten::without_changes(&row.happening) {
+            row.happening = shorter;
+        }
+    }
     Ok(EventViewPage { events: build_views(tx, rows, roster).await?, next })
 }
 

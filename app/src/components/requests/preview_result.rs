@@ -59,10 +59,12 @@ pub fn RequestPreviewResult(preview: GatePreview) -> impl IntoView {
 }
 
 /// Describes the number of policies and the freezes that break-glass would bypass.
-fn describe_bypass(policy_count: usize, freeze_texts: &[String]) -> String {
+fn describe_bypass(policy_count: usize, skipped: &[String]) -> String {
+    // A freeze is a sentence. Anything else is a name, such as "the permission resources.manage".
+    let (others, freeze_texts): (Vec<_>, Vec<_>) = skipped.iter().cloned().partition(|text| text.starts_with("the "));
     let policy_count = (policy_count > 0).then(|| t!(new_request.skipped_policies, count = policy_count));
     let freezes = (!freeze_texts.is_empty()).then(|| t!(new_request.skipped_freezes, count = freeze_texts.len()));
-    let what: Vec<String> = policy_count.into_iter().chain(freezes).collect();
+    let what: Vec<String> = policy_count.into_iter().chain(freezes).chain(others).collect();
     let which: String = freeze_texts.iter().map(|freeze| format!(" {freeze}.")).collect();
     t!(new_request.session_skips, skipped = what.join(t!(new_request.skipped_separator)), freezes = which)
 }
@@ -94,5 +96,19 @@ fn policy_preview(policy: PreviewedPolicy) -> impl IntoView {
                 <Notice tone=Tone::Warn title=t!(new_request.not_enough_approvers)><p>{reason}</p></Notice>
             }).collect_view()}
         </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn skipped_permission_is_no_freeze() {
+        let skipped = ["the permission resources.manage".to_owned()];
+        assert_eq!(
+            describe_bypass(1, &skipped),
+            "Your break-glass session skips 1 policy and the permission resources.manage."
+        );
     }
 }

@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 
-use super::browser_zone::BrowserZone;
 use super::{BrandMark, Flash};
 use crate::kit::Notice;
 
@@ -31,7 +30,6 @@ pub fn BareFrame(
                 {flash.map(|flash| view! { <Notice tone=flash.tone attr:role="status"><p>{flash.text}</p></Notice> })}
                 {children()}
             </main>
-            <BrowserZone />
         </div>
     }
 }

@@ -19,6 +19,7 @@ mod user_menu;
 
 pub use bare::BareFrame;
 pub use brand::BrandMark;
+pub use browser_zone::BrowserZone;
 pub use flash::Flash;
 pub use frame::Frame;
 pub use live::LiveUpdateState;

@@ -9,7 +9,7 @@ use super::passkey_login::PasskeyLogin;
 use super::providers::ProviderLogin;
 use super::second_step::SecondStep;
 use crate::components::accounts::{DemoLoginCard, ProviderLinks};
-use crate::components::shell::{BareFrame, Flash};
+use crate::components::shell::{BareFrame, BrowserZone, Flash};
 use crate::form::{FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Size, TextInput, Variant};
 use crate::server_functions::accounts::LogIn;
@@ -66,6 +66,7 @@ fn LoginForm(next: String) -> impl IntoView {
                 <ProviderLinks next=next_for_providers />
             </Card>
             <SubmitOnceScript />
+            <BrowserZone />
             {wide.then(|| view! { <DemoLoginCard logins=demo next=next_for_demo /> })}
         </BareFrame>
     }

@@ -88,5 +88,7 @@ pub fn icon_and_tone(event: &EventView) -> (Glyph, Tone) {
         K::OrganizationCreated | K::OrganizationChanged => (Glyph::Building2, Tone::Neutral),
         K::AuditExported => (Glyph::Download, Tone::Neutral),
     };
-    (icon, if tone == Tone::Neutral && event.prominent && event.session.is_none() { Tone::Warn } else { tone })
+    // An approval with a new right must not look safer than the others.
+    let is_too_calm = matches!(tone, Tone::Neutral | Tone::Ok) && event.prominent && event.session.is_none();
+    (icon, if is_too_calm { Tone::Warn } else { tone })
 }

@@ -130,7 +130,7 @@ async fn unprotected_promotion_and_a_clusters_weakest_critical_action_are_gaps()
     protect(&acme, &["release.deploy", "manifest.apply", "command.execute", "resource.delete"]).await;
     let owner = acme.owner().await.main();
     owner.open("/").await;
-    owner.assert_contains("1 production environment can deploy without approval");
+    owner.assert_contains("2 production environments and clusters can be changed without approval");
     owner.follow("View environments").await;
     owner.find("tbody").assert_contains("For Promotion Execute");
     owner.card("Clusters").assert_contains("Unprotected");

@@ -2,13 +2,13 @@
 
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions};
 use crate::{Caller, Error, System};
-use governance::analysis::ProtectionAnalysis;
+use governance::analysis::{ApprovalNeed, ProtectionAnalysis};
 use governance::changes::{self, BindingOption};
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::policy::production::PRODUCTION;
 use governance::resources::Cluster;
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Facts, Permission, Target, Timestamp};
+use governance::{Action, Facts, Permission, Place, Target, Timestamp};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -22,8 +22,8 @@ pub struct BindingOptions {
     pub protected_as_production: BTreeSet<EnvironmentId>,
     /// The clusters with a gap that host production, and count as no environment.
     pub hosts_of_production: BTreeSet<ClusterId>,
-    /// Whether one of those would keep a gap if it counted as production, because no policy there covers an action.
-    pub hosts_need_policy: bool,
+    /// The actions that would still need no approval on one of those, if it counted as production.
+    pub open_on_hosts: Vec<Action>,
 }
 
 /// `chosen` has the IDs of environments and clusters. `None` stands for all gaps in production. Needs `policies.manage`.
@@ -64,7 +64,7 @@ pub async fn binding_options(
     let analyze = move || BindingOptions {
         action,
         targets,
-        hosts_need_policy: keeps_gap_as_production(&facts, &cluster_actions, &hosts_of_production, now),
+        open_on_hosts: open_as_production(&facts, &cluster_actions, &hosts_of_production, now),
         hosts_of_production,
         policies: changes::binding_options(&facts, &wanted, now),
         protected_as_production: changes::protected_as_production(&facts, &actions, &gaps, now),
@@ -72,16 +72,23 @@ pub async fn binding_options(
     system.analyses().run(analyze).await
 }
 
-fn keeps_gap_as_production(facts: &Facts, actions: &[Action], clusters: &BTreeSet<ClusterId>, now: Timestamp) -> bool {
+fn open_as_production(
+    facts: &Facts,
+    actions: &[Action],
+    clusters: &BTreeSet<ClusterId>,
+    now: Timestamp,
+) -> Vec<Action> {
     if clusters.is_empty() {
-        return false;
+        return Vec::new();
     }
     let mut changed = facts.clone();
     for cluster in clusters.iter().filter_map(|id| facts.directory.cluster(*id)) {
         let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
         changed.directory = changed.directory.with_cluster(cluster);
     }
-    let items =
-        CoverageItem::weakest_on_clusters(actions, &changed.directory, &mut ProtectionAnalysis::new(&changed, now));
-    items.iter().any(|(target, item)| target.cluster.is_some_and(|id| clusters.contains(&id)) && item.has_gap())
+    let targets = Vec::from_iter(clusters.iter().map(|id| Place::Cluster(*id).target(&changed.directory)));
+    let mut analysis = ProtectionAnalysis::new(&changed, now);
+    let mut open = actions.to_vec();
+    open.retain(|action| targets.iter().any(|target| analysis.need(*action, *target) != ApprovalNeed::Always));
+    open
 }

@@ -19,7 +19,7 @@ use crate::kit::{
 use crate::pages::link::link;
 use crate::server_functions::bindings::bind_targets::BindTargets;
 use crate::session::{caller, system};
-use crate::{AppError, page};
+use crate::{AppError, actions, page};
 
 /// A longer list of targets starts collapsed.
 const MAX_UNFOLDED_TARGETS: usize = 24;
@@ -38,18 +38,19 @@ async fn load() -> Result<(BindingOptions, bool), AppError> {
 fn render((options, is_for_gaps): (BindingOptions, bool)) -> impl IntoView {
     let offer = count_offer(&options);
     let offered = options.protected_as_production.len() + options.hosts_of_production.len();
-    let BindingOptions { action, targets, policies, hosts_need_policy, .. } = options;
+    let BindingOptions { action, targets, policies, open_on_hosts, .. } = options;
     let selected = targets.iter().filter_map(|(_, item)| item.target.resource).filter(|_| !is_for_gaps);
     let selected = Vec::from_iter(selected.map(|resource| resource.id.to_string()));
     let mut query = vec![("action", Some(action.key()))];
     query.extend(selected.iter().map(|id| ("target", Some(id.as_str()))));
     let (count, back) = (targets.len(), link("/environments", &query));
-    let is_offer_enough = offer.is_some() && offered == count && !hosts_need_policy && policies.is_empty();
+    let is_offer_enough = offer.is_some() && offered == count && open_on_hosts.is_empty() && policies.is_empty();
     let title = if offer.is_some() { t!(coverage.protect_title, count) } else { t!(coverage.bind_title, count) };
     let description = if is_offer_enough { "" } else { t!(coverage.bind_description) };
     let chips = targets.iter().map(|(_, item)| {
-        let text = format!("{}: {}", item.target.name, item.protection.label);
-        view! { <Chip>{text}</Chip> }
+        let weakest = item.weaker_action.map(|action| format!(" ({})", actions::name(action))).unwrap_or_default();
+        let text = format!("{}: {}{weakest}", item.target.name, item.protection.label);
+        view! { <Chip><span class="whitespace-normal">{text}</span></Chip> }
     });
     let chips = chips.collect_view();
     let list = view! {

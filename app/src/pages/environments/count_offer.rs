@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use service::coverage::BindingOptions;
 use words::view;
 
-use crate::form;
 use crate::kit::{Button, Card, CheckboxGroup, Choice, ErrorSummary, Form, Variant};
 use crate::server_functions::environments::CountAsProduction;
+use crate::{actions, form};
 
 /// Offers the environments for which that is enough, and the clusters that host production.
 pub(super) fn count_offer(options: &BindingOptions) -> Option<AnyView> {
@@ -35,7 +35,9 @@ pub(super) fn count_offer(options: &BindingOptions) -> Option<AnyView> {
     let environments = group("environments", "environments[]", t!(coverage.count_legend), environments);
     let clusters = group("clusters", "clusters[]", t!(coverage.count_clusters_legend), clusters);
     let errors = form.problems(&[("environments", t!(coverage.count_title))]);
-    let remaining = options.hosts_need_policy.then(|| view! { <p>{t!(coverage.count_not_enough)}</p> });
+    let open = Vec::from_iter(options.open_on_hosts.iter().copied().map(actions::name));
+    let remaining = (!open.is_empty()).then(|| t!(coverage.count_not_enough, actions = open.join(", ")));
+    let remaining = remaining.map(|text| view! { <p>{text}</p> });
     let action = options.action.to_string();
     let card = view! {
         <Card title=t!(coverage.count_title) description=t!(coverage.count_text)>

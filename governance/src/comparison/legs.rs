@@ -5,7 +5,7 @@ use crate::change_summary::ReleaseOutline;
 use crate::change_summary::outline::Overlap;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The prefixes of reasons that are taken for legs, each with the number of its different messages.
+/// The prefixes of reasons that are taken for legs, each with the number of messages that it shares with another.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LegsInReasons(BTreeMap<String, usize>);
 
@@ -17,12 +17,9 @@ impl LegsInReasons {
         for (prefix, message) in reasons.into_iter().filter_map(split_prefix) {
             by_message.entry(message).or_default().insert(prefix);
         }
-        let legs = by_message.values().filter(|prefixes| prefixes.len() > 1).flatten();
-        let mut messages = BTreeMap::from_iter(legs.map(|leg| ((*leg).to_owned(), 0)));
-        for prefix in by_message.values().flatten() {
-            if let Some(count) = messages.get_mut(*prefix) {
-                *count += 1;
-            }
+        let mut messages = BTreeMap::new();
+        for prefix in by_message.into_values().filter(|prefixes| prefixes.len() > 1).flatten() {
+            *messages.entry(prefix.to_owned()).or_default() += 1;
         }
         Self(messages)
     }
@@ -41,7 +38,7 @@ impl LegsInReasons {
         past: &[PastRelease],
     ) -> Result<ChosenBase, BaseDoubt> {
         let base = choose_base(&self.complete(release.clone(), reason), past)?;
-        // `[hotfix] Deploy` and `[weekly] Deploy` look like legs, but replace one another. So a prefix that has had only
+        // `[hotfix] Deploy` and `[weekly] Deploy` look like legs, but replace one another. So a prefix that has shared only
         // one message doesn't skip what the other deployed.
         let is_guess = release.leg.is_none() && self.find(reason).is_some_and(|leg| self.0[leg] == 1);
         let is_other_content = |other: &PastRelease| {
@@ -62,8 +59,14 @@ impl LegsInReasons {
 
 fn split_prefix(reason: &str) -> Option<(&str, &str)> {
     let (prefix, message) = reason.strip_prefix('[')?.split_once("] ")?;
-    // At Jenkins, a number counts the attempts of one leg. `OPS-7` and `#7` are tickets.
-    let number = prefix.trim_start_matches(|letter: char| letter.is_ascii_uppercase() || matches!(letter, '-' | '#'));
-    let is_number = !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit());
-    (!is_number).then_some((prefix, message))
+    // At Jenkins, a number counts the attempts of one leg.
+    let is_number = prefix.bytes().all(|byte| byte.is_ascii_digit());
+    (!is_number && !is_ticket(prefix)).then_some((prefix, message))
+}
+
+/// `OPS-42` and `#42` are tickets. `EU-1` and `DC-01` can be legs, which is the safer guess.
+fn is_ticket(prefix: &str) -> bool {
+    let Some((project, number)) = prefix.split_once(['-', '#']) else { return false };
+    let is_large = !number.starts_with('0') && number.parse::<u64>().is_ok_and(|number| number >= 10);
+    is_large && project.bytes().all(|byte| byte.is_ascii_uppercase())
 }

@@ -83,12 +83,22 @@ fn task_definitions_go_by_their_family_and_compose_files_by_their_services() {
 
 #[test]
 fn prefix_of_a_reason_is_a_leg_only_if_its_message_has_another_one() {
-    let past = ["[eu] Fix", "[us] Fix", "[OPS-7] Tidy", "[OPS-8] Tidy", "[skip ci] Bump", "[1] Retry", "[2] Retry"];
+    let past = [
+        "[eu] Fix",
+        "[us] Fix",
+        "[EU-1] Fix",
+        "[OPS-17] Tidy",
+        "[OPS-18] Tidy",
+        "[skip ci] Bump",
+        "[1] Retry",
+        "[2] Retry",
+    ];
     let legs = LegsInReasons::from_reasons(past);
     for (reason, leg) in [
         ("[eu] Something new", Some("eu")),
         ("[us] [OPS-9] Something new", Some("us")),
-        ("[OPS-7] Again", None),
+        ("[EU-1] Again", Some("EU-1")),
+        ("[OPS-17] Again", None),
         ("[skip ci] Bump", None),
         ("[2] Retry", None),
         ("eu", None),

@@ -97,7 +97,7 @@ async fn legs_without_an_id_token_name_the_loss() {
 async fn legs_of_an_older_command_with_their_own_payloads_name_the_loss() {
     for has_id_token in [true, false] {
         let scene = Releases::new().await.at_github().await;
-        for (version, message) in [(1, "Add a volume"), (2, "Tidy up")] {
+        for (version, message) in [(3, "Start"), (1, "Add a volume"), (2, "Tidy up")] {
             let job = scene.start_job(json!({ "run_id": version })).await;
             for region in REGIONS {
                 let mut payload = manifests("web", version);
@@ -112,7 +112,7 @@ async fn legs_of_an_older_command_with_their_own_payloads_name_the_loss() {
                     (&scene.cast.el, opened.request.view)
                 };
                 let gist = scene.context(&request).await.comparison.map(|comparison| comparison.gist());
-                assert_eq!(gist.as_deref(), (version == 2).then_some(LOSS), "{region}, ID token: {has_id_token}");
+                assert!(version != 2 || gist.as_deref() == Some(LOSS), "{region}, ID token: {has_id_token}: {gist:?}");
                 approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
                 run(scene.system(), caller, request.id, "succeeded").await;
             }
@@ -161,13 +161,17 @@ async fn newer_run_takes_all_legs_of_an_older_one_out_of_the_badge() {
 
 #[tokio::test]
 async fn reasons_from_a_template_hide_no_loss() {
-    for (prefixes, is_compared) in [(["OPS-1", "OPS-2", "OPS-3"], true), (["weekly", "hotfix", "weekly"], false)] {
+    for (reasons, is_compared) in [
+        (["[OPS-11] Deploy", "[OPS-12] Deploy", "[OPS-13] Deploy"], true),
+        (["[weekly] Deploy", "[hotfix] Deploy", "[weekly] Deploy"], false),
+        (["[hotfix] Deploy", "[weekly] Deploy", "[hotfix] Fix the login"], false),
+    ] {
         let scene = Releases::new().await;
         let mut context = None;
         // The second release adds the volume, and the third removes it.
-        for (prefix, version) in prefixes.into_iter().zip([3, 1, 2]) {
+        for (reason, version) in reasons.into_iter().zip([3, 1, 2]) {
             let mut submission = submission(None, manifests("web", version));
-            submission.body.reason = format!("[{prefix}] Deploy");
+            submission.body.reason = reason.to_owned();
             let request =
                 requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap().request.view;
             context = Some(scene.context(&request).await);

@@ -35,6 +35,7 @@ pub fn icon_and_tone(event: &EventView) -> (Glyph, Tone) {
         K::RequestFailed => (Glyph::CircleX, Tone::Danger),
         K::AuditBroken => (Glyph::TriangleAlert, Tone::Danger),
         K::BreakGlassBypassed => (Glyph::Siren, Tone::Hazard),
+        K::BreakGlassReviewed if event.detail["justified"] == false => (Glyph::X, Tone::Danger),
         K::BreakGlassStarted => (Glyph::Siren, Tone::Warn),
         K::BreakGlassRevoked => (Glyph::Ban, Tone::Neutral),
         K::BreakGlassExpired => (Glyph::Hourglass, Tone::Neutral),

@@ -47,6 +47,8 @@ test("new events arrive in place, and keep the focus, open details and selected 
   await expect(first.locator("summary")).toBeFocused();
   await expect(first.locator("details")).toHaveAttribute("open");
   expect(await owner.evaluate(() => String(getSelection()))).toBe(selected);
+  // Otherwise the sticky bars can happen to cover half of a control.
+  await owner.evaluate(() => scrollTo(0, 0));
   await axe(owner);
   const live = await sequences(owner);
   await visit(owner, "/audit");

@@ -224,7 +224,8 @@ test("the inbox updates in place: rows don't move, new ones are counted and deci
   const more = ana.getByRole("link", { name: "1 new request" });
   await expect(more).toBeVisible();
   await expect(rows).toHaveCount(2);
-  await expect(ana.getByRole("navigation", { name: "Main" }).getByText("2", { exact: true })).toBeVisible();
+  // The third replaces the second, which leaves the badge.
+  await expect(ana.getByRole("navigation", { name: "Main" }).getByText("1", { exact: true })).toBeVisible();
   await expectNoReload(ana);
   await more.click();
   await expect(rows).toHaveCount(2);

@@ -13,7 +13,7 @@ use crate::driver::Page;
 
 const PEOPLE: [&str; 3] = ["Ana", "Bo", "Cy"];
 
-/// What the test did to a request, noted without reading the log.
+/// The steps that the test took on a request, noted without reading the log.
 struct Truth {
     id: String,
     number: u64,
@@ -132,6 +132,7 @@ async fn protected_cluster() -> Installation {
 #[tokio::test]
 async fn every_sentence_of_a_row_is_true_of_its_time() {
     let mut states = std::collections::BTreeSet::new();
+    let mut cut_rows = 0;
     for seed in 0..3 {
         let mut random = StdRng::seed_from_u64(seed);
         let acme = protected_cluster().await;
@@ -161,6 +162,14 @@ async fn every_sentence_of_a_row_is_true_of_its_time() {
             truth.check(&owner);
             states.insert(truth.state);
         }
+        // A period that begins after a request was opened doesn't change its row.
+        let today = acme.site.system.now().date_naive();
+        owner.open(&format!("/audit?from={today}")).await;
+        for truth in truths.iter().filter(|truth| truth.last_change().date_naive() == today) {
+            truth.check(&owner);
+            cut_rows += usize::from(truth.opened_at.date_naive() != today);
+        }
     }
     assert_eq!(states.len(), 4, "{states:?}");
+    assert!(cut_rows > 0);
 }

@@ -5,6 +5,7 @@ pub mod export;
 pub(crate) mod filter;
 mod key;
 mod report;
+mod request_steps;
 pub mod upkeep;
 mod verification;
 
@@ -12,10 +13,11 @@ pub use baseline::record_baselines;
 pub use filter::AuditFilter;
 pub use key::{SigningKeyUnavailable, installation_key, public_key, read_key, signing_key, try_signing_key};
 pub use report::{AuditReport, report};
+pub use request_steps::request_steps;
 pub use verification::{alarm, verification, verify, verify_up_to};
 
 use crate::page::PageRequest;
-use crate::store::audit::log::{self, Cursor};
+use crate::store::audit::log::{self, Cursor, Details};
 use crate::{Caller, Error, System};
 use filter::AuditContext;
 use governance::Permission;
@@ -52,11 +54,6 @@ pub async fn list_shortened(
     find(system, caller, filter, seek, Details::Shortened).await
 }
 
-enum Details {
-    Whole,
-    Shortened,
-}
-
 async fn find(
     system: &System,
     caller: &Caller,
@@ -75,10 +72,7 @@ async fn find(
         return Err(Error::field("after", t!(errors.page_of_other_order)));
     }
     let AuditContext { organization, roster, .. } = context;
-    let page = match details {
-        Details::Whole => log::find(&tx, organization, &criteria, after, seek.limit(), &roster).await?,
-        Details::Shortened => log::find_shortened(&tx, organization, &criteria, after, seek.limit(), &roster).await?,
-    };
+    let page = log::find(&tx, organization, &criteria, after, seek.limit(), &roster, details).await?;
     Ok(Page { items: page.events, next: page.next.map(|next| next.to_string()) })
 }
 

@@ -25,8 +25,11 @@ pub fn EventDays(
     /// Whether each request is one row.
     #[prop(optional)]
     folded: bool,
+    /// The steps of the requests whose first events aren't among `events`.
+    #[prop(optional)]
+    steps: Vec<EventView>,
 ) -> impl IntoView {
-    let rows = if folded { EventRow::folded(events) } else { EventRow::unfolded(events) };
+    let rows = if folded { EventRow::folded(events, steps) } else { EventRow::unfolded(events) };
     group_by_day(
         &rows,
         moment,

@@ -23,17 +23,20 @@ const MAX_ROWS: usize = 50;
 #[derive(Clone, Debug)]
 pub struct EventRow {
     events: Vec<EventView>,
+    /// The request's steps before those, which the period or the page's end has cut off.
+    earlier: Vec<EventView>,
     /// Whether the request is the row's subject. Otherwise, the row is its one event.
     is_request: bool,
 }
 
 impl EventRow {
     pub fn unfolded(events: Vec<EventView>) -> Vec<Self> {
-        events.into_iter().map(|event| Self { events: vec![event], is_request: false }).collect()
+        events.into_iter().map(|event| Self { events: vec![event], earlier: Vec::new(), is_request: false }).collect()
     }
 
-    /// A closed row shows one important event. So further ones get their own rows.
-    pub fn folded(events: Vec<EventView>) -> Vec<Self> {
+    /// A closed row shows one important event. So further ones get their own rows. `steps` are those of the
+    /// [`cut_requests`], the newest first.
+    pub fn folded(events: Vec<EventView>, steps: Vec<EventView>) -> Vec<Self> {
         let mut rows: Vec<Self> = Vec::new();
         let mut positions = BTreeMap::new();
         for event in events {
@@ -41,7 +44,15 @@ impl EventRow {
             let is_request = position == Some(rows.len());
             match position.and_then(|position| rows.get_mut(position)) {
                 Some(row) if !event.prominent || row.important().is_none() => row.events.push(event),
-                _ => rows.push(Self { events: vec![event], is_request }),
+                _ => rows.push(Self { events: vec![event], earlier: Vec::new(), is_request }),
+            }
+        }
+        for step in steps {
+            let position = step.request.as_ref().and_then(|request| positions.get(&request.id));
+            if let Some(row) = position.and_then(|position| rows.get_mut(*position))
+                && row.events.iter().all(|event| step.sequence < event.sequence)
+            {
+                row.earlier.push(step);
             }
         }
         rows
@@ -69,9 +80,10 @@ impl EventRow {
         });
         let steps = steps.collect_view();
         let (true, Some(request)) = (self.is_request, &newest.request) else { return steps.into_any() };
-        let story = Story { events: &self.events, moment };
+        let all = [self.events.as_slice(), &self.earlier].concat();
+        let story = Story { events: &all, moment };
         // The subject of a change is what it changed, such as a policy.
-        let own = self.events.iter().find(|event| !is_change(event));
+        let own = all.iter().find(|event| !is_change(event));
         let title =
             own.map_or_else(|| format!("#{}", request.number), |event| event.readable_subject(&actions::known()));
         let sentence = view! {
@@ -137,6 +149,14 @@ pub fn page_length(events: &[EventView], has_older: bool) -> usize {
     }
     let later_half = splits.iter().enumerate().skip(splits.len() / 2);
     later_half.rev().min_by_key(|(_, split)| **split).map_or(events.len(), |(last, _)| last + 1)
+}
+
+/// Returns the requests that get a row, but whose opening isn't among the events.
+pub fn cut_requests(events: &[EventView]) -> Vec<RequestId> {
+    let all = BTreeSet::from_iter(events.iter().filter_map(foldable_request));
+    let openings = events.iter().filter(|event| event.kind == Some(EventKind::RequestOpened));
+    let whole = BTreeSet::from_iter(openings.filter_map(foldable_request));
+    all.difference(&whole).copied().collect()
 }
 
 fn foldable_request(event: &EventView) -> Option<RequestId> {

@@ -12,7 +12,7 @@ use words::view;
 use super::days::EventDays;
 use super::filter_form::{active_filters, export_menu, filter_form};
 use super::filters::AuditQuery;
-use super::fold::{MAX_FOLDED_EVENTS, page_length};
+use super::fold::{MAX_FOLDED_EVENTS, cut_requests, page_length};
 use super::tabs::{LOG_PATH, audit_tabs};
 use crate::components::audit_status::AuditStatus;
 use crate::components::shell::Shortcuts;
@@ -27,6 +27,7 @@ struct AuditPageData {
     query: AuditQuery,
     results: Page<EventView>,
     folded: bool,
+    steps: Vec<EventView>,
     choices: FilterChoices,
     verification: VerificationView,
     moment: Moment,
@@ -41,9 +42,11 @@ pub fn AuditPage() -> impl IntoView {
             let (system, caller) = (system()?, caller().await?);
             let moment = Moment::load().await?;
             let (results, folded) = load_events(&system, &caller, &query, moment).await?;
+            let cut = if folded { cut_requests(&results.items) } else { Vec::new() };
+            let steps = if cut.is_empty() { Vec::new() } else { audit::request_steps(&system, &caller, &cut).await? };
             let choices = FilterChoices::load(&system, &caller).await?;
             let verification = audit::verification(&system, &caller).await?;
-            Ok::<_, AppError>(AuditPageData { query, results, folded, choices, verification, moment })
+            Ok::<_, AppError>(AuditPageData { query, results, folded, steps, choices, verification, moment })
         },
         render_page,
     )
@@ -75,16 +78,17 @@ async fn load_events(
 }
 
 fn render_page(data: AuditPageData) -> impl IntoView {
-    let AuditPageData { query, results, folded, choices, verification, moment } = data;
+    let AuditPageData { query, results, folded, steps, choices, verification, moment } = data;
     let newest = query.after.as_ref().map(|_| query.page_url(None));
     let older = results.next.as_deref().map(|next| query.page_url(Some(next)));
     let (count, is_search) = (results.items.len(), query.text.is_some());
     let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
-    let (form, filters) = (filter_form(&query, &choices, moment), active_filters(&query, &choices));
+    let form = filter_form(&query, &choices, moment);
+    let filters = active_filters(&query, &choices);
     let export = export_menu(&query, &verification, moment);
     let announcement = t!(audit.events, count);
     let list = match (results.items.is_empty(), older.clone()) {
-        (false, _) => view! { <EventDays events=results.items moment folded /> }.into_any(),
+        (false, _) => view! { <EventDays events=results.items moment folded steps /> }.into_any(),
         (true, Some(older)) => view! {
             <EmptyState icon=Glyph::Search title=t!(audit.search_paused_title) text=t!(audit.search_paused_text)>
                 <LinkButton href=older>{t!(audit.search_older)}</LinkButton>

@@ -54,7 +54,7 @@ impl Story<'_> {
         })
     }
 
-    /// Names those whose approvals stand, and whoever rejected or cancelled.
+    /// Names the members whose approvals stand, and the one who rejected or cancelled.
     fn decisions(&self) -> Vec<String> {
         let mut approvals = Vec::new();
         let mut others = Vec::new();

@@ -41,38 +41,33 @@ pub struct EventViewPage {
     pub next: Option<Cursor>,
 }
 
+/// How much of each event a page has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Details {
+    Whole,
+    /// Without the longest lists of changes. A search for text needs those, so it keeps them.
+    Shortened,
+}
+
 /// Returns a page of matching events, the newest first. The cursor `after` must match the sort order of the criteria.
-pub async fn find(
+pub(crate) async fn find(
     tx: &Tx,
     organization: OrganizationId,
     criteria: &EventCriteria,
     after: Option<Cursor>,
     limit: u64,
     roster: &Roster,
+    details: Details,
 ) -> Result<EventViewPage, Error> {
     if criteria.text.is_some() {
         return text::find(tx, organization, criteria, after, limit, roster).await;
     }
-    let search::EventRowPage { rows, next } = search::find(tx, organization, criteria, after, limit).await?;
-    Ok(EventViewPage { events: build_views(tx, rows, roster).await?, next })
-}
-
-/// Like [`find`], without the longest lists of changes. A search for text needs those, so it keeps them.
-pub(crate) async fn find_shortened(
-    tx: &Tx,
-    organization: OrganizationId,
-    criteria: &EventCriteria,
-    after: Option<Cursor>,
-    limit: u64,
-    roster: &Roster,
-) -> Result<EventViewPage, Error> {
-    if criteria.text.is_some() {
-        return find(tx, organization, criteria, after, limit, roster).await;
-    }
     let search::EventRowPage { mut rows, next } = search::find(tx, organization, criteria, after, limit).await?;
-    for row in &mut rows {
-        if let Some(shorter) = shorten::without_changes(&row.happening) {
-            row.happening = shorter;
+    if details == Details::Shortened {
+        for row in &mut rows {
+            if let Some(shorter) = shorten::without_changes(&row.happening) {
+                row.happening = shorter;
+            }
         }
     }
     Ok(EventViewPage { events: build_views(tx, rows, roster).await?, next })
@@ -103,6 +98,27 @@ pub async fn for_request(
         .filter(events::Column::RequestId.eq(request.0))
         .order_by_asc(events::Column::Sequence);
     build_views(tx, rows::read(tx, rows.as_query()).await?, roster).await
+}
+
+/// Returns these requests' events of the given kinds, the newest first.
+pub(crate) async fn for_requests(
+    tx: &Tx,
+    organization: OrganizationId,
+    requests: &[RequestId],
+    kinds: &[EventKind],
+    roster: &Roster,
+) -> Result<Vec<EventView>, Error> {
+    if requests.is_empty() {
+        return Ok(Vec::new());
+    }
+    let rows = events::Entity::find()
+        .filter(likely(events::Column::OrganizationId.eq(organization.0)))
+        .filter(events::Column::RequestId.is_in(requests.iter().map(|id| id.0)))
+        // Scan the requests' events instead of all events of these kinds.
+        .filter(likely(events::Column::Kind.is_in(kinds.iter().map(|kind| kind.key()))));
+    let mut rows = rows::read(tx, rows.as_query()).await?;
+    rows.sort_by_key(|row| std::cmp::Reverse(row.sequence));
+    build_views(tx, rows, roster).await
 }
 
 /// Returns the reason given for cancelling a request, or an empty string if it's missing or unreadable.

@@ -96,9 +96,10 @@ pub async fn count_as_production(
         (0, count) => t!(coverage.counted_clusters, count),
         (some, others) => t!(coverage.counted_both, total = some + others),
     };
-    let environments = environments.into_iter().collect();
-    let clusters = clusters.into_iter().collect();
-    production::include_with_clusters(&system()?, &caller().await?, &environments, &clusters).await?;
+    let mut targets = production::ProductionTargets::default();
+    targets.environments.extend(environments);
+    targets.clusters.extend(clusters);
+    production::include_targets(&system()?, &caller().await?, &targets).await?;
     form::redirect_with_notice(&format!("/environments?action={protected}"), &notice);
     Ok(())
 }

@@ -6,12 +6,12 @@ use crate::action::Action;
 use crate::analysis::{ApprovalNeed, ProtectionAnalysis, targets_of, why_unsatisfiable};
 use crate::facts::Facts;
 use crate::gate::BindingPools;
-use crate::ids::{BindingId, EnvironmentId, TemplateId};
+use crate::ids::{BindingId, ClusterId, EnvironmentId, TemplateId};
 use crate::list::abridge;
 use crate::names::sort_key;
 use crate::policy::production::{PRODUCTION, is_production};
 use crate::policy::{Change, ChangeSet, Mode, Place, Policy, Scope};
-use crate::resources::Target;
+use crate::resources::{Cluster, Target};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -166,6 +166,28 @@ pub fn protected_as_production(
         }
     }
     found
+}
+
+/// Returns the actions that would still need no approval on one of the clusters, if these counted as production.
+pub fn open_as_production(
+    facts: &Facts,
+    actions: &[Action],
+    clusters: &BTreeSet<ClusterId>,
+    now: Timestamp,
+) -> Vec<Action> {
+    if clusters.is_empty() {
+        return Vec::new();
+    }
+    let mut changed = facts.clone();
+    for cluster in clusters.iter().filter_map(|id| facts.directory.cluster(*id)) {
+        let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
+        changed.directory = changed.directory.with_cluster(cluster);
+    }
+    let targets = Vec::from_iter(clusters.iter().map(|id| Place::Cluster(*id).target(&changed.directory)));
+    let mut analysis = ProtectionAnalysis::new(&changed, now);
+    let mut open = actions.to_vec();
+    open.retain(|action| targets.iter().any(|target| analysis.need(*action, *target) != ApprovalNeed::Always));
+    open
 }
 
 impl AppliedChanges {

@@ -11,7 +11,7 @@ pub(crate) mod schedules;
 mod warnings;
 
 pub use apply::{AppliedChanges, ChangeError, ChangeStep};
-pub use gaps::{BindingOption, binding_options, protected_as_production};
+pub use gaps::{BindingOption, binding_options, open_as_production, protected_as_production};
 pub use warnings::PolicyWarning;
 
 use crate::action::{Actions, CustomAction};

@@ -19,7 +19,7 @@ pub(super) struct Details {
     pub details: Option<String>,
     /// When the right of an arranged approval ended.
     pub taken_back_at: Option<Timestamp>,
-    /// Those who approved a weakening.
+    /// The approvers of a weakening.
     pub approvers: Vec<String>,
 }
 

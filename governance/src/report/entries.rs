@@ -43,7 +43,7 @@ pub(super) struct Entry {
     pub findings: Vec<usize>,
 }
 
-/// What the findings of one entry have in common.
+/// The part that all findings of one entry share.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Repeat<'a> {
     Never(usize),

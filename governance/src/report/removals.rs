@@ -7,7 +7,7 @@ use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::people::Permission;
 use std::collections::BTreeMap;
 
-/// What an event took away.
+/// The right that an event took away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Removal {
     Deactivation(MemberId),

@@ -172,7 +172,10 @@ pub(crate) fn request_title(number: u64, action: Action, target: &str, actions: 
     if target.contains(&format!(" ({} ", t!(access.mark))) {
         return Some(t!(access.subject, number, target));
     }
-    let definition = actions.definition(action).filter(|_| action != Action::BreakGlassInitiate)?;
+    if action == Action::BreakGlassInitiate {
+        return None;
+    }
+    let definition = actions.definition(action)?;
     Some(format!("#{number} {} {target}", definition.verb))
 }
 

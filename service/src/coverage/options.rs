@@ -2,13 +2,10 @@
 
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions};
 use crate::{Caller, Error, System};
-use governance::analysis::{ApprovalNeed, ProtectionAnalysis};
 use governance::changes::{self, BindingOption};
 use governance::ids::{ClusterId, EnvironmentId};
-use governance::policy::production::PRODUCTION;
-use governance::resources::Cluster;
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Facts, Permission, Place, Target, Timestamp};
+use governance::{Action, Permission, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -64,31 +61,10 @@ pub async fn binding_options(
     let analyze = move || BindingOptions {
         action,
         targets,
-        open_on_hosts: open_as_production(&facts, &cluster_actions, &hosts_of_production, now),
+        open_on_hosts: changes::open_as_production(&facts, &cluster_actions, &hosts_of_production, now),
         hosts_of_production,
         policies: changes::binding_options(&facts, &wanted, now),
         protected_as_production: changes::protected_as_production(&facts, &actions, &gaps, now),
     };
     system.analyses().run(analyze).await
-}
-
-fn open_as_production(
-    facts: &Facts,
-    actions: &[Action],
-    clusters: &BTreeSet<ClusterId>,
-    now: Timestamp,
-) -> Vec<Action> {
-    if clusters.is_empty() {
-        return Vec::new();
-    }
-    let mut changed = facts.clone();
-    for cluster in clusters.iter().filter_map(|id| facts.directory.cluster(*id)) {
-        let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
-        changed.directory = changed.directory.with_cluster(cluster);
-    }
-    let targets = Vec::from_iter(clusters.iter().map(|id| Place::Cluster(*id).target(&changed.directory)));
-    let mut analysis = ProtectionAnalysis::new(&changed, now);
-    let mut open = actions.to_vec();
-    open.retain(|action| targets.iter().any(|target| analysis.need(*action, *target) != ApprovalNeed::Always));
-    open
 }

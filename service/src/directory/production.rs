@@ -28,27 +28,30 @@ pub async fn has_cluster(system: &System, caller: &Caller, id: ClusterId) -> Res
     Ok(is_production(&Place::Cluster(id).target(&directory), &directory))
 }
 
-/// Like [`include_with_clusters`], for environments only.
+/// Environments and clusters that should count as production.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProductionTargets {
+    pub environments: BTreeSet<EnvironmentId>,
+    pub clusters: BTreeSet<ClusterId>,
+}
+
+/// Like [`include_targets`], for environments only.
 #[operation]
 pub async fn include(system: &System, caller: &Caller, ids: &BTreeSet<EnvironmentId>) -> Result<(), Error> {
-    include_with_clusters(system, caller, ids, &BTreeSet::new()).await
+    include_targets(system, caller, &ProductionTargets { environments: ids.clone(), ..Default::default() }).await
 }
 
 /// Lets environments and clusters count as production, with the permissions of changing each. Those that count as
 /// something already stay as they are, so none loses a policy.
 #[operation]
-pub async fn include_with_clusters(
-    system: &System,
-    caller: &Caller,
-    environment_ids: &BTreeSet<EnvironmentId>,
-    cluster_ids: &BTreeSet<ClusterId>,
-) -> Result<(), Error> {
+pub async fn include_targets(system: &System, caller: &Caller, targets: &ProductionTargets) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let mut changed = directory.clone();
     let mut environments = Vec::new();
-    for id in environment_ids {
+    for id in &targets.environments {
         let environment = directory.environment(*id).ok_or(Error::NotFound(t!(errors.environment)))?;
         policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
         if directory.counts_as(*id).is_none() {
@@ -57,7 +60,7 @@ pub async fn include_with_clusters(
         }
     }
     let mut clusters = Vec::new();
-    for id in cluster_ids {
+    for id in &targets.clusters {
         let cluster = directory.cluster(*id).ok_or(Error::NotFound(t!(errors.cluster)))?;
         policy_guards::authorize_cluster_change(&tx, caller, *id).await?;
         if cluster.environment.is_none() {

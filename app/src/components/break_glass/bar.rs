@@ -67,7 +67,7 @@ pub fn OtherSessionsLine(
 
 /// Formats the local time of day, with the date unless it's today.
 fn format_end_time(at: Timestamp, moment: Moment) -> String {
-    let (at, today) = (moment.local(at), moment.local(moment.now).date_naive());
+    let (at, today) = (moment.local(at), moment.today());
     at.format(if at.date_naive() == today { "%H:%M" } else { "%-d %b, %H:%M" }).to_string()
 }
 

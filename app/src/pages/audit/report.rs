@@ -97,7 +97,9 @@ pub fn ReportPage() -> impl IntoView {
         let mut warnings = Vec::new();
         let query =
             ReportQuery { days: DayRange::from_url(&mut warnings), targets: TARGET_FIELDS.map(page::query), warnings };
-        let (system, caller, moment) = (system()?, caller().await?, Moment::load_in_organization().await?);
+        let system = system()?;
+        let caller = caller().await?;
+        let moment = Moment::load_in_organization().await?;
         let mut selection = Selection::default();
         [selection.from, selection.until] = query.days.instants(moment.zone);
         [selection.project, selection.environment, selection.cluster] = query.targets.clone();

@@ -101,7 +101,8 @@ fn render_page(data: SessionsPageData) -> impl IntoView {
     let record = can_record
         .then(|| view! { <LinkButton href="/break-glass/record">{t!(break_glass_record.button)}</LinkButton> });
     let export = view! { <LinkButton href=query.export_url(moment.in_organization().zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
-    let (form, filters) = (filter_form(&query, &choices, moment), active_filters(&query, &choices));
+    let form = filter_form(&query, &choices, moment);
+    let filters = active_filters(&query, &choices);
     let first = query.after.as_ref().map(|_| query.page_url(None));
     let next_url = results.next.as_deref().map(|next| query.page_url(Some(next)));
     let oldest_first = matches!(query.sessions, SessionFilter::Owing | SessionFilter::Overdue);

@@ -83,7 +83,7 @@ pub fn DecidedPage() -> impl IntoView {
     page::load_in_frame(
         async {
             let moment = Moment::load_in_organization().await?;
-            let today = moment.local(moment.now).date_naive();
+            let today = moment.today();
             let filter = filter_from_url();
             // Future days have no requests, so end the range today at the latest.
             let until = filter.until.unwrap_or(today).min(today);

@@ -22,7 +22,7 @@ pub fn InsightsPage() -> impl IntoView {
     page::load_in_frame(
         async {
             let moment = Moment::load_in_organization().await?;
-            let query = InsightsQuery::from_url(moment.local(moment.now).date_naive());
+            let query = InsightsQuery::from_url(moment.today());
             let view = service::insights::show(&system()?, &caller().await?, query.period, query.until).await?;
             Ok::<_, AppError>((query, view))
         },

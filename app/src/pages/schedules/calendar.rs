@@ -51,7 +51,7 @@ async fn load() -> Result<(Option<CalendarView>, Vec<Choice>, Moment), AppError>
 async fn load_calendar(environment: String) -> Result<(CalendarView, Moment), AppError> {
     let moment = Moment::load_in_organization().await?;
     let day = page::query("from").and_then(|day| day.parse::<NaiveDate>().ok());
-    let monday = day.unwrap_or_else(|| moment.local(moment.now).date_naive()).week(Weekday::Mon).checked_first_day();
+    let monday = day.unwrap_or_else(|| moment.today()).week(Weekday::Mon).checked_first_day();
     let target = TargetBody { environment: Some(environment), ..TargetBody::default() };
     match schedules::calendar(&system()?, &caller().await?, &target, monday, WEEKS).await {
         Err(service::Error::Invalid(_)) => Err(AppError::not_found()),

@@ -49,7 +49,9 @@ pub fn SimulatorPage() -> impl IntoView {
 }
 
 async fn load() -> Result<SimulatorPageData, AppError> {
-    let (system, viewer, moment) = (system()?, viewer().await?, Moment::load_in_organization().await?);
+    let system = system()?;
+    let viewer = viewer().await?;
+    let moment = Moment::load_in_organization().await?;
     if !viewer.can(Permission::RequestsOpen) && !viewer.can(Permission::PoliciesManage) {
         return Err(service::Error::Forbidden(Permission::RequestsOpen).into());
     }

@@ -47,10 +47,12 @@ pub async fn preview_schedule(#[server(flatten)] schedule: ScheduleForm) -> Resu
 }
 
 pub async fn load_form_facts() -> Result<FormFacts, AppError> {
-    let (system, caller, moment) = (system()?, caller().await?, Moment::load_in_organization().await?);
+    let system = system()?;
+    let caller = caller().await?;
+    let moment = Moment::load_in_organization().await?;
     let names = directory::production::names(&system, &caller).await?;
     let production = names.iter().map(|name| format!("{}{name}", fields::NAMED)).collect();
-    Ok(FormFacts { today: moment.local(moment.now).date_naive(), production })
+    Ok(FormFacts { today: moment.today(), production })
 }
 
 /// Returns `None` until the form has a window.

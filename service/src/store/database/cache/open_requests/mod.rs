@@ -67,7 +67,7 @@ pub(crate) struct CachedRequest {
     pub replaced_by: Option<Uuid>,
     /// Whether a newer request can replace this one.
     is_replaceable: bool,
-    /// The target's environment, whoever runs the request.
+    /// The target's environment, for requests of every action.
     target_environment: Option<Uuid>,
     /// Whether the request opened during a freeze, so that only break-glass can run it.
     awaits_break_glass: bool,

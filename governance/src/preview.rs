@@ -135,6 +135,7 @@ impl Preview {
     ) -> Self {
         Self::for_pools(
             template,
+            None,
             &BindingPools::for_organization(roster),
             roster,
             actions,
@@ -146,6 +147,7 @@ impl Preview {
 
     pub(crate) fn for_pools(
         template: &Template,
+        place: Option<String>,
         pools: &BindingPools,
         roster: &Roster,
         actions: &Actions,
@@ -167,7 +169,13 @@ impl Preview {
             None => (group_approvers_by_place(&policy, pools), describe_smallest_supply(&policy, pools)),
         };
         Self {
-            sentence: template.sentence_with_teams(pools.describe_teams(template), roster, actions, organization_zone),
+            sentence: template.sentence_in_place(
+                place,
+                pools.describe_teams(template),
+                roster,
+                actions,
+                organization_zone,
+            ),
             when: SchedulePreview::new(template, organization_zone, clocks, now),
             approvers,
             infeasible,

@@ -2,7 +2,7 @@
 
 use super::approvals::NeededApprovals;
 use super::protects::exceptions_suffix;
-use super::{Conditions, Template, TimeMatch, UnknownTrigger, Weekday};
+use super::{Conditions, Template, TimeMatch, UnknownTrigger, Weekday, describe_environments};
 use crate::action::{Action, Actions, Category, Definition};
 use crate::letters::capital;
 use crate::list::join_with_conjunction;
@@ -17,19 +17,21 @@ impl Template {
     ///
     /// The scope is omitted, because it limits where the policy can be bound and not what it requires.
     pub fn sentence(&self, roster: &Roster, known_actions: &Actions, organization_zone: Tz) -> String {
-        self.sentence_with_teams(None, roster, known_actions, organization_zone)
+        self.sentence_in_place(None, None, roster, known_actions, organization_zone)
     }
 
-    /// Like [`Self::sentence`]. `teams` names the approvers of a policy that names none itself.
-    pub(crate) fn sentence_with_teams(
+    /// Like [`Self::sentence`]. `place` is from [`Self::describe_place`]. `teams` names the approvers of a policy that
+    /// names none itself.
+    pub(crate) fn sentence_in_place(
         &self,
+        place: Option<String>,
         teams: Option<String>,
         roster: &Roster,
         known_actions: &Actions,
         organization_zone: Tz,
     ) -> String {
         let needs = if self.actions.is_empty() { t!(policy.needs_singular) } else { t!(policy.needs_plural) };
-        let what = describe_subject(self, known_actions);
+        let what = describe_subject(self, place, known_actions);
         if self.can_never_apply(known_actions)
             && self.actions.iter().all(|action| known_actions.definition(*action).is_some())
         {
@@ -92,6 +94,7 @@ const MAX_LISTED_ACTIONS: usize = 4;
 
 fn describe_subject(
     Template { actions, except_actions, conditions, .. }: &Template,
+    place: Option<String>,
     known_actions: &Actions,
 ) -> String {
     let definitions: Vec<Option<&Definition>> =
@@ -117,14 +120,13 @@ fn describe_subject(
         join_with_conjunction(&names, t!(policy.and))
     };
     let environments: Vec<String> = conditions.environments.iter().cloned().collect();
-    let use_preposition_to =
-        definitions.iter().all(|definition| definition.is_some_and(Definition::uses_to_preposition));
-    let place = match environments.is_empty() {
-        true => String::new(),
-        false if !actions.is_empty() && use_preposition_to => {
-            t!(policy.to_environments, environments = join_with_conjunction(&environments, t!(policy.or)))
-        }
-        false => t!(policy.in_environments, environments = join_with_conjunction(&environments, t!(policy.or))),
+    let is_to_environments = !actions.is_empty()
+        && !environments.is_empty()
+        && definitions.iter().all(|definition| definition.is_some_and(Definition::uses_to_preposition));
+    let place = match place.or_else(|| (!environments.is_empty()).then(|| describe_environments(&environments))) {
+        None => String::new(),
+        Some(place) if is_to_environments => t!(policy.to_place, place),
+        Some(place) => t!(policy.in_place, place),
     };
     let labels = conditions.labels.sentence().map(|labels| format!(" {labels}")).unwrap_or_default();
     capital(&format!("{subject}{place}{labels}{}", exceptions_suffix(except_actions, known_actions)))

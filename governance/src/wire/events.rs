@@ -9,7 +9,7 @@ use crate::event::{EventKind, Happening};
 use crate::evidence::{self, ArrangedApproval, PassedCounts, RecordedLater, TargetNames, Uncovered};
 use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::people::Roster;
-use crate::policy::Scope;
+use crate::policy::{Scope, Template, describe_place};
 use crate::policy_file::Planned;
 use crate::resources::Target;
 use serde::de::DeserializeOwned;
@@ -86,6 +86,20 @@ impl EventView {
     /// Returns the description of the policy change that the event records.
     pub fn policy_change(&self) -> Option<Planned> {
         self.evidence("summary")
+    }
+
+    /// Makes a binding's sentence say "production of api" instead of "api". `template` is the policy at that time.
+    pub fn add_environments_to_place(&mut self, template: &Template) {
+        let Some(mut happening) = self.happening() else { return };
+        if let Happening::BindingCreated { place, .. }
+        | Happening::BindingChanged { place, .. }
+        | Happening::BindingRemoved { place, .. } = &mut happening
+        {
+            let environments = Vec::from_iter(template.conditions.environments.iter().cloned());
+            let resources = if template.scope == Scope::Organization { Vec::new() } else { vec![place.clone()] };
+            *place = describe_place(&environments, &resources);
+            self.sentence = happening.sentence();
+        }
     }
 
     /// Adds the evidence that readers need to the sentence: the requester of a waiting request that a bypass let through,

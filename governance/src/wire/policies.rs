@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::ids::{BindingId, RequestId, TemplateId};
 use crate::payload::Digest;
 use crate::policy::describe::{FieldChange, FieldWords};
-use crate::policy::{Mode, PolicyBody, Scope};
+use crate::policy::{Mode, PolicyBody, Scope, describe_place};
 use crate::request::{Request, StateName};
 use serde::{Deserialize, Serialize};
 
@@ -177,3 +177,29 @@ impl Gated {
 }
 
 pub use crate::deprecated::wire_policies::*;
+
+impl PolicyView {
+    /// Returns `conditions_say` with the bound resources: "in production of api, on Saturday".
+    pub fn describe_conditions_in_place(&self) -> String {
+        if self.bindings.is_empty() {
+            return self.conditions_say.clone();
+        }
+        let environments = &self.body.conditions.environments;
+        let resources = self.bindings.iter().filter(|binding| binding.resource.is_some());
+        let mut resources = Vec::from_iter(resources.map(|binding| binding.name.clone()));
+        resources.sort_by_cached_key(|name| crate::names::sort_key(name));
+        let place = t!(policy.conditions_in, environments = describe_place(environments, &resources));
+        let without_resources = t!(policy.conditions_in, environments = environments.join(", "));
+        match self.conditions_say.strip_prefix(&without_resources) {
+            Some(others) if !environments.is_empty() => format!("{place}{others}"),
+            _ => format!("{place}, {}", self.conditions_say),
+        }
+    }
+}
+
+impl BindingView {
+    /// Returns [`describe_place`] for this binding. `environments` is its policy's condition.
+    pub fn describe_place(&self, environments: &[String]) -> String {
+        describe_place(environments, &Vec::from_iter(self.resource.as_ref().map(|_| self.name.clone())))
+    }
+}

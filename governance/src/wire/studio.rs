@@ -219,10 +219,11 @@ impl EditorData {
     pub fn preview_with_clocks(&self, draft: &Draft, clocks: &impl Clocks, now: Timestamp) -> DraftPreview {
         let roster = with_teams(self.roster.clone(), &draft.new_teams, self.editor);
         let kept = self.bindings.iter().filter(|binding| Some(binding.policy) == draft.policy);
-        let places = kept.map(|binding| binding.place).chain(draft.place).collect();
+        let places: BTreeSet<Place> = kept.map(|binding| binding.place).chain(draft.place).collect();
         DraftPreview::build(&draft.body, &roster, &self.actions, |template| {
             let pools = BindingPools::at_places(template, &places, &roster, &self.directory);
-            Preview::for_pools(template, &pools, &roster, &self.actions, self.zone, clocks, now)
+            let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.directory));
+            Preview::for_pools(template, place, &pools, &roster, &self.actions, self.zone, clocks, now)
         })
     }
 

@@ -25,7 +25,16 @@ pub async fn recent_failures(system: &System, caller: &Caller, since: Timestamp)
         let criteria = log::EventCriteria { kinds, ..log::EventCriteria::default() };
         let mut after = None;
         loop {
-            let mut page = log::find(&tx, caller.organization, &criteria, after, MAX_RECENT_FAILURES, &roster, log::Details::Whole).await?;
+            let mut page = log::find(
+                &tx,
+                caller.organization,
+                &criteria,
+                after,
+                MAX_RECENT_FAILURES,
+                &roster,
+                log::Details::Whole,
+            )
+            .await?;
             let has_more = page.next.is_some() && page.events.iter().all(|event| event.at >= since);
             page.events.retain(|event| event.at >= since);
             let found = Vec::from_iter(page.events.into_iter().filter_map(|event| Some(event.request?.id)));

@@ -4,11 +4,11 @@ use crate::store::database::cache::open_requests::with_open_requests;
 use crate::store::organization::facts;
 use crate::store::policies;
 use crate::{Caller, Error, OrInternal, System};
-use governance::Facts;
 use governance::ids::{RequestId, TemplateId};
 use governance::policy::Change;
 use governance::request::StateName;
 use governance::wire::directory::TokenScope;
+use governance::{Facts, Place};
 use std::collections::BTreeMap;
 
 /// A change to one policy that a pending request makes once it's approved.
@@ -59,20 +59,26 @@ pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<Pen
 /// Returns the policy that a change affects, and a description of the change. Returns `None` for changes to actions,
 /// schedules and gates, and if the binding no longer exists.
 fn describe_change(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
-    let directory = &facts.directory;
+    let describe = |policy: TemplateId, place: Place| match facts.policies.policy(policy) {
+        Some(policy) => policy.template.describe_place([place], &facts.directory),
+        None => place.name(&facts.directory),
+    };
     let find_binding = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
     Some(match change {
         Change::Create { policy, .. } => (*policy, t!(policies.pending_create).to_owned()),
         Change::Save { policy, base, .. } => (*policy, t!(policies.pending_save, version = base + 1)),
         Change::Archive { policy } => (*policy, t!(policies.pending_archive).to_owned()),
-        Change::Bind { policy, place, .. } => (*policy, t!(policies.pending_bind, target = place.name(directory))),
+        Change::Bind { policy, place, .. } => (*policy, t!(policies.pending_bind, target = describe(*policy, *place))),
         Change::SetMode { binding, mode } => {
             let binding = find_binding(*binding)?;
-            (binding.policy, t!(policies.pending_mode, mode = mode.word(), target = binding.place.name(directory)))
+            (
+                binding.policy,
+                t!(policies.pending_mode, mode = mode.word(), target = describe(binding.policy, binding.place)),
+            )
         }
         Change::Unbind { binding } => {
             let binding = find_binding(*binding)?;
-            (binding.policy, t!(policies.pending_unbind, target = binding.place.name(directory)))
+            (binding.policy, t!(policies.pending_unbind, target = describe(binding.policy, binding.place)))
         }
         Change::CreateAction { .. }
         | Change::ChangeAction { .. }

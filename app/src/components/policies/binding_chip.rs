@@ -1,9 +1,8 @@
 //! Shows a policy's bindings as chips.
 
 use governance::ids::OrganizationId;
-use governance::names::{self, sort_key};
+use governance::names::sort_key;
 use governance::policy::Mode;
-use governance::policy::production::means_production;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
@@ -27,24 +26,10 @@ pub fn BindingChip(
     view! { <Chip icon=scope_icon(binding.level) href=href>{label} {observed}</Chip> }
 }
 
-/// Returns the bound resource's name. A binding to the organization is named after the `environments` that its policy
-/// is limited to, as the editor offers it. `production` holds the names of all production environments.
-pub fn binding_name(binding: &BindingView, environments: &[String], production: &[String]) -> String {
-    if binding.resource.is_some() || environments.is_empty() {
-        return binding.name.clone();
-    }
-    let contains =
-        |all: &[String], some: &[String]| some.iter().all(|name| all.iter().any(|one| names::same(one, name)));
-    match contains(environments, production) && environments.iter().all(|name| means_production(name)) {
-        true => t!(bindings.all_production).to_owned(),
-        false => t!(bindings.all_named, names = environments.join(", ")),
-    }
-}
-
-/// Like [`binding_name`], for the start of a line. Slugs keep their case.
-pub(super) fn binding_label(binding: &BindingView, environments: &[String], production: &[String]) -> String {
-    let name = binding_name(binding, environments, production);
-    if binding.resource.is_none() { capital(&name) } else { name }
+/// Says where a binding applies, for the start of a line. Names keep their case.
+pub(super) fn binding_label(binding: &BindingView, environments: &[String]) -> String {
+    let place = binding.describe_place(environments);
+    if binding.resource.is_none() && environments.is_empty() { capital(&place) } else { place }
 }
 
 /// Shows a policy's bindings sorted by level and name, or a warning if it has none.
@@ -54,9 +39,6 @@ pub fn BindingChips(
     /// The environment names that the policy is limited to.
     #[prop(optional)]
     environments: Vec<String>,
-    /// The names of all production environments.
-    #[prop(optional)]
-    production: Vec<String>,
     organization: OrganizationId,
 ) -> impl IntoView {
     if bindings.is_empty() {
@@ -69,7 +51,7 @@ pub fn BindingChips(
     let chips: Vec<_> = bindings
         .into_iter()
         .take(MAX_VISIBLE_CHIPS)
-        .map(|binding| (binding_label(&binding, &environments, &production), binding))
+        .map(|binding| (binding_label(&binding, &environments), binding))
         .map(|(label, binding)| view! { <BindingChip binding label organization /> })
         .collect();
     view! {
@@ -89,21 +71,6 @@ mod tests {
     use uuid::Uuid;
 
     use super::*;
-
-    #[test]
-    fn all_production_is_claimed_only_if_none_is_left_out() {
-        let binding = BindingView {
-            id: BindingId(Uuid::nil()),
-            policy: Ref::new(Uuid::nil(), "Gate"),
-            level: Scope::Organization,
-            resource: None,
-            name: "the organization".to_owned(),
-            mode: Mode::Enforce,
-        };
-        let production = ["prod-eu".to_owned(), "production".to_owned()];
-        assert_eq!(binding_name(&binding, &production, &production), "all production environments");
-        assert_eq!(binding_name(&binding, &production[1..], &production), "all environments named production");
-    }
 
     #[test]
     fn chips_are_sorted_ignoring_case_and_accents() {

@@ -25,9 +25,6 @@ pub fn BindingTable(
     /// The environment names that the policy is limited to.
     #[prop(optional)]
     environments: Vec<String>,
-    /// The names of all production environments.
-    #[prop(optional)]
-    production: Vec<String>,
     organization: OrganizationId,
     /// The page to return to after a change. `None` makes the table read-only.
     #[prop(optional_no_strip)]
@@ -41,7 +38,7 @@ pub fn BindingTable(
         .into_iter()
         .map(|binding| {
             let href = bound_resource_path(&binding, organization);
-            let name = binding_label(&binding, &environments, &production);
+            let name = binding_label(&binding, &environments);
             let level = binding.level;
             let mode = binding.mode;
             let changes = next.clone().map(|next| {

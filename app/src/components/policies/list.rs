@@ -23,9 +23,6 @@ pub fn PolicyList(
     /// Policy changes that are waiting for approval.
     #[prop(optional)]
     pending: Vec<PendingChange>,
-    /// The names of all production environments.
-    #[prop(optional)]
-    production: Vec<String>,
     organization: OrganizationId,
 ) -> impl IntoView {
     let columns = [
@@ -36,10 +33,8 @@ pub fn PolicyList(
     ]
     .map(Column::text)
     .to_vec();
-    let rows: Vec<_> = policies
-        .into_iter()
-        .map(|policy| policy_row(policy, &findings, &pending, production.clone(), organization))
-        .collect();
+    let rows: Vec<_> =
+        policies.into_iter().map(|policy| policy_row(policy, &findings, &pending, organization)).collect();
     view! { <Table caption=t!(policies.title) columns tall=true>{rows}</Table> }
 }
 
@@ -47,7 +42,6 @@ fn policy_row(
     policy: PolicyView,
     findings: &[PolicyFinding],
     pending: &[PendingChange],
-    production: Vec<String>,
     organization: OrganizationId,
 ) -> impl IntoView + use<> {
     let id = policy.id;
@@ -74,10 +68,10 @@ fn policy_row(
     } else if !changes.is_empty() {
         // Don't warn that a policy is unused while a binding is waiting for approval.
         let bindings = (!policy.bindings.is_empty())
-            .then(|| view! { <BindingChips bindings=policy.bindings environments production organization /> });
+            .then(|| view! { <BindingChips bindings=policy.bindings environments organization /> });
         view! { <div class="grid gap-1.5">{bindings} <PendingChips changes policy=id /></div> }.into_any()
     } else {
-        view! { <BindingChips bindings=policy.bindings environments production organization /> }.into_any()
+        view! { <BindingChips bindings=policy.bindings environments organization /> }.into_any()
     };
     view! {
         <Row>

@@ -12,6 +12,7 @@ use crate::kit::{Chip, Fact, Facts, Notice, Tone};
 /// Lists a policy's actions, quorum, approvers and conditions.
 #[component]
 pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
+    let conditions = capital(&policy.describe_conditions_in_place());
     let body = policy.body;
     let actions = if body.actions.is_empty() {
         capital(&every_action_but(&body.except_actions, &actions::known())).into_any()
@@ -50,7 +51,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
                 <Fact term=t!(policies.protects)>{actions}</Fact>
                 <Fact term=t!(policies.needs)>{capital(&policy.quorum_says)}</Fact>
                 <Fact term=t!(policies.can_approve)>{policy.approvers_say}</Fact>
-                <Fact term=t!(policies.applies)>{capital(&policy.conditions_say)}</Fact>
+                <Fact term=t!(policies.applies)>{conditions}</Fact>
                 {requirements}
                 <Fact term=t!(policies.reason)>{reason}</Fact>
                 <Fact term=t!(policies.requester)>{self_approval}</Fact>

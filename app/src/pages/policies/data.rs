@@ -1,11 +1,11 @@
 //! Data loading that the policy pages share.
 
-use governance::Permission;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::preview::DraftPreview;
 use governance::wire::replays::ReplayView;
 use governance::wire::studio::EditorData;
+use governance::{Permission, Scope};
 use service::{Caller, System, directory};
 
 use crate::AppError;
@@ -70,21 +70,13 @@ impl EditorContext {
         self.facts.preview_draft(&draft)
     }
 
-    /// Returns the initial values of a new policy: the targets to bind it to, and the teams to create with it. Removes
-    /// from `stored` the environments and teams that these values replace.
+    /// Returns the initial values of a new policy: the resource to bind it to, and the teams to create with it. Removes
+    /// these teams from `stored`, and limits a policy for environments or projects to production.
     pub(super) fn initial_values(&self, stored: &mut PolicyBody, creates_teams: bool) -> NewPolicyDefaults {
-        let named = || AppliesTo::Named(self.facts.production_names());
-        let environments = &mut stored.conditions.environments;
-        let applies_to = match stored.scope.as_str() {
-            "" | "environment" => Some(named()),
-            // In a preset for production, the "applies to" choice replaces the environment condition.
-            "project" if !environments.is_empty() => {
-                environments.clear();
-                Some(named())
-            }
-            "organization" => Some(AppliesTo::Organization),
-            _ => None,
-        };
+        if matches!(stored.scope.as_str(), "" | "environment" | "project") {
+            stored.conditions.environments = self.facts.production_names();
+        }
+        let applies_to = (stored.scope != Scope::Cluster.word()).then_some(AppliesTo::Organization);
         let mut new_teams = Vec::new();
         if creates_teams {
             let missing = |name: &String| self.facts.roster.find_team(name).is_none();
@@ -95,25 +87,20 @@ impl EditorContext {
     }
 }
 
-/// Returns the choices for the "applies to" picker.
-pub(super) async fn applies_to_choices(
-    system: &System,
-    caller: &Caller,
-    production: &[String],
-) -> Result<Vec<Choice>, AppError> {
+/// Returns the resources that a policy can be bound to. Single environments are only for a policy with that `scope`,
+/// because the sentence's first choice names the environments of all others.
+pub(super) async fn applies_to_choices(system: &System, caller: &Caller, scope: &str) -> Result<Vec<Choice>, AppError> {
     let choice = |place: AppliesTo, label: String| Choice::new(place.value(), label);
-    let mut places = vec![
-        choice(AppliesTo::Named(production.to_vec()), t!(editor.place_production).to_owned()),
-        choice(AppliesTo::Organization, t!(editor.place_organization).to_owned()),
-    ];
+    let mut places = vec![choice(AppliesTo::Organization, t!(editor.place_organization).to_owned())];
     for project in directory::projects::list(system, caller).await? {
         places.push(choice(AppliesTo::Project(project.id.to_string()), project.slug).group(t!(editor.place_project)));
     }
-    for environment in directory::environments::list(system, caller).await? {
-        let label = format!("{} / {}", environment.project.name, environment.name);
-        places.push(
-            choice(AppliesTo::Environment(environment.id.to_string()), label).group(t!(editor.place_environment)),
-        );
+    if scope == Scope::Environment.word() {
+        for environment in directory::environments::list(system, caller).await? {
+            let label = format!("{} / {}", environment.project.name, environment.name);
+            let place = AppliesTo::Environment(environment.id.to_string());
+            places.push(choice(place, label).group(t!(editor.place_environment)));
+        }
     }
     for cluster in directory::clusters::list(system, caller).await? {
         places.push(
@@ -128,9 +115,4 @@ pub(super) async fn applies_to_choices(
 pub(super) async fn replay(id: Option<TemplateId>, form: &FormState) -> Option<Result<ReplayView, AppError>> {
     form.refused.as_ref().filter(|refused| refused.status == PREVIEW_STATUS)?;
     Some(replay_draft(id, PolicyForm::from(form).into_body_without_new_teams()).await)
-}
-
-/// Returns the names of the organization's production environments.
-pub async fn load_production_names(system: &System, caller: &Caller) -> Result<Vec<String>, AppError> {
-    Ok(directory::production::names(system, caller).await?)
 }

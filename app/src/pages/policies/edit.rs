@@ -9,7 +9,6 @@ use leptos_meta::Title;
 use words::view;
 
 use super::{data, policy_breadcrumbs};
-use crate::components::policies::binding_name;
 use crate::components::policies::editor::{EditedVersion, NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
 use crate::form::{self, FormState};
 use crate::kit::{Choice, Notice, PageHeader, Tone};
@@ -41,7 +40,7 @@ pub fn EditPolicyPage() -> impl IntoView {
             let comparison = service::policies::compare_draft(&system, &viewer.caller, id, &draft).await.ok();
             let studio = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
-            options.targets = data::applies_to_choices(&system, &viewer.caller, &options.production).await?;
+            options.targets = data::applies_to_choices(&system, &viewer.caller, &policy.body.scope).await?;
             options.targets.retain(|choice| can_add_binding(choice, &policy));
             Ok((policy, studio, options, form, comparison, replay))
         },
@@ -61,11 +60,11 @@ fn render(
 ) -> impl IntoView + use<> {
     let id = policy.id;
     let draft = context.draft(Some(id), &form, &policy.body, &NewPolicyDefaults::default());
-    let bound: Vec<String> = policy
-        .bindings
-        .iter()
-        .map(|binding| binding_name(binding, &policy.body.conditions.environments, &options.production))
-        .collect();
+    let name = |binding: &BindingView| match binding.resource {
+        Some(_) => binding.name.clone(),
+        None => t!(editor.place_organization).to_owned(),
+    };
+    let bound: Vec<String> = policy.bindings.iter().map(name).collect();
     let edited = EditedVersion { id, base: base_version(&form, policy.version) };
     let conflict_notice = form.has_edit_conflict().then(|| {
         let href = format!("/approval-policies/{id}/versions");

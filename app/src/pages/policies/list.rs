@@ -12,7 +12,6 @@ use service::policies::PendingChange;
 use service::{Caller, System};
 use words::view;
 
-use super::data::load_production_names;
 use crate::components::policies::{FindingsSummary, PolicyList, PolicyTabs, PresetCards};
 use crate::components::settings::DuplicateNamesNotice;
 use crate::islands::studio::PrefetchEditor;
@@ -43,12 +42,9 @@ pub fn PoliciesPage() -> impl IntoView {
             let has_pending_change =
                 |finding: &PolicyFinding| pending.iter().any(|change| change.policy.0 == finding.policy.id);
             findings.retain(|finding| finding.code != PolicyFlaw::Unbound || !has_pending_change(finding));
-            let production = load_production_names(&system, &viewer.caller).await?;
-            Ok::<_, AppError>((viewer, archived, policies, findings, pending, production))
+            Ok::<_, AppError>((viewer, archived, policies, findings, pending))
         },
-        |(viewer, archived, policies, findings, pending, production)| {
-            render(&viewer, archived, policies, findings, pending, production)
-        },
+        |(viewer, archived, policies, findings, pending)| render(&viewer, archived, policies, findings, pending),
     )
 }
 
@@ -58,7 +54,6 @@ fn render(
     policies: Page<PolicyView>,
     findings: Vec<PolicyFinding>,
     pending: Vec<PendingChange>,
-    production: Vec<String>,
 ) -> impl IntoView + use<> {
     let summary = findings.clone();
     let can_manage = viewer.can(Permission::PoliciesManage);
@@ -83,7 +78,7 @@ fn render(
             view! { <Card><EmptyState icon=Glyph::Search title=t!(policies.no_match) /></Card> }.into_any()
         }
         (false, _) => {
-            view! { <Card flush=true><PolicyList policies=policies.items findings pending production organization /></Card> }
+            view! { <Card flush=true><PolicyList policies=policies.items findings pending organization /></Card> }
                 .into_any()
         }
         (true, true) => view! {

@@ -28,7 +28,7 @@ pub fn NewPolicyPage() -> impl IntoView {
             let system = system()?;
             let studio = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
-            options.targets = data::applies_to_choices(&system, &viewer.caller, &options.production).await?;
+            options.targets = data::applies_to_choices(&system, &viewer.caller, "").await?;
             let creates_teams = viewer.can(Permission::MembersManage);
             let preset = page::query("preset").as_deref().and_then(find_preset);
             let action = page::query("action").and_then(|key| options.actions.find(&key).ok());

@@ -17,7 +17,6 @@ use uuid::Uuid;
 use words::view;
 
 use super::breadcrumbs;
-use super::data::load_production_names;
 use crate::components::markdown::Markdown;
 use crate::components::policies::scope::{scope_icon, scope_title};
 use crate::components::policies::{
@@ -49,8 +48,6 @@ struct PolicyPageData {
     findings: Vec<PolicyFinding>,
     /// Changes to any policy that await approval.
     pending: Vec<PendingChange>,
-    /// The names of all production environments.
-    production: Vec<String>,
     organization: OrganizationId,
     can_manage: bool,
     can_invite: bool,
@@ -78,7 +75,6 @@ async fn load() -> Result<PolicyPageData, AppError> {
         older_version_requests: service::requests::count_on_older_versions(&system, caller, id).await?,
         findings: findings_for_policy(&service::policies::findings(&system, caller).await?, id),
         pending: service::policies::pending_changes(&system, caller).await?,
-        production: load_production_names(&system, caller).await?,
         organization: caller.organization,
         can_manage: viewer.can(Permission::PoliciesManage),
         can_invite: viewer.can(Permission::MembersManage),
@@ -118,7 +114,6 @@ fn render(data: PolicyPageData) -> impl IntoView {
         older_version_requests: older,
         mut findings,
         mut pending,
-        production,
         organization,
         can_manage: manages,
         can_invite,
@@ -136,7 +131,7 @@ fn render(data: PolicyPageData) -> impl IntoView {
     findings.retain(|finding| finding.code != PolicyFlaw::Unbound);
     let (bound, all) = (policy.bindings.len(), policy.version);
     let (reasons, in_vain) = (policy.infeasible.clone(), policy.in_vain.clone());
-    let listed = (!archived).then(|| bindings_card(&policy, production, organization, manages));
+    let listed = (!archived).then(|| bindings_card(&policy, organization, manages));
     let actions = (manages && !archived).then(|| {
         view! {
             <LinkButton href=format!("/simulator?policy={id}") icon=Glyph::Play>{t!(policies.simulate)}</LinkButton>
@@ -185,12 +180,7 @@ fn render(data: PolicyPageData) -> impl IntoView {
     }
 }
 
-fn bindings_card(
-    policy: &PolicyView,
-    production: Vec<String>,
-    organization: OrganizationId,
-    can_manage: bool,
-) -> impl IntoView + use<> {
+fn bindings_card(policy: &PolicyView, organization: OrganizationId, can_manage: bool) -> impl IntoView + use<> {
     let next = can_manage.then(|| format!("/approval-policies/{}", policy.id));
     let list = if policy.bindings.is_empty() {
         let scope = &policy.body.scope;
@@ -204,7 +194,7 @@ fn bindings_card(
         .into_any()
     } else {
         let caption = t!(bindings.caption, policy = policy.body.name);
-        view! { <BindingTable caption bindings=policy.bindings.clone() environments=policy.body.conditions.environments.clone() production organization next /> }.into_any()
+        view! { <BindingTable caption bindings=policy.bindings.clone() environments=policy.body.conditions.environments.clone() organization next /> }.into_any()
     };
     view! {
         <BindingChangeErrors />

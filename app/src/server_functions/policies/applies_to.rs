@@ -1,14 +1,41 @@
-//! The policy editor's "applies to" choice.
+//! The two choices for the place in the policy editor's sentence: "in [production] of [all projects]". Each sets its own
+//! part of the policy, so that changing one never changes the other.
 
 use governance::Scope;
 use governance::resources::Place;
 use governance::wire::policies::PlaceBody;
 
-/// The resources that a new policy applies to. The form encodes it as one string, such as `environment:<id>`.
+/// The first choice, which sets the policy's environment condition.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum EnvironmentChoice {
+    All,
+    /// Names without commas.
+    Named(Vec<String>),
+    /// The names in the picker below the sentence.
+    Chosen,
+}
+
+impl EnvironmentChoice {
+    pub fn parse(value: &str) -> Self {
+        match value.strip_prefix("named:") {
+            Some(names) => Self::Named(names.split(',').map(str::to_owned).collect()),
+            None if value == "all" => Self::All,
+            None => Self::Chosen,
+        }
+    }
+
+    pub fn value(&self) -> String {
+        match self {
+            Self::All => "all".to_owned(),
+            Self::Named(names) => format!("named:{}", names.join(",")),
+            Self::Chosen => "chosen".to_owned(),
+        }
+    }
+}
+
+/// The second choice, which sets the policy's scope and binds it. The form encodes it as `project:<id>`, for example.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AppliesTo {
-    /// All environments with these names in any project, including future ones.
-    Named(Vec<String>),
     Organization,
     /// Holds the project's id. Likewise, `Environment` and `Cluster` hold an id, not a name.
     Project(String),
@@ -22,7 +49,6 @@ impl AppliesTo {
         let (kind, argument) = value.split_once(':').unwrap_or((value, ""));
         let argument = || argument.to_owned();
         Some(match kind {
-            "named" => Self::Named(argument().split(',').map(str::to_owned).collect()),
             "organization" => Self::Organization,
             "project" => Self::Project(argument()),
             "environment" => Self::Environment(argument()),
@@ -33,7 +59,6 @@ impl AppliesTo {
 
     pub fn value(&self) -> String {
         match self {
-            Self::Named(names) => format!("named:{}", names.join(",")),
             Self::Organization => "organization".to_owned(),
             Self::Project(id) => format!("project:{id}"),
             Self::Environment(id) => format!("environment:{id}"),
@@ -44,7 +69,7 @@ impl AppliesTo {
     /// Returns the scope that the policy must have for this choice.
     pub fn scope(&self) -> Scope {
         match self {
-            Self::Named(_) | Self::Organization => Scope::Organization,
+            Self::Organization => Scope::Organization,
             Self::Project(_) => Scope::Project,
             Self::Environment(_) => Scope::Environment,
             Self::Cluster(_) => Scope::Cluster,
@@ -54,18 +79,17 @@ impl AppliesTo {
     /// Like [`Self::place`], for a preview. Returns `None` if the choice holds no ID.
     pub fn bound_place(&self) -> Option<Place> {
         match self {
-            Self::Named(_) | Self::Organization => Some(Place::Organization),
+            Self::Organization => Some(Place::Organization),
             Self::Project(id) => id.parse().ok().map(Place::Project),
             Self::Environment(id) => id.parse().ok().map(Place::Environment),
             Self::Cluster(id) => id.parse().ok().map(Place::Cluster),
         }
     }
 
-    /// Returns the resource to bind the policy to. `Named` binds to the organization, because environment names are a
-    /// policy condition.
+    /// Returns the resource to bind the policy to.
     pub fn place(self) -> PlaceBody {
         match self {
-            Self::Named(_) | Self::Organization => PlaceBody { organization: Some(true), ..PlaceBody::default() },
+            Self::Organization => PlaceBody { organization: Some(true), ..PlaceBody::default() },
             Self::Project(id) => PlaceBody { project: Some(id), ..PlaceBody::default() },
             Self::Environment(id) => PlaceBody { environment: Some(id), ..PlaceBody::default() },
             Self::Cluster(id) => PlaceBody { cluster: Some(id), ..PlaceBody::default() },
@@ -80,11 +104,14 @@ mod tests {
     #[test]
     fn every_choice_round_trips_through_its_form_value() {
         let id = || "0-1".to_owned();
-        let named = AppliesTo::Named(vec!["production".into(), "live".into()]);
         let some = [AppliesTo::Project(id()), AppliesTo::Environment(id()), AppliesTo::Cluster(id())];
-        for choice in some.into_iter().chain([named, AppliesTo::Organization]) {
+        for choice in some.into_iter().chain([AppliesTo::Organization]) {
             assert_eq!(AppliesTo::parse(&choice.value()), Some(choice));
         }
         assert_eq!(AppliesTo::parse(""), None);
+        let named = EnvironmentChoice::Named(vec!["live".into(), "production".into()]);
+        for choice in [EnvironmentChoice::All, named, EnvironmentChoice::Chosen] {
+            assert_eq!(EnvironmentChoice::parse(&choice.value()), choice);
+        }
     }
 }

@@ -10,7 +10,7 @@ use governance::wire::studio::Draft;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-use super::applies_to::AppliesTo;
+use super::applies_to::{AppliesTo, EnvironmentChoice};
 use super::protected::ProtectedActions;
 use crate::form::FormState;
 
@@ -74,6 +74,8 @@ policy_form! {
     new_teams: String = "newTeams",
     required_roles: Vec<String> = "quorum.requiredOrgRoles",
     more_required_roles: String = "quorum.requiredOrgRoles.more",
+    /// An encoded [`EnvironmentChoice`].
+    environment_choice: String = "environments",
     environments: Vec<String> = "conditions.environments",
     more_environments: String = "conditions.environments.more",
     /// The required labels, one per line.
@@ -112,12 +114,13 @@ impl PolicyForm {
             return self.with_office_hours().into_body();
         }
         let applies_to = self.applies_to();
-        let named = match &applies_to {
-            Some(AppliesTo::Named(names)) => names.clone(),
-            _ => Vec::new(),
-        };
         let new_teams = self.new_team_names();
         let in_sentence = self.teams.into_iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str()));
+        let environments = match EnvironmentChoice::parse(&self.environment_choice) {
+            EnvironmentChoice::All => Vec::new(),
+            EnvironmentChoice::Named(names) => names,
+            EnvironmentChoice::Chosen => append_names(self.environments, &self.more_environments),
+        };
         let others = append_names(self.required_teams, &self.more_required_teams);
         let ProtectedActions { actions, except_actions } = ProtectedActions::parse(&self.protects, self.actions);
         PolicyBody {
@@ -139,7 +142,7 @@ impl PolicyForm {
                 required_org_roles: append_names(self.required_roles, &self.more_required_roles),
             },
             conditions: ConditionsBody {
-                environments: append_names(append_names(self.environments, &self.more_environments), &named.join(",")),
+                environments,
                 labels: parse_multi_valued(&self.labels).into_iter().map(label_condition).collect(),
                 changes: self.changes,
                 weekdays: self.weekdays,
@@ -314,12 +317,23 @@ mod tests {
     }
 
     #[test]
-    fn applies_to_sets_the_scope_and_adds_environment_names() {
-        let named =
-            PolicyForm { applies_to: "named:production,live".into(), environments: vec!["qa".into()], ..valid_form() };
-        let body = named.into_body();
-        assert_eq!((body.scope.as_str(), body.conditions.environments.len()), ("organization", 3));
-        assert_eq!(valid_form().into_body().scope, "project", "nowhere yet: the scope that was chosen");
+    fn each_choice_of_the_place_sets_only_its_own_part() {
+        let picked = vec!["qa".to_owned()];
+        for (choice, names) in
+            [("all", vec![]), ("named:live,production", vec!["live", "production"]), ("chosen", vec!["qa"])]
+        {
+            for (applies_to, scope) in [("organization", "organization"), ("cluster:7", "cluster"), ("", "project")] {
+                let form = PolicyForm {
+                    environment_choice: choice.into(),
+                    applies_to: applies_to.into(),
+                    environments: picked.clone(),
+                    ..valid_form()
+                };
+                let body = form.into_body();
+                assert_eq!(body.scope, scope);
+                assert_eq!(body.conditions.environments, names);
+            }
+        }
     }
 
     #[test]

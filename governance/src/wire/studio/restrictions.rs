@@ -1,4 +1,4 @@
-//! The resources, grants and bindings that decide who approves under a draft, as the policy editor gets them.
+//! The resources, grants and bindings that decide where a draft applies and who approves, as the policy editor gets them.
 
 use crate::facts::Facts;
 use crate::grants::{Resource, ResourceAccess};
@@ -27,11 +27,7 @@ struct ResourceFact {
 }
 
 impl Restrictions {
-    /// Empty if nothing is restricted, because the same people then approve everywhere.
     pub fn new(Facts { roster, directory, policies, .. }: &Facts) -> Self {
-        if !roster.has_restrictions() {
-            return Self::default();
-        }
         let fact = |place: Place, name: &str, counts_as: Option<&str>| {
             let target = directory.resolve_cluster(place.target(directory));
             ResourceFact {

@@ -1,6 +1,5 @@
 //! The editor's fields for the conditions under which a policy applies.
 
-use governance::names;
 use governance::policy::PolicyBody;
 use governance::policy::labels::LabelValues;
 use leptos::prelude::*;
@@ -8,7 +7,6 @@ use words::view;
 
 use super::choices::{PolicyEditorOptions, danger_choices, weekday_choices, with_missing_choices};
 use super::form_state::FormHandle;
-use crate::components::picker::{PickedItem, Picker, PickerKind};
 use crate::components::zones::ZoneList;
 use crate::kit::{
     Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextArea, TextInput,
@@ -18,23 +16,14 @@ use crate::server_functions::policies::form::is_outside_office_hours;
 /// The number of existing labels that the hint lists as examples.
 const MAX_LABEL_EXAMPLES: usize = 5;
 
-/// Returns the fields for environments, labels, kinds of change, days and hours, and a schedule.
-pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &PolicyEditorOptions) -> [AnyView; 5] {
+/// Returns the fields for labels, kinds of change, days and hours, and a schedule.
+pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &PolicyEditorOptions) -> [AnyView; 4] {
     let stored = stored.conditions;
     let number = |value: Option<i64>| value.map(|value| value.to_string()).unwrap_or_default();
     let matches = vec![
         Choice::new("all", t!(editor.match_both)).hint(t!(editor.match_both_hint)),
         Choice::new("any", t!(editor.match_either)).hint(t!(editor.match_either_hint)),
     ];
-    let environments: Vec<_> = form
-        .values("conditions.environments", &stored.environments)
-        .into_iter()
-        .map(|name| {
-            let exists = options.environments.iter().any(|known| names::same(known, &name));
-            let hint = if exists { "" } else { t!(editor.unknown_environment) };
-            PickedItem { value: name.clone(), label: name, hint: hint.to_owned() }
-        })
-        .collect();
     let label = |(key, LabelValues(values)): (&String, &LabelValues)| format!("{key}: {}", values.join(", "));
     let labels = stored.labels.iter().map(label).collect::<Vec<_>>().join("\n");
     let labels = form.value("conditions.labels", &labels);
@@ -93,17 +82,6 @@ pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &P
         </div>
     };
     [
-        view! {
-                <Picker
-                    form
-                    name="conditions.environments"
-                    legend=t!(editor.environments_label)
-                    kind=PickerKind::Environments
-                    selected=environments
-                    hint=t!(editor.environments_hint)
-                />
-        }
-        .into_any(),
         view! {
                 <Field name="conditions.labels" label=t!(editor.labels_label) hint=labels_hint error=form.error("conditions.labels")>
                     <TextArea rows=2 value=labels placeholder=t!(editor.labels_placeholder) mono=true />

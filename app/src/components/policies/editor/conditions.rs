@@ -15,11 +15,10 @@ use crate::form::FormState;
 use crate::kit::{Card, Disclosure};
 use crate::server_functions::policies::form::PolicyForm;
 
-const ROW_COUNT: usize = 11;
+const ROW_COUNT: usize = 10;
 
 /// Each row's title, and the beginnings of its fields' names.
 const ROWS: [(&str, &[&str]); ROW_COUNT] = [
-    (t!(editor.environments_label), &["conditions.environments"]),
     (t!(editor.labels_label), &["conditions.labels"]),
     (t!(editor.changes_label), &["conditions.changes"]),
     (
@@ -37,18 +36,17 @@ const ROWS: [(&str, &[&str]); ROW_COUNT] = [
 
 /// Each card's title, and how many of the [`ROWS`] it takes.
 const CARDS: [(&str, usize); 3] =
-    [(t!(editor.conditions_title), 5), (t!(editor.approvers_title), 3), (t!(editor.more_title), 3)];
+    [(t!(editor.conditions_title), 4), (t!(editor.approvers_title), 3), (t!(editor.more_title), 3)];
 
 /// Returns which of the [`ROWS`] have values or errors. Uses the submitted form if there is one, or else the stored
 /// policy.
 pub(super) fn rows_in_use(form: &FormState, stored: &PolicyBody) -> [bool; ROW_COUNT] {
-    let typed = || PolicyForm { applies_to: String::new(), ..PolicyForm::from(form) }.into_body();
+    let typed = || PolicyForm::from(form).into_body();
     let body = if form.refused.is_some() { typed() } else { stored.clone() };
     let (quorum, when) = (&body.quorum, &body.conditions);
     let has_further_teams = !form.values("quorum.requiredTeamIds", &[]).is_empty()
         || !form.value("quorum.requiredTeamIds.more", "").is_empty();
     let has_values = [
-        !when.environments.is_empty(),
         !when.labels.is_empty(),
         !when.changes.is_empty(),
         !when.weekdays.is_empty() || when.start_hour.or(when.end_hour).is_some() || when.timezone.is_some(),

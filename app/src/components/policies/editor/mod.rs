@@ -6,6 +6,7 @@ mod choices;
 mod comparison;
 mod conditions;
 mod form_state;
+mod place;
 mod preview;
 mod reminders;
 mod replay;
@@ -60,7 +61,7 @@ pub struct EditedVersion {
 /// Initial form values for a new policy that aren't part of the policy body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NewPolicyDefaults {
-    /// The targets to bind to, as a value of [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
+    /// The resource to bind to, as a value of [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
     pub applies_to: String,
     /// Comma-separated names of required teams that don't exist yet.
     pub new_teams: String,
@@ -75,10 +76,8 @@ impl NewPolicyDefaults {
         let (mut body, new_teams) = (stored.clone(), form.new_team_names());
         body.quorum.required_team_ids.extend(new_teams.clone());
         let place = form.applies_to().and_then(|choice| choice.bound_place());
-        if form.applies_to().is_some() {
-            let start = form.into_body();
-            body.scope = start.scope;
-            body.conditions.environments.extend(start.conditions.environments);
+        if let Some(choice) = form.applies_to() {
+            choice.scope().word().clone_into(&mut body.scope);
         }
         let mut draft = Draft::new(body, new_teams);
         draft.place = place;

@@ -9,6 +9,7 @@ use super::super::scope::scope_title;
 use super::NewPolicyDefaults;
 use super::choices::{PolicyEditorOptions, action_choices, protected_choices, protected_value};
 use super::form_state::FormHandle;
+use super::place::place_fields;
 use super::teams::RequiredTeams;
 use crate::components::studio::{APPROVALS_NOUN_ID, approvals_noun};
 use crate::kit::{
@@ -36,23 +37,8 @@ pub(super) fn RuleCard(
         Scope::ALL.map(|scope| Choice::new(scope.word(), scope_title(scope)).hint(format!("{}.", scope.applies_to())));
     let is_new = defaults.is_some();
     let NewPolicyDefaults { applies_to, new_teams, can_create_teams: creates_teams } = defaults.unwrap_or_default();
-    let (places, chosen) = (options.targets, form.value("appliesTo", &applies_to));
     let is_bound = !bound.is_empty();
-    let (place, further_place) = if is_bound {
-        let field = view! {
-            <Field name="appliesTo" label=t!(editor.further_place_label)>
-                <Select choices=places selected=chosen blank=t!(editor.place_no_other) />
-            </Field>
-        };
-        (view! { <strong>{bound.join(", ")}</strong> }.into_any(), Some(field))
-    } else {
-        let field = view! {
-            <Field name="appliesTo" label=t!(editor.place_label)>
-                <Select choices=places selected=chosen blank=t!(editor.place_none) />
-            </Field>
-        };
-        (field.into_any(), None)
-    };
+    let place = place_fields(form, &stored, &options, &applies_to, &bound);
     let scope = form.value("scope", &stored.scope);
     let scope = if is_bound {
         // A bound policy's scope can't change.
@@ -74,8 +60,6 @@ pub(super) fn RuleCard(
         }
         .into_any()
     };
-    let names = options.production.join(t!(editor.production_or));
-    let production_hint = t!(editor.production_hint, names);
     let new_teams = (is_new && creates_teams).then_some(new_teams);
     let new_team_hint = new_teams
         .is_some()
@@ -105,12 +89,8 @@ pub(super) fn RuleCard(
                     <Field name="protects" label=t!(editor.protects_label)>
                         <Select choices selected=protects />
                     </Field>
-                    // CSS chooses the words that fit the actions.
-                    <div class="policy-part">
-                        <span class="policy-to">{t!(editor.rule_to)}</span>
-                        <span class="policy-in">{t!(editor.rule_in)}</span>
-                        {place}
-                    </div>
+                    {place.in_sentence}
+                    // CSS chooses the word that fits the actions.
                     <div class="policy-part">
                         <span class="policy-need">{t!(editor.rule_need)}</span>
                         <span class="policy-needs">{t!(editor.rule_needs)}</span>
@@ -121,8 +101,7 @@ pub(super) fn RuleCard(
                     </div>
                     <RequiredTeams form any_team available=options.teams.to_vec() stored=stored.quorum.required_team_ids new_teams />
                 </div>
-                {further_place}
-                <p class="field-hint policy-named">{production_hint}</p>
+                {place.below}
                 {new_team_hint}
                 <div class="policy-chosen">
                     <ChoiceSearch label=t!(editor.search_actions) count=action_options.len()>

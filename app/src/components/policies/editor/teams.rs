@@ -6,10 +6,11 @@ use words::view;
 use super::choices::{resolve_to_values, with_missing_choices};
 use super::form_state::FormHandle;
 use crate::components::picker::PickerKind;
-use crate::kit::{Choice, Field, Select, TextInput};
+use crate::kit::{Choice, Disclosure, Field, Select, TextInput};
 use crate::server_functions::policies::form::{ANY_TEAM, NEW_TEAM};
 
-/// Has one select for each required team, and at least one. Further teams are added under "Who must approve".
+/// Has one select for each required team. Without any, it folds into "Require a team". Further teams are added under
+/// "Who must approve".
 #[component]
 pub(super) fn RequiredTeams(
     form: FormHandle,
@@ -25,6 +26,11 @@ pub(super) fn RequiredTeams(
     let mut selected = form.values("teams", &initial);
     let ids: Vec<String> =
         selected.iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str())).cloned().collect();
+    let typed_names = new_teams.as_ref().map(|names| form.value("newTeams", names));
+    let is_used = !ids.is_empty()
+        || selected.iter().any(|team| team == NEW_TEAM)
+        || (available.is_empty() && typed_names.as_ref().is_some_and(|names| !names.is_empty()))
+        || form.error("newTeams").is_some();
     let teams = with_missing_choices(&available, &ids, PickerKind::Teams.noun());
     if teams.is_empty() {
         // Without teams, the sentence has only the text field.
@@ -48,10 +54,9 @@ pub(super) fn RequiredTeams(
             </div>
         }
     });
-    let new_team = new_teams.map(|names| {
+    let new_team = typed_names.map(|typed| {
         let (words, placeholder) =
             if has_select { (t!(editor.rule_named), "") } else { (t!(editor.rule_including), any_team) };
-        let typed = form.value("newTeams", &names);
         view! {
             <div class="policy-part policy-new-team">
                 <span>{words}</span>
@@ -61,5 +66,12 @@ pub(super) fn RequiredTeams(
             </div>
         }
     });
-    view! { {selects.collect_view()} {new_team} }
+    if !has_select && new_team.is_none() {
+        return ().into_any();
+    }
+    let fields = view! { {selects.collect_view()} {new_team} };
+    if is_used {
+        return fields.into_any();
+    }
+    view! { <Disclosure summary=t!(editor.require_team) class="policy-team">{fields}</Disclosure> }.into_any()
 }

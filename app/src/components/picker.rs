@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use super::datalist::{Suggestion, datalist};
 use crate::form::FormHandle;
 pub use crate::islands::name_picker::PickedItem;
-use crate::islands::name_picker::{NamePicker, PickerField};
+use crate::islands::name_picker::{MEMBERS_DATALIST_ID, NamePicker, PickerField};
 use crate::kit::field::{FieldError, described_by};
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout};
 
@@ -65,7 +65,7 @@ impl PickerKind {
     /// Returns the id of the `<datalist>` with the suggestions.
     const fn datalist_id(self) -> &'static str {
         match self {
-            Self::Members => "known-members",
+            Self::Members => MEMBERS_DATALIST_ID,
             Self::Teams => "known-teams",
             Self::OrgRoles => "known-org-roles",
             Self::Environments => "known-environments",

@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
-use governance::Timestamp;
+use governance::names::sort_key;
 use governance::preview::DraftPreview;
 use governance::wire::studio::{EditorData, StudioFacts};
+use governance::{Roster, Timestamp};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos::web_sys::RequestInit;
 use leptos::web_sys::js_sys::Date;
 
 use super::dom::fetch_text;
+use super::name_picker::MEMBERS_DATALIST_ID;
 use crate::form;
 use crate::server_functions::policies::editor_facts::LoadEditorFacts;
 use crate::server_functions::policies::form::PolicyForm;
@@ -22,10 +24,31 @@ pub(super) fn fetch() -> RwSignal<Option<Arc<PreviewContext>>> {
     spawn_local(async move {
         // If the fetch fails, the server keeps rendering the preview, and the preview button still works.
         if let Some(facts) = load().await {
-            context.set(Some(Arc::new(PreviewContext::new(facts))));
+            let loaded = PreviewContext::new(facts);
+            suggest_members(&loaded.data.roster);
+            context.set(Some(Arc::new(loaded)));
         }
     });
     context
+}
+
+/// Fills the pickers' list of members, which the page leaves empty in a large organization.
+fn suggest_members(roster: &Roster) -> Option<()> {
+    let list = document().get_element_by_id(MEMBERS_DATALIST_ID)?;
+    if list.has_child_nodes() {
+        return None;
+    }
+    let mut members = Vec::from_iter(roster.members());
+    members.retain(|member| member.active && roster.duplicate_of(member.id).is_none());
+    members.sort_by_cached_key(|member| sort_key(&member.name));
+    for member in members {
+        let option = document().create_element("option").ok()?;
+        option.set_attribute("value", &member.email).ok()?;
+        option.set_attribute("data-value", &member.id.to_string()).ok()?;
+        option.set_text_content(Some(&member.name));
+        list.append_child(&option).ok()?;
+    }
+    Some(())
 }
 
 /// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_editor_facts` also encodes

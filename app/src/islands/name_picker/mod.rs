@@ -17,6 +17,8 @@ use self::search::{Suggestion, search, split_last_name};
 use super::dom::{self, attribute};
 use super::hydrated;
 
+pub const MEMBERS_DATALIST_ID: &str = "known-members";
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PickedItem {
     /// The submitted form value.
@@ -50,8 +52,8 @@ struct PickerState {
     input: NodeRef<html::Input>,
     chips: NodeRef<html::Div>,
     items: RwSignal<Vec<PickedItem>>,
-    /// Read from the datalist on first use.
-    suggestions: StoredValue<Option<Vec<Suggestion>>>,
+    /// Read from the datalist once it has entries, because a long one is filled after the page has loaded.
+    suggestions: StoredValue<Vec<Suggestion>>,
     /// The listed suggestions. The list is closed if there are none.
     matches: RwSignal<Vec<Suggestion>>,
     active: RwSignal<usize>,
@@ -71,7 +73,7 @@ pub fn NamePicker(field: PickerField, selected: Vec<PickedItem>) -> impl IntoVie
         input: NodeRef::new(),
         chips: NodeRef::new(),
         items: RwSignal::new(selected),
-        suggestions: StoredValue::new(None),
+        suggestions: StoredValue::new(Vec::new()),
         matches: RwSignal::new(Vec::new()),
         active: RwSignal::new(0),
         status: RwSignal::new(String::new()),
@@ -161,8 +163,13 @@ impl PickerState {
     }
 
     fn with_suggestions<T: Default>(self, read: impl FnOnce(&[Suggestion]) -> T) -> T {
-        let load = || self.field.with_value(|field| read_datalist(&field.datalist));
-        self.suggestions.try_update_value(|cached| read(cached.get_or_insert_with(load))).unwrap_or_default()
+        let read_cached = |cached: &mut Vec<Suggestion>| {
+            if cached.is_empty() {
+                *cached = self.field.with_value(|field| read_datalist(&field.datalist));
+            }
+            read(cached)
+        };
+        self.suggestions.try_update_value(read_cached).unwrap_or_default()
     }
 
     fn on_input(self, event: &Event) {

@@ -23,6 +23,7 @@ pub(super) fn approver_fields(form: FormHandle, stored: PolicyBody, options: Pol
     let allows_self_approval = form.is_selected("requesterCanApprove", "true", stored.requester_can_approve);
     let delegates = form.is_selected("allowDelegates", "true", stored.allow_delegates);
     let (all_teams, roles, members) = (options.teams.clone(), options.roles.clone(), options.members.clone());
+    let unlisted = options.unlisted_members.clone();
     let can = view! {
         // CSS hides the pickers while the first radio button, which lets everyone approve, is checked. That button has
         // the radio group's id.
@@ -38,7 +39,7 @@ pub(super) fn approver_fields(form: FormHandle, stored: PolicyBody, options: Pol
             <div class="form group-has-[#approvers:checked]:hidden">
                 <RosterField form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=PickerKind::Teams available=all_teams stored=approvers.teams />
                 <RosterField form name="approvers.orgRoles" legend=t!(editor.approving_roles_label) kind=PickerKind::OrgRoles available=roles stored=approvers.org_roles />
-                <RosterField form name="approvers.users" legend=t!(editor.approving_members_label) kind=PickerKind::Members available=members stored=approvers.users />
+                <RosterField form name="approvers.users" legend=t!(editor.approving_members_label) kind=PickerKind::Members available=members unlisted stored=approvers.users />
             </div>
         </div>
     };
@@ -54,7 +55,7 @@ pub(super) fn approver_fields(form: FormHandle, stored: PolicyBody, options: Pol
             </Field>
             <RosterField form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=PickerKind::Teams available=options.teams stored=Vec::new() />
             <RosterField form name="quorum.requiredOrgRoles" legend=t!(editor.required_roles_label) kind=PickerKind::OrgRoles available=options.roles stored=quorum.required_org_roles />
-            <RosterField form name="quorum.requiredUserIds" legend=t!(editor.required_people_label) kind=PickerKind::Members available=options.members stored=quorum.required_user_ids />
+            <RosterField form name="quorum.requiredUserIds" legend=t!(editor.required_people_label) kind=PickerKind::Members available=options.members unlisted=options.unlisted_members stored=quorum.required_user_ids />
         </div>
     };
     let how = view! {

@@ -18,6 +18,9 @@ use crate::kit::Choice;
 use crate::server_functions::policies::protected::CUSTOM_SELECTION;
 use crate::status::to_sentence;
 
+/// With more members than this, the page doesn't list them. The preview's island then fills the suggestions.
+const MAX_LISTED_MEMBERS: usize = 200;
+
 /// The organization's members, teams, roles, resources and actions, as options for the editor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyEditorOptions {
@@ -25,6 +28,8 @@ pub struct PolicyEditorOptions {
     pub members: Arc<[Choice]>,
     /// Active members, suggested by email address.
     pub member_suggestions: Arc<[PickerSuggestion]>,
+    /// Takes the place of the two lists above, if there are too many members.
+    pub unlisted_members: Option<Roster>,
     /// Teams, with their ids as values.
     pub teams: Arc<[Choice]>,
     /// Whether some project or cluster is restricted, so that its teams approve there.
@@ -52,14 +57,6 @@ impl PolicyEditorOptions {
     /// Builds the options from the roster. `production`, `targets`, `labels` and `schedules` start empty.
     pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let is_suggested = |member: &Member| member.active && roster.duplicate_of(member.id).is_none();
-        let member = |member: &Member| {
-            let choice = Choice::new(member.id.to_string(), member.name.clone());
-            match (member.active, roster.duplicate_of(member.id)) {
-                (true, None) => choice,
-                (true, Some(_)) => choice.hint(t!(editor.member_duplicate)),
-                (false, _) => choice.hint(t!(editor.member_deactivated)),
-            }
-        };
         let team = |team: &Team| {
             let choice = Choice::new(team.id.to_string(), team.name.clone());
             let empty = roster.all_in_team(team.id).is_empty();
@@ -75,11 +72,13 @@ impl PolicyEditorOptions {
             label: member.name.clone(),
             value: member.id.to_string(),
         };
-        let mut members = Vec::from_iter(roster.members());
+        let is_listed = roster.members().nth(MAX_LISTED_MEMBERS).is_none();
+        let mut members = if is_listed { Vec::from_iter(roster.members()) } else { Vec::new() };
         members.sort_by_cached_key(|member| sort_key(&member.name));
         Self {
             member_suggestions: members.iter().filter(|member| is_suggested(member)).map(suggestion).collect(),
-            members: members.into_iter().map(member).collect(),
+            members: members.into_iter().map(|member| member_choice(member, roster)).collect(),
+            unlisted_members: (!is_listed).then(|| roster.clone()),
             teams: sort_by_label(roster.teams().map(team)).into(),
             roles: sort_by_label(roster.roles().map(role)),
             production: Vec::new(),
@@ -91,6 +90,15 @@ impl PolicyEditorOptions {
             zone,
             actions,
         }
+    }
+}
+
+pub(super) fn member_choice(member: &Member, roster: &Roster) -> Choice {
+    let choice = Choice::new(member.id.to_string(), member.name.clone());
+    match (member.active, roster.duplicate_of(member.id)) {
+        (true, None) => choice,
+        (true, Some(_)) => choice.hint(t!(editor.member_duplicate)),
+        (false, _) => choice.hint(t!(editor.member_deactivated)),
     }
 }
 

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use governance::Roster;
 use leptos::prelude::*;
 
-use super::choices::{resolve_to_values, with_missing_choices};
+use super::choices::{member_choice, resolve_to_values, with_missing_choices};
 use super::form_state::FormHandle;
 use crate::components::picker::{MAX_CHECKBOXES, PickedItem, Picker, PickerKind};
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout};
@@ -17,10 +18,21 @@ pub(super) fn RosterField(
     legend: &'static str,
     kind: PickerKind,
     #[prop(into)] available: Arc<[Choice]>,
+    /// The members to look the selected ones up in, if there are too many for `available`.
+    #[prop(optional_no_strip)]
+    unlisted: Option<Roster>,
     stored: Vec<String>,
 ) -> impl IntoView {
     let selected = form.values(name, &resolve_to_values(&available, &stored));
-    if available.len() > MAX_CHECKBOXES {
+    let is_long = available.len() > MAX_CHECKBOXES || unlisted.is_some();
+    let available = match &unlisted {
+        Some(roster) => {
+            let members = selected.iter().filter_map(|id| roster.member(id.parse().ok()?));
+            members.map(|member| member_choice(member, roster)).collect()
+        }
+        None => available,
+    };
+    if is_long {
         let hint = match kind {
             PickerKind::Members => t!(editor.pick_members_hint),
             _ => t!(editor.pick_hint),

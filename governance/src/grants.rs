@@ -130,6 +130,18 @@ impl ResourceAccess {
         self
     }
 
+    /// Removes a service account's grant to request.
+    #[must_use]
+    pub fn without_service_account(mut self, id: MemberId) -> Self {
+        self.grants.retain(|grant| grant.to != Grantee::ServiceAccount(id) || grant.level != GrantLevel::Request);
+        self
+    }
+
+    /// Whether a service account has a grant to request in an environment, or for the resource as a whole.
+    pub fn grants_service_account(&self, id: MemberId, environment: Option<EnvironmentId>) -> bool {
+        self.requesters(environment).any(|to| to == Grantee::ServiceAccount(id))
+    }
+
     /// Takes back what an earlier change added, and keeps what later ones did.
     pub(crate) fn undo(&mut self, before: &Self, after: &Self) {
         self.grants.retain(|grant| before.grants.contains(grant) || !after.grants.contains(grant));

@@ -1,14 +1,16 @@
 //! Server functions for service accounts, their API tokens and their trusted pipelines.
 
+use governance::CodeHost;
 use governance::ids::MemberId;
+use governance::payload::Digest;
 use governance::pipelines::{NewPipelineBody, PipelineTrustBody};
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
-use governance::{CodeHost, names};
 use leptos::prelude::*;
 use service::service_accounts::code_host_ids;
 use service::{Idempotency, resource_access, service_accounts};
 use uuid::Uuid;
 
+use crate::components::settings::AccountAccess;
 use crate::server_functions::policies::form::append_names;
 use crate::session::{caller, system};
 use crate::{AppError, form};
@@ -24,23 +26,47 @@ pub async fn create_service_account(
     #[server(default)] name: String,
     #[server(default)] team: String,
     #[server(default)] scopes: Vec<String>,
+    #[server(default)] groups: Vec<String>,
     #[server(default)] access: Vec<String>,
     #[server(default)]
     #[server(rename = "access.more")]
     more_access: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let (system, caller, access) = (system()?, caller().await?, append_names(access, &more_access));
-    let restricted = resource_access::restricted(&system, &caller).await?;
-    let find = |text: &String| match restricted.iter().find(|(name, _)| names::same(name, text)) {
-        Some((_, resource)) => Ok(*resource),
-        None => Err(AppError::invalid().field("access", t!(grants.unknown, text))),
-    };
-    let resources = access.iter().map(find).collect::<Result<Vec<_>, _>>()?;
+    let system = system()?;
+    let caller = caller().await?;
+    let access = append_names(access, &more_access);
+    let restricted = AccountAccess::load(&system, &caller, None).await?;
+    let resources = Vec::from_iter(restricted.parse(&groups, &access, team.parse().ok())?);
     let body = ServiceAccountBody { name, team: Some(team), scopes, active: true };
-    let key = Idempotency::for_form(&once, "service accounts", &(&body, &access))?;
+    let key = Idempotency::for_form(&once, "service accounts", &(&body, &groups, &access))?;
     let account = service_accounts::create_with_access(&system, &caller, body, &resources, key.as_ref()).await?;
     form::redirect_with_notice(&service_account_url(account.id), &t!(service_accounts.created, name = account.name));
+    Ok(())
+}
+
+/// Sets the restricted projects and clusters in which a service account can request. If it loses one where it recently
+/// requested, fails with 409 and the impact, unless `confirmed` is that impact's digest.
+#[server(endpoint = "service-accounts/set-access")]
+pub async fn set_account_access(
+    id: MemberId,
+    #[server(default)] groups: Vec<String>,
+    #[server(default)] access: Vec<String>,
+    #[server(default)]
+    #[server(rename = "access.more")]
+    more_access: String,
+    #[server(default)] confirmed: Option<Digest>,
+) -> Result<(), AppError> {
+    let system = system()?;
+    let caller = caller().await?;
+    let team = service_accounts::show(&system, &caller, id).await?.team.map(|team| team.id.into());
+    let current = AccountAccess::load(&system, &caller, Some(id)).await?;
+    let mut change = resource_access::AccountAccessChange::default();
+    change.add = current.parse(&groups, &append_names(access, &more_access), team)?;
+    change.remove = current.granted().map(|one| one.resource).filter(|one| !change.add.contains(one)).collect();
+    change.confirmed = confirmed;
+    resource_access::set_for_account(&system, &caller, id, &change).await?;
+    form::redirect_with_notice(&service_account_url(id), t!(grants.saved));
     Ok(())
 }
 

@@ -1,14 +1,19 @@
 //! The access to a project or a cluster (docs/access.md). Every member can read it, and changing it needs
 //! `resources.manage`.
 
+mod confirmation;
+mod for_account;
 mod restricted;
 mod set;
+mod set_for_account;
 mod show;
 mod staffing;
 mod team_projects;
 
+pub use for_account::{AccountGrant, RestrictedResource, for_account};
 pub use restricted::restricted;
 pub use set::set;
+pub use set_for_account::{AccountAccessChange, set_for_account};
 pub use show::show;
 pub use staffing::{Staffing, staffing};
 pub use team_projects::team_projects;

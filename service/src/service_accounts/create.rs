@@ -13,6 +13,7 @@ use governance::event::Happening;
 use governance::grants::Resource;
 use governance::ids::MemberId;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
+use std::collections::BTreeSet;
 
 /// Creates a service account without API tokens. The caller needs every permission that its scopes carry.
 #[operation]
@@ -47,11 +48,13 @@ pub async fn create_with_access(
         let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
         events::record(&tx, system, caller, event_subject(&account.name), Happening::ServiceAccountCreated { scopes })
             .await?;
-        for resource in resources {
+        if !resources.is_empty() {
             tx.authorize(caller, Permission::ResourcesManage).await?;
             let facts = facts::load(&tx, caller.organization).await?;
-            let access = facts.roster.access(*resource).with_service_account(account.id);
-            resource_access::save(&tx, system, caller, *resource, &access, &facts).await?;
+            for resource in BTreeSet::from_iter(resources) {
+                let access = facts.roster.access(*resource).with_service_account(account.id);
+                resource_access::save(&tx, system, caller, *resource, &access, &facts).await?;
+            }
         }
         record_created(&tx, caller, key, account.id.0, system.now()).await?;
         tx.commit().await?;

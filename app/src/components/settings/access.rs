@@ -204,7 +204,7 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
     }
 }
 
-fn confirm_impact(mut impact: Impact) -> impl IntoView {
+pub(crate) fn confirm_impact(mut impact: Impact) -> impl IntoView {
     let digest = impact.digest().to_string();
     let names = Vec::from_iter(std::mem::take(&mut impact.members).into_iter().map(|member| member.name));
     let title = if impact.blocks() {

@@ -1,6 +1,7 @@
 //! Components of the settings pages.
 
 mod access;
+mod account_access;
 pub mod actions;
 mod aliases;
 pub mod cluster_gate;
@@ -31,7 +32,9 @@ pub mod slack;
 mod token;
 pub mod webhooks;
 
+pub(crate) use access::confirm_impact;
 pub use access::{AccessCard, AccessChoices};
+pub use account_access::{AccountAccess, AccountAccessFields, EnvironmentAccess};
 pub use aliases::AliasesField;
 pub use destructive::{DangerCard, DestructiveActionCard};
 pub use duplicates::{DuplicateCard, DuplicatesNotice};

@@ -6,7 +6,7 @@ use service::directory::environments;
 use words::view;
 
 use crate::components::OneTimeSecretCard;
-use crate::components::settings::example_run_command;
+use crate::components::settings::{AccountAccess, example_run_command};
 use crate::kit::{CodeBlock, CopyButton};
 use crate::session::{Viewer, system};
 use crate::{AppError, form};
@@ -18,15 +18,19 @@ pub(super) struct NewTokenSecret {
 }
 
 impl NewTokenSecret {
-    /// Returns the secret that the last form submission created, if any. For a service account, `started_by` is the
-    /// email address that the example uses for the member who starts the job.
-    pub(super) async fn load(viewer: &Viewer, started_by: Option<&str>) -> Result<Option<Self>, AppError> {
+    /// Returns the secret that the last form submission created, if any. With a service account's `access`, the example
+    /// targets what it can deploy, and names the viewer as the member who starts the job.
+    pub(super) async fn load(viewer: &Viewer, access: Option<&AccountAccess>) -> Result<Option<Self>, AppError> {
         let Some(secret) = form::secret() else { return Ok(None) };
         let system = system()?;
         let all = environments::list(&system, &viewer.caller).await?;
         // Production most likely has a policy, so that the example waits for an approval.
         let production = production_names(all.iter().map(|environment| environment.name.as_str()));
-        let environment = all.iter().find(|environment| production.contains(&environment.name)).or(all.first());
+        let access_to = access.map(AccountAccess::by_environment);
+        let environment = all.iter().rev().max_by_key(|environment| {
+            (access_to.as_ref().map(|access_to| access_to(environment)), production.contains(&environment.name))
+        });
+        let started_by = access.is_some().then_some(viewer.email.as_str());
         let example = example_run_command(system.base_url(), &secret, environment, started_by);
         Ok(Some(Self { secret, example }))
     }

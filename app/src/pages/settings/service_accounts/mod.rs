@@ -1,5 +1,6 @@
 //! Settings pages for service accounts.
 
+mod access;
 mod credentials;
 mod ids;
 mod list;

@@ -5,14 +5,14 @@ use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountBody;
 use leptos::prelude::*;
 use service::directory::teams;
-use service::resource_access;
 use words::view;
 
 use super::{LABELS, require_account_manager};
-use crate::components::picker::{PickerKind, ResourceField};
-use crate::components::settings::{ServiceAccountFields, SettingsFrame, SettingsSection};
+use crate::components::settings::{
+    AccountAccess, AccountAccessFields, ServiceAccountFields, SettingsFrame, SettingsSection,
+};
 use crate::form::{FormHandle, IdempotencyKeyInput};
-use crate::kit::{Button, Card, Choice, ErrorSummary, Form, LinkButton, Variant};
+use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
 use crate::server_functions::service_accounts::CreateServiceAccount;
 use crate::session::system;
 use crate::{AppError, form, page};
@@ -23,9 +23,9 @@ pub fn NewServiceAccountPage() -> impl IntoView {
         async {
             let viewer = require_account_manager().await?;
             let teams = teams::choices(&system()?, &viewer.caller).await?;
-            let mut restricted = Vec::new();
+            let mut restricted = AccountAccess::default();
             if viewer.can(Permission::ResourcesManage) {
-                restricted = resource_access::restricted(&system()?, &viewer.caller).await?;
+                restricted = AccountAccess::load(&system()?, &viewer.caller, None).await?;
             }
             Ok::<_, AppError>((viewer, teams, restricted))
         },
@@ -33,10 +33,9 @@ pub fn NewServiceAccountPage() -> impl IntoView {
             let form = FormHandle::new(form::state_for::<CreateServiceAccount>());
             let scopes = TokenScope::PIPELINE_DEFAULTS.iter().map(|scope| scope.key().to_owned()).collect();
             let stored = ServiceAccountBody { scopes, ..ServiceAccountBody::default() };
-            let choices = Vec::from_iter(restricted.into_iter().map(|(name, _)| Choice::new(name.clone(), name)));
-            let access = (!choices.is_empty()).then(|| {
-                view! { <ResourceField form name="access" legend=t!(grants.offered) kind=PickerKind::Resources choices selected=form.values("access", &[]) hint=t!(grants.offered_hint) /> }
-            });
+            let team_hint = (!teams.is_empty()).then(|| t!(grants.team_projects_hint).to_owned());
+            let access =
+                (!restricted.is_empty()).then(|| view! { <AccountAccessFields form access=restricted team_hint /> });
             view! {
                 <SettingsFrame
                     viewer

@@ -17,7 +17,7 @@ use words::view;
 
 use super::require_account_manager;
 use crate::components::requests::row::RequestRow;
-use crate::components::settings::{SettingsFrame, SettingsSection};
+use crate::components::settings::{AccountAccess, EnvironmentAccess, SettingsFrame, SettingsSection};
 use crate::kit::{Button, Card, Choice, Code, CodeBlock, CopyButton, Crumb, Field, Notice, Select, Tone};
 use crate::recipes::{DownloadFolder, Recipe, is_local};
 use crate::session::{Viewer, system};
@@ -31,6 +31,8 @@ struct RecipePageData {
     environments: Vec<EnvironmentView>,
     /// The environment that the recipe deploys to.
     target: Option<EnvironmentView>,
+    /// Whether the account has no grant there.
+    is_refused: bool,
     has_download: bool,
     /// Whether Countersign couldn't tell that the viewer started a job.
     lacks_name: bool,
@@ -54,6 +56,7 @@ async fn load() -> Result<RecipePageData, AppError> {
     let pipeline = token.pipeline.clone().ok_or_else(AppError::not_found)?;
     let environments = environments::list(&system, caller).await?;
     let chosen = page::query("environment").and_then(|id| environments.iter().find(|one| one.id.to_string() == id));
+    let access = AccountAccess::load(&system, caller, Some(account)).await?;
     let mut newest = None;
     if let Some(number) = service_accounts::newest_request(&system, caller, token_id).await? {
         let filter = RequestListFilter { number: Some(number), ..RequestListFilter::default() };
@@ -61,8 +64,10 @@ async fn load() -> Result<RecipePageData, AppError> {
             requests::list_with_context(&system, caller, &(&filter).into(), &PageRequest::default()).await?;
         newest = Some((number, found.items.pop()));
     }
+    let target = chosen.or_else(|| likely_target(&environments, &pipeline, &access)).cloned();
     Ok(RecipePageData {
-        target: chosen.or_else(|| likely_target(&environments, &pipeline)).cloned(),
+        is_refused: target.as_ref().map(access.by_environment()) == Some(EnvironmentAccess::Refused),
+        target,
         lacks_name: pipeline.host == CodeHost::GitHub && code_hosts::show(&system, caller).await?.github.is_none(),
         server_url: system.base_url().to_owned(),
         viewer,
@@ -74,13 +79,24 @@ async fn load() -> Result<RecipePageData, AppError> {
     })
 }
 
-/// Prefers the project that is named like the repository, then the trusted environment, then production.
-fn likely_target<'a>(all: &'a [EnvironmentView], pipeline: &TrustedPipeline) -> Option<&'a EnvironmentView> {
+/// Prefers the project that is named like the repository, then one that the account can deploy, then the trusted
+/// environment, then production.
+fn likely_target<'a>(
+    all: &'a [EnvironmentView],
+    pipeline: &TrustedPipeline,
+    access: &AccountAccess,
+) -> Option<&'a EnvironmentView> {
     let repository = pipeline.repository.rsplit('/').next().unwrap_or_default();
     let production = production_names(all.iter().map(|environment| environment.name.as_str()));
+    let access_to = access.by_environment();
     all.iter().rev().max_by_key(|environment| {
         let is_trusted = pipeline.environment.as_ref().is_some_and(|name| names::same(name, &environment.name));
-        (names::same(&environment.project.name, repository), is_trusted, production.contains(&environment.name))
+        (
+            names::same(&environment.project.name, repository),
+            access_to(environment),
+            is_trusted,
+            production.contains(&environment.name),
+        )
     })
 }
 
@@ -151,6 +167,11 @@ fn missing_steps(data: &RecipePageData) -> AnyView {
     if data.target.is_none() {
         let link = link("/settings/projects/new", t!(recipe.create_project));
         steps.push(view! { {rich!(recipe.no_target, link)} }.into_any());
+    }
+    if data.is_refused {
+        let href = format!("/settings/service-accounts/{}#access", data.token.owner.id);
+        let link = view! { <a class="link" href=href>{t!(recipe.give_access)}</a> };
+        steps.push(view! { {rich!(recipe.no_access, link)} }.into_any());
     }
     if data.lacks_name {
         let link = link("/account#code-hosts", t!(recipe.enter_name));

@@ -1,19 +1,21 @@
 //! `/settings/service-accounts/{id}`: one service account.
 
-use governance::CodeHost;
 use governance::ids::MemberId;
 use governance::wire::Ref;
 use governance::wire::directory::TokenView;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
+use governance::{CodeHost, Permission};
 use leptos::prelude::*;
 use service::directory::teams;
 use service::service_accounts;
 use words::view;
 
+use super::access::AccessCard;
 use super::credentials::CredentialsCard;
 use super::{LABELS, require_account_manager};
 use crate::components::settings::{
-    DeactivatedBadge, ROTATE_LABELS, ServiceAccountFields, SettingsFrame, SettingsSection, TokenRow, lifetime_choices,
+    AccountAccess, DeactivatedBadge, ROTATE_LABELS, ServiceAccountFields, SettingsFrame, SettingsSection, TokenRow,
+    lifetime_choices,
 };
 use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{
@@ -35,12 +37,13 @@ struct ServiceAccountPageData {
     viewer: Viewer,
     account: ServiceAccountView,
     teams: Vec<Ref>,
+    access: AccountAccess,
     new_secret: Option<NewTokenSecret>,
     issuer: Option<String>,
     moment: Moment,
 }
 
-/// Shows a service account's trusted pipelines, API tokens and scopes.
+/// Shows a service account's trusted pipelines, API tokens, access and scopes.
 #[component]
 pub fn ServiceAccountPage() -> impl IntoView {
     page::load_in_frame(load(), render)
@@ -49,10 +52,12 @@ pub fn ServiceAccountPage() -> impl IntoView {
 async fn load() -> Result<ServiceAccountPageData, AppError> {
     let id: MemberId = page::param("id")?;
     let (system, viewer) = (system()?, require_account_manager().await?);
+    let access = AccountAccess::load(&system, &viewer.caller, Some(id)).await?;
     Ok(ServiceAccountPageData {
         account: service_accounts::show(&system, &viewer.caller, id).await?,
         teams: teams::choices(&system, &viewer.caller).await?,
-        new_secret: NewTokenSecret::load(&viewer, Some(&viewer.email)).await?,
+        new_secret: NewTokenSecret::load(&viewer, Some(&access)).await?,
+        access,
         issuer: system.issuer().map(|issuer| issuer.url_for(viewer.caller.organization)),
         moment: Moment::load().await?,
         viewer,
@@ -60,8 +65,11 @@ async fn load() -> Result<ServiceAccountPageData, AppError> {
 }
 
 fn render(data: ServiceAccountPageData) -> impl IntoView {
-    let ServiceAccountPageData { viewer, account, teams, new_secret: made, issuer, moment } = data;
+    let ServiceAccountPageData { viewer, account, teams, access, new_secret: made, issuer, moment } = data;
     let viewer_id = viewer.caller.member;
+    let account_id = account.id.into();
+    let can_change = viewer.can(Permission::ResourcesManage);
+    let team = account.team.as_ref().map(|team| team.id.into());
     let badges = view! { <DeactivatedBadge active=account.active /> };
     let (id, active, first) = (account.id.to_string(), account.active, account.tokens.is_empty());
     let tokens = account.tokens.iter().cloned();
@@ -99,6 +107,7 @@ fn render(data: ServiceAccountPageData) -> impl IntoView {
             <ErrorSummary title=t!(tokens.not_revoked) errors={form::state_for::<RevokeToken>().problems(&[])} />
             <ErrorSummary title=t!(tokens.not_rotated) errors={form::state_for::<RotateToken>().problems(&ROTATE_LABELS)} />
             {credentials}
+            <AccessCard account=account_id team access can_change />
             <CredentialsCard account=id issuer />
             <EditCard account teams />
         </SettingsFrame>

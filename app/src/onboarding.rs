@@ -58,13 +58,19 @@ pub fn next_step(steps: &[SetupStep]) -> Option<&SetupStep> {
 }
 
 /// The invitation form, with the teams selected that the first policy lacks.
-pub(crate) const INVITE_APPROVER_URL: &str = "/settings/invitations?as=approver";
+pub(crate) const INVITE_APPROVER_URL: &str = "/settings/members?invite=approver";
 
 const NEW_ACCOUNT_URL: &str = "/settings/service-accounts/new";
 
 /// The pages whose forms can finish a step.
-const SETUP_PAGES: [&str; 5] =
-    ["/settings/projects", "/settings/clusters", "/approval-policies", "/settings/invitations", "/settings/teams"];
+const SETUP_PAGES: [&str; 6] = [
+    "/environments",
+    "/settings/projects",
+    "/settings/clusters",
+    "/approval-policies",
+    "/settings/members",
+    "/settings/teams",
+];
 
 /// Returns the link to offer with a confirmation on the page at `path`. Errors give `None`, because the page matters more.
 pub async fn link_after_confirmation(viewer: &Viewer, path: &str) -> Option<StepLink> {

@@ -27,11 +27,11 @@ use crate::pages::schedules::{
 use crate::pages::search::SearchPage;
 use crate::pages::settings::{
     ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, CredentialsPage,
-    DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, InvitationsPage, MemberPage,
-    MembersPage, NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage,
-    NewTokenPage, NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, RecipePage,
-    ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
-    TokensPage, WebhookPage, WebhooksPage,
+    DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, MemberPage, MembersPage,
+    NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage,
+    NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, RecipePage, ServiceAccountPage,
+    ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage,
+    WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -96,7 +96,6 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/members") view=MembersPage/>
                 <Route path=path!("/settings/members/:id") view=MemberPage/>
                 <Route path=path!("/settings/members/:id/deactivate") view=DeactivateMemberPage/>
-                <Route path=path!("/settings/invitations") view=InvitationsPage/>
                 <Route path=path!("/settings/teams") view=TeamsPage/>
                 <Route path=path!("/settings/teams/new") view=NewTeamPage/>
                 <Route path=path!("/settings/teams/:id") view=TeamPage/>
@@ -104,7 +103,6 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/org-roles/new") view=NewOrgRolePage/>
                 <Route path=path!("/settings/org-roles/:id") view=OrgRolePage/>
                 <Route path=path!("/settings/single-sign-on") view=SingleSignOnPage/>
-                <Route path=path!("/settings/projects") view=ProjectsPage/>
                 <Route path=path!("/settings/projects/new") view=NewProjectPage/>
                 <Route path=path!("/settings/projects/import") view=ImportProjectsPage/>
                 <Route path=path!("/settings/projects/:id") view=ProjectPage/>

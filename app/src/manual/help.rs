@@ -52,7 +52,7 @@ mod tests {
         assert_eq!(help_url("/approval-policies/new"), "/docs/policies");
         assert_eq!(help_url("/settings/webhooks"), "/docs/webhooks");
         assert_eq!(help_url("/settings/actions/terraform.apply"), "/docs/actions");
-        assert_eq!(help_url("/settings/invitations"), "/docs/concepts");
+        assert_eq!(help_url("/settings/members"), "/docs/concepts");
         assert_eq!(help_url("/"), "/docs/getting-started#set-up-your-organization");
         assert_eq!(help_url("/auditors"), "/docs");
     }

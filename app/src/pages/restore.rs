@@ -91,7 +91,7 @@ fn check_card() -> AnyView {
                     {link("/settings/members", t!(restore.check_members))}
                     {link("/settings/tokens", t!(restore.check_tokens))}
                     {link("/settings/service-accounts", t!(restore.check_service_accounts))}
-                    {link("/settings/invitations", t!(restore.check_invitations))}
+                    {link("/settings/members", t!(restore.check_invitations))}
                     {link("/approval-policies", t!(restore.check_policies))}
                 </ul>
                 <Form action={form::action::<MarkRestoreChecked>()} bare=true>

@@ -30,7 +30,7 @@ pub async fn invite_member(
             (t!(invitations.invited_many, people = all.len()), lines.join("\n"))
         }
     };
-    form::redirect_with_secret("/settings/invitations", &notice, links);
+    form::redirect_with_secret("/settings/members?invite=people", &notice, links);
     Ok(())
 }
 
@@ -38,7 +38,7 @@ pub async fn invite_member(
 #[server(endpoint = "invitations/revoke")]
 pub async fn revoke_invitation(id: InvitationId) -> Result<(), AppError> {
     service::accounts::invitations::revoke(&system()?, &caller().await?, id).await?;
-    form::redirect_with_notice("/settings/invitations", t!(invitations.revoked));
+    form::redirect_with_notice("/settings/members", t!(invitations.revoked));
     Ok(())
 }
 

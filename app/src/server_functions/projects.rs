@@ -64,7 +64,7 @@ pub async fn import_projects(
         Some(additions) => t!(projects.imported, additions),
         None => t!(projects.nothing_missing).to_owned(),
     };
-    form::redirect_with_notice("/settings/projects", &notice);
+    form::redirect_with_notice("/environments", &notice);
     Ok(())
 }
 
@@ -94,7 +94,7 @@ pub async fn update_project(
 pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) -> Result<(), AppError> {
     let gated = service::requests::gated::delete_project(&system()?, &caller().await?, id, &reason).await?;
     match gated {
-        Gated::Done { .. } => form::redirect_with_notice("/settings/projects", t!(projects.deleted)),
+        Gated::Done { .. } => form::redirect_with_notice("/environments", t!(projects.deleted)),
         Gated::Pending { request, .. } => {
             form::redirect_with_notice(&format!("/settings/projects/{id}?waits={request}"), "")
         }

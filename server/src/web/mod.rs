@@ -11,6 +11,7 @@ pub mod health;
 pub(crate) mod issuer;
 pub mod live;
 pub mod manual;
+pub(crate) mod moved;
 pub mod outage;
 pub mod pages;
 pub mod payload;

@@ -6,9 +6,11 @@ use crate::store::organization::unused_targets;
 use crate::{Caller, Error, System};
 use governance::grants::Resource;
 use governance::ids::TeamId;
-use governance::names::search_key;
+use governance::names::{search_key, sort_key};
+use governance::resources::Project;
+use governance::wire::Ref;
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Facts, Policy, Target};
+use governance::{Action, Directory, Facts, Policy, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -20,6 +22,8 @@ pub struct CoverageTable {
     pub action: Action,
     /// The page's environments, project by project.
     pub environments: Vec<CoverageItem>,
+    /// The page's projects, each named by its slug. Those without environments come last.
+    pub page_projects: Vec<Ref>,
     /// The action that `clusters` are about: `manifest.apply`, if the chosen one can't target a cluster. Then each
     /// shows a critical action instead, if that is less protected.
     pub cluster_action: Action,
@@ -42,7 +46,7 @@ pub struct CoverageTable {
 pub struct TableQuery {
     /// Defaults to `release.deploy`, which includes promotions and rollbacks.
     pub action: Option<String>,
-    /// A part of a target's name.
+    /// A part of a target's name, or of its project's.
     pub search: String,
     /// Keeps the targets that are restricted to this team, or whose policies name it.
     pub team: Option<TeamId>,
@@ -71,14 +75,24 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
     let all = cache::items(system, caller, &facts, &shown_actions(action)).await?;
     let for_clusters = cache::clusters(system, caller, &facts, &cluster_actions).await?;
 
+    let is_searched = |name: &str| search.is_empty() || search_key(name).contains(&search);
     let is_found = |(target, item): &&(Target, CoverageItem)| {
-        (search.is_empty() || search_key(&item.target.name).contains(&search))
+        let project = target.project.and_then(|id| facts.directory.project(id));
+        (is_searched(&item.target.name) || project.is_some_and(|project| is_searched(&project.name)))
             && query.team.is_none_or(|team| involves(team, target, item, &facts))
     };
     let found: Vec<_> = all.iter().filter(|(target, _)| target.environment.is_some()).filter(is_found).collect();
-    let projects: Vec<_> = found.chunk_by(|(one, _), (next, _)| one.project == next.project).collect();
+    let rows = found.chunk_by(|(one, _), (next, _)| one.project == next.project);
+    let mut projects = Vec::from_iter(rows.filter_map(|row| Some((facts.directory.project(row[0].0.project?)?, row))));
+    for project in without_environments(&facts.directory) {
+        let has_team = |team| facts.roster.access(project.id.into()).own_teams().contains(&team);
+        if (is_searched(&project.slug) || is_searched(&project.name)) && query.team.is_none_or(has_team) {
+            projects.push((project, &[]));
+        }
+    }
     let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(query.page);
-    let shown = pages.next().unwrap_or_default().concat();
+    let page = pages.next().unwrap_or_default();
+    let shown = Vec::from_iter(page.iter().flat_map(|(_, row)| row.iter().copied()));
     let has_next_page = pages.next().is_some();
     let clusters = for_clusters.iter();
     let target_ids =
@@ -87,6 +101,7 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
     let gaps = ProductionGaps { environments: count_gaps(&all), clusters: count_gaps(&for_clusters) };
     Ok(CoverageTable {
         action,
+        page_projects: page.iter().map(|(project, _)| Ref::new(project.id.0, &project.slug)).collect(),
         cluster_action: cluster_actions[0],
         never_requested: unused_targets::among(&tx, caller.reader(), &visible).await?,
         target_ids,
@@ -97,6 +112,13 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
         gaps_by_kind: (action == Action::ReleaseDeploy).then_some(gaps),
         environments: with_deployments(&tx, system, caller, &shown).await?,
     })
+}
+
+fn without_environments(directory: &Directory) -> Vec<&Project> {
+    let with_some = BTreeSet::from_iter(directory.environments().map(|environment| environment.project));
+    let mut projects = Vec::from_iter(directory.projects().filter(|project| !with_some.contains(&project.id)));
+    projects.sort_by_cached_key(|project| sort_key(&project.slug));
+    projects
 }
 
 fn involves(team: TeamId, target: &Target, item: &CoverageItem, facts: &Facts) -> bool {

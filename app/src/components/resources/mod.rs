@@ -10,6 +10,6 @@ mod protection;
 pub use actions::ActionsCard;
 pub use bindings::BindingsCard;
 pub use facts::{RelatedResource, ResourceFacts};
-pub use frame::{EnvironmentFrame, EnvironmentTab};
+pub use frame::{BelowEnvironments, EnvironmentFrame, ProjectFrame, ResourceTab};
 pub use names::cluster_label;
 pub use protection::{frozen_label, protection_badge, unused_protection_badge};

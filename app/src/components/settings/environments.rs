@@ -15,25 +15,6 @@ use crate::server_functions::environments::CreateEnvironment;
 /// The prefix for element ids in the new-environment form.
 const NEW_FORM_ID_PREFIX: &str = "new-";
 
-/// Shows environments as chips, and marks the frozen ones.
-#[component]
-pub fn EnvironmentChips(environments: Vec<EnvironmentView>) -> impl IntoView {
-    if environments.is_empty() {
-        return view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any();
-    }
-    let chips: Vec<_> = environments
-        .into_iter()
-        .map(|environment| {
-            let href = format!("/settings/environments/{}", environment.id);
-            let frozen = environment.freeze.is_some();
-            let icon = if frozen { Glyph::Snowflake } else { Glyph::Layers };
-            let name = if frozen { t!(environments.frozen_name, name = environment.name) } else { environment.name };
-            view! { <Chip href icon>{name}</Chip> }
-        })
-        .collect();
-    view! { <div class="chips">{chips}</div> }.into_any()
-}
-
 /// A table of the project's environments, with a form to add one.
 #[component]
 pub fn EnvironmentsCard(

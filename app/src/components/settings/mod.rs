@@ -40,7 +40,7 @@ pub use destructive::{DangerCard, DestructiveActionCard};
 pub use duplicates::{DuplicateCard, DuplicatesNotice};
 pub use email::{FailedMails, MailStatus};
 pub use environment_fields::{ENVIRONMENT_LABELS, EnvironmentFields};
-pub use environments::{EnvironmentChips, EnvironmentsCard};
+pub use environments::EnvironmentsCard;
 pub use erasure::EraseCard;
 pub use fields::{ClusterFields, MembershipFields, OrgRoleFields, ProjectFields, TeamFields};
 pub use frame::{NotificationsFrame, SettingsFrame};

@@ -9,11 +9,9 @@ use crate::kit::Glyph;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SettingsSection {
     Members,
-    Invitations,
     Teams,
     OrgRoles,
     SingleSignOn,
-    Projects,
     Clusters,
     Actions,
     Tokens,
@@ -26,11 +24,9 @@ impl SettingsSection {
     /// All sections, in menu order.
     const ALL: &[Self] = &[
         Self::Members,
-        Self::Invitations,
         Self::Teams,
         Self::OrgRoles,
         Self::SingleSignOn,
-        Self::Projects,
         Self::Clusters,
         Self::Actions,
         Self::Tokens,
@@ -54,10 +50,10 @@ impl SettingsSection {
 
     fn group(self) -> &'static str {
         match self {
-            Self::Members | Self::Invitations | Self::Teams | Self::OrgRoles | Self::SingleSignOn => {
+            Self::Members | Self::Teams | Self::OrgRoles | Self::SingleSignOn => {
                 t!(settings.people_group)
             }
-            Self::Projects | Self::Clusters | Self::Actions => t!(settings.resources_group),
+            Self::Clusters | Self::Actions => t!(settings.resources_group),
             Self::Tokens | Self::ServiceAccounts | Self::Notifications => {
                 t!(settings.integrations_group)
             }
@@ -68,7 +64,6 @@ impl SettingsSection {
     /// Returns the permissions needed to open the section. Sections without any are open to every member.
     fn required_permissions(self) -> &'static [Permission] {
         match self {
-            Self::Invitations => &[Permission::MembersManage],
             Self::Tokens => &[Permission::TokensManage],
             Self::ServiceAccounts => &[Permission::MembersManage, Permission::TokensManage],
             Self::SingleSignOn | Self::Notifications => &[Permission::OrganizationManage],
@@ -79,11 +74,9 @@ impl SettingsSection {
     pub fn label(self) -> &'static str {
         match self {
             Self::Members => t!(settings.members),
-            Self::Invitations => t!(settings.invitations),
             Self::Teams => t!(settings.teams),
             Self::OrgRoles => t!(settings.org_roles),
             Self::SingleSignOn => t!(settings.single_sign_on),
-            Self::Projects => t!(settings.projects),
             Self::Clusters => t!(settings.clusters),
             Self::Actions => t!(settings.actions),
             Self::Tokens => t!(settings.tokens),
@@ -96,11 +89,9 @@ impl SettingsSection {
     pub fn path(self) -> &'static str {
         match self {
             Self::Members => "/settings/members",
-            Self::Invitations => "/settings/invitations",
             Self::Teams => "/settings/teams",
             Self::OrgRoles => "/settings/org-roles",
             Self::SingleSignOn => "/settings/single-sign-on",
-            Self::Projects => "/settings/projects",
             Self::Clusters => "/settings/clusters",
             Self::Actions => "/settings/actions",
             Self::Tokens => "/settings/tokens",
@@ -113,11 +104,9 @@ impl SettingsSection {
     pub fn glyph(self) -> Glyph {
         match self {
             Self::Members => Glyph::User,
-            Self::Invitations => Glyph::UserPlus,
             Self::Teams => Glyph::Users,
             Self::OrgRoles => Glyph::ShieldCheck,
             Self::SingleSignOn => Glyph::Lock,
-            Self::Projects => Glyph::Box,
             Self::Clusters => Glyph::Server,
             Self::Actions => Glyph::Zap,
             Self::Tokens => Glyph::KeyRound,
@@ -130,11 +119,9 @@ impl SettingsSection {
     pub fn description(self) -> &'static str {
         match self {
             Self::Members => t!(settings.members_description),
-            Self::Invitations => t!(settings.invitations_description),
             Self::Teams => t!(settings.teams_description),
             Self::OrgRoles => t!(settings.org_roles_description),
             Self::SingleSignOn => t!(settings.single_sign_on_description),
-            Self::Projects => t!(settings.projects_description),
             Self::Clusters => t!(settings.clusters_description),
             Self::Actions => t!(settings.actions_description),
             Self::Tokens => t!(settings.tokens_description),
@@ -156,6 +143,6 @@ mod tests {
         let [(_, owner), .., (_, member)] = built_in_roles();
         assert_eq!(SettingsSection::accessible_with(&owner).count(), SettingsSection::ALL.len());
         let labels: Vec<_> = SettingsSection::accessible_with(&member).map(SettingsSection::label).collect();
-        assert_eq!(labels, ["Members", "Teams", "Org roles", "Projects", "Clusters", "Actions", "Organization"]);
+        assert_eq!(labels, ["Members", "Teams", "Org roles", "Clusters", "Actions", "Organization"]);
     }
 }

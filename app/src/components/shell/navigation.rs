@@ -39,11 +39,12 @@ impl NavItem {
 }
 
 /// Paths that belong to an item, although they aren't below its own.
-const ADOPTED_PATHS: [(&str, &str); 6] = [
+const ADOPTED_PATHS: [(&str, &str); 7] = [
     ("/schedules", "/approval-policies"),
     ("/calendar", "/approval-policies"),
     ("/resources/", "/environments"),
     ("/settings/environments/", "/environments"),
+    ("/settings/projects/", "/environments"),
     ("/requests/new", "/approvals"),
     ("/requests/access", "/approvals"),
 ];

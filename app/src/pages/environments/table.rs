@@ -1,4 +1,4 @@
-//! `/environments?action=release.deploy`: whether each environment and cluster needs someone else's approval.
+//! `/environments?action=release.deploy`: all projects, and whether each environment and cluster needs someone else's approval.
 
 use governance::resources::GateMode;
 use governance::wire::Ref;
@@ -36,6 +36,7 @@ struct PageData {
     teams: Vec<Ref>,
     /// The IDs of the selected targets. `None` if the viewer can't bind policies.
     selected: Option<BTreeSet<Uuid>>,
+    can_add_projects: bool,
     /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
     moment: Moment,
@@ -60,16 +61,19 @@ async fn load() -> Result<PageData, AppError> {
         table: coverage::filtered_table(&system, &viewer.caller, &query).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
         selected: viewer.can(Permission::PoliciesManage).then_some(selected),
+        can_add_projects: viewer.can(Permission::ResourcesManage),
         moment: viewer.moment,
         teams: directory::teams::choices(&system, &viewer.caller).await?,
         query,
     })
 }
 
-fn render(PageData { table, cluster_labels, query, teams, selected, waiting, moment }: PageData) -> impl IntoView {
+fn render(data: PageData) -> impl IntoView {
+    let PageData { table, cluster_labels, query, teams, selected, can_add_projects, waiting, moment } = data;
     let CoverageTable {
         action,
         environments,
+        page_projects,
         cluster_action,
         clusters,
         projects,
@@ -111,16 +115,22 @@ view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_t
     let shown = environments.iter().chain(&clusters).filter_map(|item| Some(item.target.resource?.id)).collect();
     let bar = selected.map(|selected| selection_bar(action, selected - &shown, &target_ids));
     let gaps = if is_searching { None } else { gap_notice(action, production_gaps, gaps_by_kind, selected.is_some()) };
-    let projects = match (environments.is_empty(), !is_searching) {
-        (false, _) => project_rows(&environments, context),
-        (true, false) => view! { <EmptyState icon=Glyph::Search title=t!(coverage.no_match) /> }.into_any(),
-        (true, true) => view! {
-            <EmptyState icon=Glyph::Layers title=t!(coverage.empty_title) text=t!(coverage.empty_text)>
-                <LinkButton href="/settings/projects">{t!(coverage.empty_link)}</LinkButton>
-            </EmptyState>
-        }
-        .into_any(),
+    let projects = if !page_projects.is_empty() {
+        project_rows(&page_projects, &environments, context)
+    } else if is_searching {
+        view! { <EmptyState icon=Glyph::Search title=t!(coverage.no_match) /> }.into_any()
+    } else if action == Action::ReleaseDeploy {
+        view! { <EmptyState icon=Glyph::Box title=t!(projects.empty_title) text=t!(projects.empty_text) /> }.into_any()
+    } else {
+        view! { <EmptyState icon=Glyph::Layers title=t!(coverage.empty_title) text=t!(coverage.empty_text) /> }
+            .into_any()
     };
+    let add_projects = can_add_projects.then(|| {
+        view! {
+            <LinkButton href="/settings/projects/import">{t!(projects.import_link)}</LinkButton>
+            <LinkButton href="/settings/projects/new" icon=Glyph::Plus>{t!(projects.new)}</LinkButton>
+        }
+    });
     let clusters = (!clusters.is_empty()).then(|| {
         let label = |item: &CoverageItem| cluster_labels.get(&item.target.resource?.id);
         let cells = clusters.iter().map(|item| cell(item, label(item).unwrap_or(&item.target.name), false, context)).collect_view();
@@ -133,7 +143,7 @@ view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_t
     view! {
         <Title text=t!(coverage.title) />
         <div class="page">
-            <PageHeader title=t!(coverage.title) description=t!(coverage.description) />
+            <PageHeader title=t!(coverage.title) description=t!(coverage.description) actions=add_projects.into_any() />
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <FilterForm parts="coverage">
                 <Filters label=t!(coverage.filters_label) search=t!(coverage.search) searched=search id=FORM_ID>
@@ -197,21 +207,26 @@ struct CellContext<'a> {
     moment: Moment,
 }
 
-fn project_rows(items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
+fn project_rows(projects: &[Ref], items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
     let Columns { titles, of_items } = Columns::new(items);
     let placed: Vec<(&CoverageItem, usize)> = items.iter().zip(of_items).collect();
-    let row = |project: &[(&CoverageItem, usize)]| {
+    let row = |project: &Ref| {
+        let own = Vec::from_iter(placed.iter().filter(|(item, _)| item.target.project.as_ref() == Some(&project.name)));
         let column = |(index, title): (usize, &String)| {
-            let cells = project.iter().filter(|(_, column)| *column == index).map(|(item, _)| {
+            let cells = own.iter().filter(|(_, column)| *column == index).map(|(item, _)| {
                 let name = item.target.name.split_once(" / ").map_or(environment_name(item), |(_, name)| name);
                 cell(item, name, name.eq_ignore_ascii_case(title), context)
             });
             view! { <td role="cell">{cells.collect_view()}</td> }
         };
-        let name = project[0].0.target.project.clone();
-        view! { <tr role="row"><th role="rowheader" scope="row">{name}</th>{titles.iter().enumerate().map(column).collect_view()}</tr> }
+        let link =
+            view! { <a class="cell-title" href=resource_path(Scope::Project, project.id)>{project.name.clone()}</a> };
+        let note = own
+            .is_empty()
+            .then(|| view! { <p class="text-sm font-normal text-muted">{t!(coverage.no_environments)}</p> });
+        view! { <tr role="row"><th role="rowheader" scope="row">{link} {note}</th>{titles.iter().enumerate().map(column).collect_view()}</tr> }
     };
-    let rows = placed.chunk_by(|(one, _), (next, _)| one.target.project == next.target.project).map(row).collect_view();
+    let rows = projects.iter().map(row).collect_view();
     let head =
         titles.iter().map(|title| view! { <th role="columnheader" scope="col">{title.clone()}</th> }).collect_view();
     view! {

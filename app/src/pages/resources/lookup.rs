@@ -23,6 +23,8 @@ pub(super) struct ResourceDetails {
     pub(super) id: Uuid,
     /// The display name, such as "api / production".
     pub(super) name: String,
+    /// A project's own name. Its `name` here is the slug.
+    pub(super) project_name: Option<String>,
     pub(super) place: Place,
     pub(super) is_production: bool,
     /// Labels and values to show as plain text.
@@ -48,6 +50,7 @@ pub(super) async fn find_resource(
                 kind,
                 id,
                 name: directory::organization::show(system, caller).await?.name,
+                project_name: None,
                 place: Place::Organization,
                 is_production: false,
                 attributes: vec![],
@@ -63,9 +66,10 @@ pub(super) async fn find_resource(
                 kind,
                 id,
                 name: project.slug.clone(),
+                project_name: Some(project.name),
                 place: Place::Project(ProjectId(id)),
                 is_production: false,
-                attributes: vec![(t!(resources.name), project.name)],
+                attributes: vec![],
                 related: vec![(
                     t!(resources.environments),
                     project.environments.iter().map(environment_link).collect(),
@@ -86,6 +90,7 @@ pub(super) async fn find_resource(
                 kind,
                 id,
                 name,
+                project_name: None,
                 place: Place::Environment(EnvironmentId(id)),
                 is_production: means_production(&environment.name)
                     || counts_as.as_deref().is_some_and(means_production),
@@ -110,6 +115,7 @@ pub(super) async fn find_resource(
                 kind,
                 id,
                 name,
+                project_name: None,
                 place: Place::Cluster(ClusterId(id)),
                 is_production,
                 attributes: vec![(t!(resources.counts_as_environment), environment), (t!(resources.labels), labels)],

@@ -20,7 +20,8 @@ use crate::components::policies::scope::{resource_path, scope_icon, scope_title}
 use crate::components::policies::{BindForm, BindFormChoice, BindingChangeErrors, ChangeHistory, ChangeRequestNotice};
 use crate::components::requests::row::RequestRow;
 use crate::components::resources::{
-    ActionsCard, BindingsCard, EnvironmentFrame, EnvironmentTab, RelatedResource, ResourceFacts, frozen_label,
+    ActionsCard, BindingsCard, EnvironmentFrame, ProjectFrame, RelatedResource, ResourceFacts, ResourceTab,
+    frozen_label,
 };
 use crate::form::{self, FormHandle};
 use crate::kit::{
@@ -46,8 +47,18 @@ fn render(data: ResourcePageData) -> AnyView {
         waiting,
         viewer,
     } = data;
-    let ResourceDetails { kind, id, name, is_production, attributes, mut related, freeze, settings_path, .. } =
-        resource;
+    let ResourceDetails {
+        kind,
+        id,
+        name,
+        project_name,
+        is_production,
+        attributes,
+        mut related,
+        freeze,
+        settings_path,
+        ..
+    } = resource;
     let PlaceCoverage {
         actions,
         frozen,
@@ -62,6 +73,7 @@ fn render(data: ResourcePageData) -> AnyView {
     } = coverage;
     let (path, moment, can_manage) = (resource_path(kind, id), viewer.moment, viewer.can(Permission::PoliciesManage));
     let is_environment = kind == Scope::Environment;
+    let has_tabs = is_environment || kind == Scope::Project;
     let can_simulate = can_manage || viewer.can(Permission::RequestsOpen);
 
     let deployed = (is_environment && (last_deployed.is_some() || !hides_requests))
@@ -94,14 +106,18 @@ fn render(data: ResourcePageData) -> AnyView {
                 {history}
             </div>
             <aside class="stack">
-                <ResourceFacts related properties=attributes settings=(!is_environment).then_some(settings_path) />
+                <ResourceFacts related properties=attributes settings=(!has_tabs).then_some(settings_path) />
                 {bind}
             </aside>
         </div>
     }
     .into_any();
     if is_environment {
-        return view! { <EnvironmentFrame id name current=EnvironmentTab::Overview>{content}</EnvironmentFrame> }
+        return view! { <EnvironmentFrame id name current=ResourceTab::Overview>{content}</EnvironmentFrame> }
+            .into_any();
+    }
+    if let Some(project_name) = project_name {
+        return view! { <ProjectFrame id slug=name name=project_name current=ResourceTab::Overview>{content}</ProjectFrame> }
             .into_any();
     }
     let badges = view! { <Badge icon=scope_icon(kind)>{scope_title(kind)}</Badge> }.into_any();

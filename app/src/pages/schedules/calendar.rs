@@ -12,7 +12,7 @@ use service::{directory, schedules};
 use words::view;
 
 use crate::components::policies::PolicyTabs;
-use crate::components::resources::{EnvironmentFrame, EnvironmentTab};
+use crate::components::resources::{EnvironmentFrame, ResourceTab};
 use crate::components::schedules::CalendarGrid;
 use crate::kit::{Button, Card, Choice, EmptyState, Glyph, LinkButton, PageHeader, Select};
 use crate::moment::Moment;
@@ -35,7 +35,7 @@ pub fn EnvironmentCalendarPage() -> impl IntoView {
         let (id, name) = (calendar.environment.id, calendar.environment.name.clone());
         let zone = view! { <p class="text-muted">{t!(schedules.calendar_description, zone = moment.zone.name())}</p> };
         let content = weeks(calendar, &format!("/resources/environment/{id}/calendar?"), zone.into_any(), moment);
-        view! { <EnvironmentFrame id name current=EnvironmentTab::Calendar>{content}</EnvironmentFrame> }
+        view! { <EnvironmentFrame id name current=ResourceTab::Calendar>{content}</EnvironmentFrame> }
     })
 }
 

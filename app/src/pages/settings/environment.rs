@@ -10,7 +10,7 @@ use service::directory::{clusters, environments, members};
 use words::view;
 
 use crate::components::policies::ChangeRequestNotice;
-use crate::components::resources::{EnvironmentFrame, EnvironmentTab};
+use crate::components::resources::{EnvironmentFrame, ResourceTab};
 use crate::components::settings::ConfirmCoverageLoss;
 use crate::components::settings::{
     DestructiveActionCard, ENVIRONMENT_LABELS, EnvironmentFields, FreezeCard, format_labels,
@@ -106,7 +106,7 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
         }
     });
     view! {
-        <EnvironmentFrame id name=title current=EnvironmentTab::Settings>
+        <EnvironmentFrame id name=title current=ResourceTab::Settings>
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <ErrorSummary title=t!(environments.not_deleted) errors={form::state_for::<DeleteEnvironment>().problems(&[])} />
             <FreezeCard environment frozen_by form=freeze can_change=can_change_freeze moment />

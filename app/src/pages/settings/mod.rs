@@ -6,7 +6,6 @@ mod clusters;
 mod email;
 mod environment;
 mod executor;
-mod invitations;
 mod members;
 mod org_roles;
 mod organization;
@@ -25,12 +24,11 @@ pub use actions::{ActionPage, ActionsPage, NewActionPage};
 pub use clusters::{ClusterGatePage, ClusterPage, ClustersPage, NewClusterPage};
 pub use email::EmailPage;
 pub use environment::EnvironmentPage;
-pub use invitations::InvitationsPage;
 pub use members::{DeactivateMemberPage, MemberPage, MembersPage};
 pub use org_roles::{NewOrgRolePage, OrgRolePage, OrgRolesPage};
 pub use organization::OrganizationPage;
 pub use overview::SettingsPage;
-pub use projects::{ImportProjectsPage, NewProjectPage, ProjectPage, ProjectsPage};
+pub use projects::{ImportProjectsPage, NewProjectPage, ProjectPage};
 pub use service_accounts::{
     CodeHostIdsPage, CredentialsPage, NewServiceAccountPage, RecipePage, ServiceAccountPage, ServiceAccountsPage,
 };

@@ -91,7 +91,7 @@ fn too_few_approvers(facts: &CheckFacts) -> Option<Check> {
         (false, _) => t!(request.ask_to_invite).into_any(),
         (true, 0) => link(INVITE_APPROVER_URL, t!(request.invite_approver)).into_any(),
         (true, count) => {
-            let link = link("/settings/invitations", t!(request.view_invitations));
+            let link = link("/settings/members", t!(request.view_invitations));
             view! { {t!(home.invitations_open, count)} " " {link} }.into_any()
         }
     };

@@ -1,4 +1,4 @@
-//! `/settings/members`: the list of members.
+//! `/settings/members`: the list of members, and their invitations.
 
 use governance::Permission;
 use governance::ids::TeamId;
@@ -10,6 +10,7 @@ use service::directory::{duplicates, members, teams};
 use service::page::PageRequest;
 use words::view;
 
+use super::invitations::Invitations;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::settings::{DuplicatesNotice, MemberRow, SettingsFrame, SettingsSection};
 use crate::kit::{
@@ -95,6 +96,8 @@ struct MembersPageData {
     members: Page<MemberView>,
     /// Empty unless the viewer can manage members.
     duplicates: Vec<MemberView>,
+    /// `None` unless the viewer can manage members.
+    invitations: Option<Invitations>,
     teams: Vec<Ref>,
     query: MemberListQuery,
     has_previous_page: bool,
@@ -113,18 +116,19 @@ async fn load() -> Result<MembersPageData, AppError> {
     let members =
         members::find(&system, &viewer.caller, &list_query.to_filter(), &PageRequest { after, limit: None }).await?;
     let teams = teams::choices(&system, &viewer.caller).await?;
-    let duplicates = if viewer.can(Permission::MembersManage) {
-        duplicates::list(&system, &viewer.caller).await?
-    } else {
-        Vec::new()
-    };
-    Ok(MembersPageData { viewer, members, duplicates, teams, query: list_query, has_previous_page })
+    let mut duplicates = Vec::new();
+    let mut invitations = None;
+    if viewer.can(Permission::MembersManage) {
+        duplicates = duplicates::list(&system, &viewer.caller).await?;
+        invitations = Some(Invitations::load(&system, &viewer).await?);
+    }
+    Ok(MembersPageData { viewer, members, duplicates, invitations, teams, query: list_query, has_previous_page })
 }
 
 fn render(page_data: MembersPageData) -> impl IntoView {
-    let MembersPageData { viewer, members, duplicates, teams, query, has_previous_page } = page_data;
-    let actions = viewer.can(Permission::MembersManage).then(|| {
-        view! { <LinkButton href="/settings/invitations" variant=Variant::Primary icon=Glyph::UserPlus>{t!(members.invite)}</LinkButton> }
+    let MembersPageData { viewer, members, duplicates, invitations, teams, query, has_previous_page } = page_data;
+    let actions = invitations.as_ref().is_some_and(|one| !one.has_form()).then(|| {
+        view! { <LinkButton href="/settings/members?invite=people" variant=Variant::Primary icon=Glyph::UserPlus>{t!(members.invite)}</LinkButton> }
     });
     let next_url = members.next.as_deref().map(|next| query.url("", Some(next)));
     let first_url = has_previous_page.then(|| query.url("", None));
@@ -145,6 +149,7 @@ fn render(page_data: MembersPageData) -> impl IntoView {
     view! {
         <SettingsFrame viewer section=SettingsSection::Members description=SettingsSection::Members.description() actions=actions.map(IntoAny::into_any)>
             <DuplicatesNotice duplicates />
+            {invitations.map(Invitations::render)}
             <FilterForm parts=LIST_ID>
                 <Filters label=t!(members.filters) search=t!(members.search) searched=query.value(field::TEXT)>
                     <Select name=field::TEAM label=t!(members.team_filter) blank=t!(members.any_team) choices=by_team selected=query.value(field::TEAM) />

@@ -1,6 +1,7 @@
 //! Settings pages for members.
 
 mod deactivate;
+mod invitations;
 mod list;
 mod show;
 

@@ -7,7 +7,7 @@ use service::directory::import::import;
 use words::view;
 
 use crate::components::file_text::FileText;
-use crate::components::settings::{SettingsFrame, SettingsSection};
+use crate::components::resources::BelowEnvironments;
 use crate::form::{FormHandle, FormState};
 use crate::kit::{
     Badge, Button, Card, Cell, Column, Disclosure, ErrorSummary, Field, Form, Notice, Row, Table, TextArea, Tone,
@@ -16,13 +16,12 @@ use crate::kit::{
 use crate::pages::settings::require_permission;
 use crate::server_functions::policies::preview::PREVIEW_STATUS;
 use crate::server_functions::projects::{ImportProjects, fingerprint};
-use crate::session::{Viewer, system};
+use crate::session::system;
 use crate::{AppError, form, page};
 
 const FORM_ID: &str = "import";
 
 struct PageData {
-    viewer: Viewer,
     form: FormState,
     preview: Option<ProjectImport>,
 }
@@ -42,17 +41,17 @@ async fn load() -> Result<PageData, AppError> {
             Err(error) => form.refused = Some(error.into()),
         }
     }
-    Ok(PageData { viewer, form, preview })
+    Ok(PageData { form, preview })
 }
 
-fn render(PageData { viewer, form, preview }: PageData) -> impl IntoView {
+fn render(PageData { form, preview }: PageData) -> impl IntoView {
     let form = FormHandle::new(form);
     let list = form.value("list", "");
     let errors = if preview.is_some() { Vec::new() } else { form.problems(&[("list", t!(projects.list))]) };
     let variant = if preview.is_some() { Variant::Secondary } else { Variant::Primary };
     let preview = preview.map(|result| preview_card(result, fingerprint(&list)));
     view! {
-        <SettingsFrame viewer section=SettingsSection::Projects title=t!(projects.import_title) description=t!(projects.import_description)>
+        <BelowEnvironments title=t!(projects.import_title) description=t!(projects.import_description)>
             {preview}
             <Card>
                 <Form action={form::action::<ImportProjects>()} id=FORM_ID>
@@ -65,7 +64,7 @@ fn render(PageData { viewer, form, preview }: PageData) -> impl IntoView {
                     <div class="actions"><Button variant>{t!(projects.preview)}</Button></div>
                 </Form>
             </Card>
-        </SettingsFrame>
+        </BelowEnvironments>
     }
 }
 

@@ -1,12 +1,10 @@
-//! Settings pages for projects.
+//! The pages that create and change projects. Environments lists them.
 
 mod import;
-mod list;
 mod new;
 mod show;
 
 pub use import::ImportProjectsPage;
-pub use list::ProjectsPage;
 pub use new::NewProjectPage;
 pub use show::ProjectPage;
 

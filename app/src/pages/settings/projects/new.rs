@@ -9,18 +9,18 @@ use words::view;
 
 use super::LABELS;
 use crate::components::datalist::{Suggestion, datalist};
-use crate::components::settings::{ProjectFields, SettingsFrame, SettingsSection};
+use crate::components::resources::BelowEnvironments;
+use crate::components::settings::ProjectFields;
 use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, FormRow, LinkButton, TextInput, Variant};
 use crate::pages::settings::require_permission;
 use crate::server_functions::projects::CreateProject;
-use crate::session::{Viewer, system};
+use crate::session::system;
 use crate::{AppError, form, page};
 
 const USUAL_ENVIRONMENTS: &str = "production, staging";
 
 struct PageData {
-    viewer: Viewer,
     teams: Vec<Ref>,
     accounts: Vec<Ref>,
 }
@@ -30,20 +30,19 @@ async fn load() -> Result<PageData, AppError> {
     Ok(PageData {
         teams: teams::choices(&system, &viewer.caller).await?,
         accounts: service_accounts::names(&system, &viewer.caller).await?,
-        viewer,
     })
 }
 
 #[component]
 pub fn NewProjectPage() -> impl IntoView {
-    page::load_in_frame(load(), |PageData { viewer, teams, accounts }| {
+    page::load_in_frame(load(), |PageData { teams, accounts }| {
         let suggestions = [("teams", teams), ("accounts", accounts)].map(|(id, all)| {
             datalist(id, all.iter().map(|one| Suggestion { text: &one.name, ..Suggestion::default() }))
         });
         let form = FormHandle::new(form::state_for::<CreateProject>());
         view! {
-            <SettingsFrame viewer section=SettingsSection::Projects title=t!(projects.new)>
-                <Card>
+            <BelowEnvironments title=t!(projects.new)>
+                <Card class="max-w-4xl">
                     <Form action={form::action::<CreateProject>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <IdempotencyKeyInput />
@@ -63,11 +62,11 @@ pub fn NewProjectPage() -> impl IntoView {
                         {suggestions}
                         <div class="actions">
                             <Button variant=Variant::Primary>{t!(projects.create)}</Button>
-                            <LinkButton href=SettingsSection::Projects.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
+                            <LinkButton href="/environments" variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>
-            </SettingsFrame>
+            </BelowEnvironments>
         }
     })
 }

@@ -1,4 +1,4 @@
-//! `/settings/projects/{id}`: one project.
+//! `/settings/projects/{id}`: the tab with a project's settings.
 
 use governance::ids::ProjectId;
 use governance::wire::directory::{ClusterView, ProjectBody, ProjectView};
@@ -13,15 +13,13 @@ use words::view;
 
 use super::{LABELS, environment_links};
 use crate::components::policies::ChangeRequestNotice;
+use crate::components::resources::{ProjectFrame, ResourceTab};
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use crate::components::settings::{
     AccessCard, AccessChoices, DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, LinkChips, ProjectFields,
-    SettingsFrame, SettingsSection,
 };
 use crate::form::FormHandle;
-use crate::kit::{
-    Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Glyph, LinkButton, Notice, TextArea, Tone,
-};
+use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Notice, TextArea, Tone};
 use crate::pages::pending_change::load_pending_change;
 use crate::pages::settings::executor::load_executor;
 use crate::server_functions::projects::{DeleteProject, UpdateProject};
@@ -74,10 +72,6 @@ fn render(data: ProjectPageData) -> impl IntoView {
     let project = ProjectView::from(with_environments.clone());
     let moment = viewer.moment;
     let can_manage = viewer.can(Permission::ResourcesManage);
-    let title = project.name.clone();
-    let policies_url = format!("/resources/project/{}", project.id);
-    let actions =
-        view! { <LinkButton href=policies_url icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
     let details = if can_manage {
         view! { <EditProject project=project.clone() /> }.into_any()
     } else {
@@ -87,7 +81,7 @@ fn render(data: ProjectPageData) -> impl IntoView {
     let delete_card = can_manage.then(|| view! { <DeleteCard project=project.clone() /> });
     let environments = environment_links(&project);
     view! {
-        <SettingsFrame viewer section=SettingsSection::Projects title actions=Some(actions.into_any())>
+        <ProjectFrame id=project.id slug=project.slug name=project.name current=ResourceTab::Settings>
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <ErrorSummary title=t!(projects.not_deleted) errors={form::state_for::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
             <DuplicateNamesNotice kind=t!(environments.plural) items=environments />
@@ -97,7 +91,7 @@ fn render(data: ProjectPageData) -> impl IntoView {
             {details}
             {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}
             {delete_card}
-        </SettingsFrame>
+        </ProjectFrame>
     }
 }
 

@@ -1,6 +1,5 @@
-//! `/settings/invitations`: invites members and lists pending invitations.
+//! The part of Members that invites people and lists pending invitations.
 
-use governance::Permission;
 use governance::wire::Ref;
 use governance::wire::directory::{InvitationView, MemberView, OrgRoleView};
 use leptos::prelude::*;
@@ -10,22 +9,33 @@ use service::directory::{members, org_roles, teams};
 use service::page::PageRequest;
 use words::view;
 
-use super::require_permission;
 use crate::components::OneTimeSecretCard;
-use crate::components::settings::{InvitationTable, MembershipFields, SettingsFrame, SettingsSection};
+use crate::components::settings::{InvitationTable, MembershipFields};
 use crate::form::{FormHandle, IdempotencyKeyInput};
-use crate::kit::{Button, Card, CopyButton, ErrorSummary, Field, Form, Glyph, Notice, TextArea, Tone, Variant};
+use crate::kit::{
+    Button, Card, CopyButton, Disclosure, ErrorSummary, Field, Form, Glyph, LinkButton, Notice, TextArea, Tone, Variant,
+};
 use crate::moment::Moment;
 use crate::server_functions::invitations::{InviteMember, RevokeInvitation};
-use crate::session::{Viewer, system};
+use crate::session::Viewer;
 use crate::{AppError, form, page};
 
 const LABELS: [(&str, &str); 3] =
     [("email", t!(invitations.emails)), ("orgRoles", t!(invitations.org_roles)), ("teams", t!(invitations.teams))];
 
-struct InvitationsPageData {
-    viewer: Viewer,
-    invitations: Vec<InvitationView>,
+/// With more pending invitations than this, their list is folded, so that the members stay in view.
+const MAX_UNFOLDED: usize = 10;
+
+pub(super) struct Invitations {
+    pending: Vec<InvitationView>,
+    /// `None` unless the viewer came to invite someone.
+    form: Option<InviteFormData>,
+    /// Whether invitation links are also sent by email.
+    sends_email: bool,
+    moment: Moment,
+}
+
+struct InviteFormData {
     teams: Vec<Ref>,
     /// The ids of the teams in which the first policy still lacks an approver, and to which no one is invited. A team can
     /// make its members approvers, so this is empty unless the viewer came to invite one.
@@ -33,35 +43,53 @@ struct InvitationsPageData {
     roles: Vec<OrgRoleView>,
     /// The deactivated member whose email address the viewer just tried to invite.
     deactivated: Option<MemberView>,
-    /// Whether invitation links are also sent by email.
-    sends_email: bool,
-    moment: Moment,
 }
 
-/// Shows the invitation form, the link of the invitation that was just created, and the pending invitations.
-#[component]
-pub fn InvitationsPage() -> impl IntoView {
-    page::load_in_frame(load(), render)
+impl Invitations {
+    /// Needs `members.manage`. The form shows with `?invite=people` or `?invite=approver`.
+    pub(super) async fn load(system: &System, viewer: &Viewer) -> Result<Self, AppError> {
+        let pending = invitations::list(system, &viewer.caller).await?;
+        let mut form = None;
+        if page::query("invite").is_some() || form::state_for::<InviteMember>().refused.is_some() {
+            form = Some(load_form(system, viewer, &pending).await?);
+        }
+        Ok(Self { pending, form, sends_email: system.mail_from().is_some(), moment: viewer.moment })
+    }
+
+    pub(super) fn has_form(&self) -> bool {
+        self.form.is_some()
+    }
+
+    /// Shows the link of the invitation that was just created, the form, and the pending invitations.
+    pub(super) fn render(self) -> AnyView {
+        let Self { pending, form, sends_email: mail, moment } = self;
+        let new_link = form::secret().map(|secret| link_card(secret, mail));
+        let form = form.map(|InviteFormData { teams, missing_teams, roles, deactivated }| {
+            view! { {deactivated.map(deactivated_notice)} <InviteCard teams team_ids=missing_teams roles mail /> }
+        });
+        let count = pending.len();
+        let mut table = view! { <InvitationTable invitations=pending moment /> }.into_any();
+        if count > MAX_UNFOLDED {
+            table = view! { <Disclosure summary=t!(invitations.pending_count, count)>{table}</Disclosure> }.into_any();
+        }
+        let errors = form::state_for::<RevokeInvitation>().problems(&[]);
+        view! { {new_link} <ErrorSummary title=t!(invitations.not_revoked) errors /> {form} {table} }.into_any()
+    }
 }
 
-async fn load() -> Result<InvitationsPageData, AppError> {
-    let (system, viewer) = (system()?, require_permission(Permission::MembersManage).await?);
-    let shortage = match page::query("as").as_deref() {
-        Some("approver") => service::home::setup_status(&system, &viewer.caller).await?.and_then(|one| one.shortage),
+async fn load_form(system: &System, viewer: &Viewer, pending: &[InvitationView]) -> Result<InviteFormData, AppError> {
+    let shortage = match page::query("invite").as_deref() {
+        Some("approver") => service::home::setup_status(system, &viewer.caller).await?.and_then(|one| one.shortage),
         _ => None,
     };
-    let (invitations, moment) = (invitations::list(&system, &viewer.caller).await?, Moment::load().await?);
-    let is_invited = |team: &Ref| invitations.iter().any(|one| one.expires_at > moment.now && one.teams.contains(team));
+    let is_invited =
+        |team: &Ref| pending.iter().any(|one| one.expires_at > viewer.moment.now && one.teams.contains(team));
     let missing_teams = shortage.iter().flat_map(|shortage| &shortage.teams).filter(|team| !is_invited(team));
-    Ok(InvitationsPageData {
+    Ok(InviteFormData {
         missing_teams: missing_teams.map(|team| team.id.to_string()).collect(),
-        invitations,
-        teams: teams::choices(&system, &viewer.caller).await?,
-        roles: org_roles::list(&system, &viewer.caller).await?,
-        deactivated: find_deactivated_invitee(&system, &viewer).await?,
-        sends_email: system.mail_from().is_some(),
-        moment,
-        viewer,
+        teams: teams::choices(system, &viewer.caller).await?,
+        roles: org_roles::list(system, &viewer.caller).await?,
+        deactivated: find_deactivated_invitee(system, viewer).await?,
     })
 }
 
@@ -76,37 +104,11 @@ async fn find_deactivated_invitee(system: &System, viewer: &Viewer) -> Result<Op
     Ok(found.items.into_iter().find(|member| !member.active && member.email == email))
 }
 
-fn render(data: InvitationsPageData) -> impl IntoView {
-    let InvitationsPageData {
-        viewer,
-        invitations,
-        teams,
-        missing_teams,
-        roles,
-        deactivated,
-        sends_email: mail,
-        moment,
-    } = data;
-    let deactivated = deactivated.map(|member| {
-        let title = t!(invitations.deactivated_title, name = member.name);
-        view! {
-            <Notice tone=Tone::Info title>
-                <a class="link" href=format!("/settings/members/{}", member.id)>{t!(invitations.reactivate)}</a>
-            </Notice>
-        }
-    });
-    let new_link = form::secret().map(|secret| link_card(secret, mail));
+fn deactivated_notice(member: MemberView) -> impl IntoView {
     view! {
-        <SettingsFrame viewer section=SettingsSection::Invitations description=SettingsSection::Invitations.description()>
-            {new_link}
-            <ErrorSummary
-                title=t!(invitations.not_revoked)
-                errors={form::state_for::<RevokeInvitation>().problems(&[])}
-            />
-            {deactivated}
-            <InviteCard teams team_ids=missing_teams roles mail />
-            <InvitationTable invitations moment />
-        </SettingsFrame>
+        <Notice tone=Tone::Info title=t!(invitations.deactivated_title, name = member.name)>
+            <a class="link" href=format!("/settings/members/{}", member.id)>{t!(invitations.reactivate)}</a>
+        </Notice>
     }
 }
 
@@ -161,6 +163,7 @@ fn InviteCard(teams: Vec<Ref>, team_ids: Vec<String>, roles: Vec<OrgRoleView>, m
                 <MembershipFields form role_ids=with_roles team_ids teams roles />
                 <div class="actions">
                     <Button variant=Variant::Primary icon=Glyph::UserPlus>{t!(invitations.invite)}</Button>
+                    <LinkButton href="/settings/members" variant=Variant::Ghost>{t!(invitations.close)}</LinkButton>
                 </div>
             </Form>
         </Card>

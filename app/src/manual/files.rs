@@ -138,6 +138,8 @@ pub const FILES: &[ManualAsset] = files! {
     "docs/integrations/github-actions.yml"
     "docs/integrations/gitlab-ci.yml"
     "docs/integrations/kargo.yaml"
+    "docs/integrations/policies-github-actions.yml"
+    "docs/integrations/policies-gitlab-ci.yml"
     "docs/integrations/tekton.yaml"
     "docs/prometheus/alerts.yaml"
 };

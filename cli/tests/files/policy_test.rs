@@ -163,3 +163,77 @@ fn invalid_usage_exits_with_2() {
     assert_eq!(policy_test_command().output().unwrap().status.code(), Some(2));
     assert_eq!(policy_test_command().args(["--output", "xml", "-"]).output().unwrap().status.code(), Some(2));
 }
+
+const POLICY_FILE: &str = "\
+policies:
+- name: Gate
+  scope: environment
+  actions: [release.deploy]
+  quorum: { minApprovals: 1, requiredUserIds: [cy@acme.example] }
+bindings:
+- { policy: Gate, environment: api/production }
+";
+
+const CASES_FILE: &str = "\
+members: { ana: {}, bo: {} }
+projects: { api: { environments: { staging: {} } } }
+cases:
+- name: production needs Cy
+  request: { requester: ana, action: release.deploy, target: { project: api, environment: production }, at: 2026-01-07T12:00:00Z }
+  reviews: [{ by: cy@acme.example, verdict: approve }]
+  expect: { gate: pending, state: approved, policies: [Gate] }
+- name: staging is open
+  request: { requester: ana, action: release.deploy, target: { project: api, environment: staging }, at: 2026-01-07T12:00:00Z }
+  expect: { gate: allowed }
+";
+
+/// Runs the command on files named `0.yaml`, `1.yaml` and so on. Returns its status, stdout and stderr.
+fn test_files(texts: &[&str]) -> (Option<i32>, String, String) {
+    let folder = tempfile::tempdir().unwrap();
+    let mut command = policy_test_command();
+    for (number, text) in texts.iter().enumerate() {
+        write_file(folder.path(), &format!("{number}.yaml"), text);
+        command.arg(format!("{number}.yaml"));
+    }
+    let output = command.current_dir(folder.path()).output().unwrap();
+    (output.status.code(), stdout_text(&output), stderr_text(&output))
+}
+
+#[test]
+fn cases_test_the_policy_file_beside_them_in_any_order() {
+    let passed = (Some(0), "2 passed, 0 failed\n".to_owned(), String::new());
+    assert_eq!(test_files(&[POLICY_FILE, CASES_FILE]), passed);
+    assert_eq!(test_files(&[CASES_FILE, POLICY_FILE]), passed);
+
+    let (status, stdout, _) = test_files(&[&POLICY_FILE.replace("release.deploy", "rollback.execute"), CASES_FILE]);
+    assert_eq!(status, Some(1));
+    assert!(stdout.contains("FAILED production needs Cy (1.yaml:4"), "{stdout}");
+}
+
+#[test]
+fn document_with_its_own_policies_stays_independent() {
+    assert_eq!(test_files(&[POLICY_FILE, PASSING_YAML, CASES_FILE]).1, "3 passed, 0 failed\n");
+}
+
+#[test]
+fn policy_file_that_no_case_tests_is_an_error() {
+    for texts in [&[POLICY_FILE][..], &[POLICY_FILE, PASSING_YAML]] {
+        let (status, _, stderr) = test_files(texts);
+        assert_eq!(status, Some(2));
+        assert!(stderr.contains("0.yaml:1:1") && stderr.contains("no case tests this policy file"), "{stderr}");
+    }
+}
+
+#[test]
+fn fault_in_a_policy_file_is_reported_once_with_that_file_and_line() {
+    let second = POLICY_FILE.replace("Gate", "Other").replace("minApprovals: 1", "minApprovals: -1");
+    let (status, stdout, stderr) = test_files(&[POLICY_FILE, &second, &format!("{CASES_FILE}---\n{CASES_FILE}")]);
+    assert_eq!(status, Some(2));
+    assert!(stdout.starts_with("0 passed, 0 failed"), "{stdout}");
+    assert_eq!(stderr.lines().count(), 1, "{stderr}");
+    assert!(stderr.contains("1.yaml:5:") && stderr.contains("policies[0].quorum.minApprovals"), "{stderr}");
+
+    let (status, stdout, stderr) = test_files(&[&POLICY_FILE.replace("quorum", "quorom"), CASES_FILE]);
+    assert_eq!(status, Some(2));
+    assert!(stdout.starts_with("0 passed, 0 failed") && stderr.contains("0.yaml:5:"), "{stdout} {stderr}");
+}

@@ -5,7 +5,7 @@
 //!
 //! A file contains one or more YAML or JSON documents. Each document is self-contained, with its own members,
 //! resources, policies and test cases. Unknown keys, duplicate keys and undefined names are errors. See
-//! `governance/tests/files` for examples.
+//! `governance/tests/files` for examples. [`run_files`] also tests policy files, on the documents without policies.
 //!
 //! | key | contents |
 //! |---|---|
@@ -52,6 +52,7 @@ mod entries;
 mod explain;
 mod facts;
 mod file;
+mod policy_files;
 mod report;
 
 pub use crate::yaml::Problem;
@@ -61,6 +62,7 @@ use crate::policy_file::empty_approvers_warnings;
 use crate::simulation::dry_run_with_options;
 use crate::yaml::{Path, locate, parse_documents};
 use file::TestDocument;
+use policy_files::{TestedFile, is_policy_file, trace};
 
 /// An error or warning at a path in a document, before its line number is resolved.
 struct DocumentIssue {
@@ -81,19 +83,67 @@ impl DocumentIssue {
 /// Runs every case in a policy test file. If the file is invalid, returns the first structural error, or else all
 /// invalid values.
 pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
+    run_cases(text, &mut [], &mut false)
+}
+
+/// Like [`run`] for each text, but some can be policy files, which have no cases of their own. Each document without
+/// `policies` is tested with the contents of them all.
+pub fn run_files(texts: &[&str]) -> Vec<Result<Report, Vec<Problem>>> {
+    let kinds = Vec::from_iter(texts.iter().map(|text| (*text, is_policy_file(text))));
+    let policy_texts = kinds.iter().filter(|(_, is_policies)| *is_policies);
+    let mut files = Vec::from_iter(policy_texts.map(|(text, _)| TestedFile::read(text)));
+    let mut are_tested = false;
+    let case_texts = kinds.iter().filter(|(_, is_policies)| !is_policies);
+    let results = Vec::from_iter(case_texts.map(|(text, _)| run_cases(text, &mut files, &mut are_tested)));
+    // Passing would claim that a file is fine, although no case has seen it.
+    if !are_tested && results.iter().all(Result::is_ok) {
+        for file in files.iter_mut().filter(|file| file.is_readable()) {
+            file.add_problem(DocumentIssue::new(Path::default(), t!(policy_tests.file_untested)));
+        }
+    }
+    let mut results = results.into_iter();
+    let mut files = files.into_iter().map(|TestedFile { problems, warnings, .. }| {
+        if problems.is_empty() { Ok(Report { warnings, ..Report::default() }) } else { Err(problems) }
+    });
+    kinds.iter().filter_map(|(_, is_policies)| if *is_policies { files.next() } else { results.next() }).collect()
+}
+
+/// Adds the faults of the policy `files` to them, and sets `are_tested` if a document uses them.
+fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) -> Result<Report, Vec<Problem>> {
     let mut report = Report::default();
     let mut problems = Vec::new();
     let empty = t!(policy_tests.empty);
     for read in parse_documents::<TestDocument>(text, empty).map_err(|problem| vec![problem])? {
-        let (number, document) = (read.number, read.value);
+        let number = read.number;
+        let mut document = read.value;
+        let files = if document.policies.is_empty() { &mut *files } else { &mut [] };
+        *are_tested |= !files.is_empty();
+        // Without one file's policies, cases would fail for no reason of their own.
+        if !files.iter().all(TestedFile::is_readable) {
+            continue;
+        }
+        for file in files.iter() {
+            file.add_to(&mut document);
+        }
         let mut errors = Vec::new();
         let (facts, warnings) = facts::from_document(&document, &mut errors);
         let cases = case::resolve_cases(&document, &facts, &mut errors);
-        problems.extend(errors.into_iter().map(|issue| issue.into_problem(text, number)));
-        if !problems.is_empty() {
+        let is_valid = errors.is_empty();
+        for mut issue in errors {
+            match trace(&mut issue, &document, files) {
+                Some(file) => files[file].add_problem(issue),
+                None => problems.push(issue.into_problem(text, number)),
+            }
+        }
+        if !is_valid || !problems.is_empty() {
             continue;
         }
-        report.warnings.extend(warnings.into_iter().map(|issue| issue.into_problem(text, number)));
+        for mut issue in warnings {
+            match trace(&mut issue, &document, files) {
+                Some(file) => files[file].add_warning(issue),
+                None => report.warnings.push(issue.into_problem(text, number)),
+            }
+        }
         report.warnings.extend(empty_approvers_warnings(text, number, &read.tree));
         for case in cases {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();

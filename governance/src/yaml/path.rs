@@ -53,6 +53,23 @@ impl Path {
         path
     }
 
+    /// Returns `("policies", 2)` for a path that starts with `policies[2]`.
+    pub(crate) fn list_entry(&self) -> Option<(&str, usize)> {
+        match self.0.as_slice() {
+            [PathSegment::Key(list), PathSegment::Index(index), ..] => Some((list, *index)),
+            _ => None,
+        }
+    }
+
+    /// Replaces the index of [`Self::list_entry`].
+    pub(crate) fn with_list_index(&self, index: usize) -> Self {
+        let mut path = self.clone();
+        if let Some(PathSegment::Index(own)) = path.0.get_mut(1) {
+            *own = index;
+        }
+        path
+    }
+
     /// Returns the last segment if it's a key.
     pub(super) fn last_key(&self) -> Option<&str> {
         match self.0.last() {

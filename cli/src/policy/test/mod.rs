@@ -23,9 +23,12 @@ pub struct Args {
 
 /// Runs every case in every file, prints the results and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let files = args.files.iter().map(|file| match super::read_text(file) {
-        Ok(text) => FileResult::new(file, governance::cases::run(&text)),
-        Err(error) => FileResult::unreadable(file, error.to_string()),
+    let texts = Vec::from_iter(args.files.iter().map(|file| super::read_text(file)));
+    let readable = Vec::from_iter(texts.iter().flatten().map(String::as_str));
+    let mut outcomes = governance::cases::run_files(&readable).into_iter();
+    let files = args.files.iter().zip(&texts).filter_map(|(file, text)| match text {
+        Ok(_) => Some(FileResult::new(file, outcomes.next()?)),
+        Err(error) => Some(FileResult::unreadable(file, error.to_string())),
     });
     let results = PolicyTestResults::from_files(files.collect());
     match args.output {

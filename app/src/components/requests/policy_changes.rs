@@ -25,16 +25,18 @@ pub fn PolicyChangesCard(
     })
 }
 
+pub(super) fn effect_badge(effect: Change) -> AnyView {
+    let (tone, icon) = match effect {
+        Change::Weaker | Change::Both | Change::Undecided => (Tone::Warn, Glyph::TriangleAlert),
+        Change::Stronger => (Tone::Ok, Glyph::ShieldCheck),
+        Change::Same => (Tone::Neutral, Glyph::Check),
+    };
+    view! { <Badge tone icon>{effect.label()}</Badge> }.into_any()
+}
+
 fn change_item(change: Planned) -> impl IntoView {
     let headline = change.headline();
-    let effect = change.effect.map(|effect| {
-        let (tone, icon) = match effect {
-            Change::Weaker | Change::Both | Change::Undecided => (Tone::Warn, Glyph::TriangleAlert),
-            Change::Stronger => (Tone::Ok, Glyph::ShieldCheck),
-            Change::Same => (Tone::Neutral, Glyph::Check),
-        };
-        view! { <Badge tone icon>{effect.label()}</Badge> }
-    });
+    let effect = change.effect.map(effect_badge);
     let examples: Vec<_> =
         change.examples.into_iter().map(|example| view! { <p class="text-sm text-muted">{example}</p> }).collect();
     let description = change.fields.is_empty().then_some(change.says).flatten();

@@ -14,6 +14,7 @@ use super::badges::{RiskBadge, StaleBadge, StateBadge, action_glyph, basis_badge
 use super::hidden_chars::reveal_hidden;
 use super::on_behalf_of::delegate_badge;
 use super::outcome::approver_names;
+use super::policy_changes::effect_badge;
 use super::progress::{ApprovalProgress, ProgressLine};
 use super::superseded::SupersededBadge;
 use crate::components::break_glass::BypassBadge;
@@ -83,6 +84,7 @@ pub fn RequestRow(
         .then(|| view! { <Badge tone=Tone::Warn icon=Glyph::MessageSquare>{t!(inbox.changes_requested)}</Badge> });
     let comments = (discussion.comments > 0)
         .then(|| view! { <Badge plain=true icon=Glyph::MessageSquare>{t!(inbox.comments, count = discussion.comments)}</Badge> });
+    let effect = request.context.policy_change.as_ref().and_then(|change| change.effect).map(effect_badge);
     let emergency = request.bypass.is_some() || request.action == Action::BreakGlassInitiate;
     let through = match &request.opened_by {
         Some(owner) => t!(inbox.through_owner, owner = reveal_hidden(&owner.name).0),
@@ -98,6 +100,7 @@ pub fn RequestRow(
                     <a href=href>{title}</a>
                     {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
                     {danger_badge(&request)}
+                    {effect}
                     {changes_requested}
                     {comments}
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}
@@ -124,10 +127,13 @@ pub fn RequestRow(
     }
 }
 
-/// Renders "Since #35: image queue:1.0 → queue:1.1".
+/// Renders "Since #35: image queue:1.0 → queue:1.1", or "Save version 3 of Production Deploy Gate".
 pub fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<>> {
-    let comparison = request.context.comparison.as_ref()?;
-    let text = t!(release.row, number = comparison.base.number, changes = comparison.gist());
+    let text = match (&request.context.policy_change, &request.context.comparison) {
+        (Some(change), _) => reveal_hidden(&change.text).0,
+        (None, Some(comparison)) => t!(release.row, number = comparison.base.number, changes = comparison.gist()),
+        (None, None) => return None,
+    };
     Some(view! { <p class="row-changes">{text}</p> })
 }
 

@@ -1,6 +1,6 @@
 //! The parts of a request's view that later releases added, because [`RequestView`] can't get fields.
 
-use super::{RequestProgress, RequestRef, RequestView, ReviewView};
+use super::{PolicyChangeSummary, RequestProgress, RequestRef, RequestView, ReviewView};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::comparison::Comparison;
@@ -109,6 +109,9 @@ pub struct RequestContext {
     /// Present if the claim returned tokens. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub credentials: Option<IssuedCredentials>,
+    /// Only in the lists of web pages.
+    #[serde(skip)]
+    pub policy_change: Option<PolicyChangeSummary>,
 }
 
 impl RequestContext {

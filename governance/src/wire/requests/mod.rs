@@ -5,6 +5,7 @@ mod context;
 mod conversions;
 mod gate;
 mod history;
+mod policy_change;
 mod progress;
 mod views;
 
@@ -12,6 +13,7 @@ pub use bodies::*;
 pub use context::{AskBody, EarlierRejection, PolicyNote, RequestContext, RequestWithContext, RunView};
 pub use conversions::{request_url, target_body};
 pub use gate::{GateAnswer, GateData};
+pub use policy_change::PolicyChangeSummary;
 pub use progress::{ProgressSlot, RequestProgress};
 pub use views::*;
 

@@ -1,6 +1,7 @@
 //! Lists requests for the inbox.
 
 use super::filter::{OpenedIn, RequestDate, RequestListFilter, RequestQuery};
+use super::policy_changes;
 use crate::blocking::blocking_if_many_members;
 use crate::page::PageRequest;
 use crate::requests::reading::comparison::keep_visible;
@@ -56,7 +57,8 @@ pub async fn list_matching(
 }
 
 /// Like [`list_matching`], with the part of each context that needs no query, and the comparisons of open requests. A
-/// web page also gets what its rows show: the progress, all comparisons, and the summary of a dangerous payload.
+/// web page also gets what its rows show: the progress, all comparisons, and the summary of a dangerous payload or a
+/// policy change.
 #[operation]
 pub async fn list_with_context(
     system: &System,
@@ -95,6 +97,8 @@ async fn load_page(
     let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
     let mut histories = request_history::for_views(&tx, caller.organization, &found).await?;
     let mut changes = RowChanges::load(&tx, caller, &found, extras, &facts, now).await?;
+    let rows = if extras == Extras::ForRows { found.as_slice() } else { &[] };
+    let mut policy_changes = policy_changes::summarize(&tx, caller.organization, rows, &facts, now).await?;
     drop(tx);
     let (viewer, base_url) = (caller.viewer(), system.base_url().to_owned());
     let roster = facts.roster.clone();
@@ -106,6 +110,7 @@ async fn load_page(
             context.comparison = changes.comparisons.remove(&request.id);
             if extras == Extras::ForRows {
                 view.payload.summary = changes.summaries.remove(&request.id);
+                context.policy_change = policy_changes.remove(&request.id);
                 context.progress = progress(request, &view, viewer.member, &facts);
             }
             RequestWithContext::new(view, context)

@@ -1,0 +1,42 @@
+//! Sums up a request for a change of policies, for its row in a list.
+
+use crate::analysis::Change;
+use crate::list::abridge;
+use crate::policy_file::Planned;
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PolicyChangeSummary {
+    /// The only change, or the names of everything that changes.
+    pub text: String,
+    /// The effect of all changes together. `None` if it isn't known, or none affects an enforced policy.
+    pub effect: Option<Change>,
+}
+
+impl PolicyChangeSummary {
+    /// Returns `None` if there are no changes.
+    pub fn new(changes: &[Planned]) -> Option<Self> {
+        let text = match changes {
+            [] => return None,
+            [only] => only.headline(),
+            several => {
+                let names = BTreeSet::from_iter(several.iter().map(|change| change.policy.clone()));
+                t!(policy_files.changes_to, total = several.len(), names = abridge(names.into_iter()))
+            }
+        };
+        let has = |effect: Change| changes.iter().any(|change| change.effect == Some(effect));
+        let effect = if has(Change::Both) || (has(Change::Weaker) && has(Change::Stronger)) {
+            Some(Change::Both)
+        } else {
+            [Change::Weaker, Change::Undecided, Change::Stronger, Change::Same].into_iter().find(|effect| has(*effect))
+        };
+        Some(Self { text, effect })
+    }
+
+    /// Like [`Self::new`], for changes that never took effect. The policies have moved on, so only their names are true.
+    pub fn names_only(changes: &[Planned]) -> Option<Self> {
+        let names = BTreeSet::from_iter(changes.iter().map(|change| change.policy.clone()));
+        (!names.is_empty()).then(|| Self { text: abridge(names.into_iter()), effect: None })
+    }
+}

@@ -243,9 +243,8 @@ fn editor_of_a_bound_policy_lists_its_bindings_and_locks_its_scope() {
 
 fn render_new_policy_editor(start: NewPolicyDefaults) -> String {
     let (form, stored, mut options) = (FormState::default(), production_gate_body(), options());
-    let named = AppliesTo::Named(vec!["production".into()]).value();
     options.production = vec!["production".to_owned()];
-    options.targets = vec![Choice::new(named, "all production environments, including new ones")];
+    options.targets = vec![Choice::new(AppliesTo::Organization.value(), "all projects")];
     let draft = draft(&start.apply_to(&stored).body);
     html(|| {
         view! { <PolicyEditor form stored draft options defaults=start action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
@@ -254,17 +253,11 @@ fn render_new_policy_editor(start: NewPolicyDefaults) -> String {
 
 #[test]
 fn new_policy_shows_where_it_applies_and_offers_to_create_a_missing_team() {
-    let start = NewPolicyDefaults {
-        applies_to: "named:production".into(),
-        new_teams: "on-call".into(),
-        can_create_teams: true,
-    };
+    let start =
+        NewPolicyDefaults { applies_to: "organization".into(), new_teams: "on-call".into(), can_create_teams: true };
     let html = render_new_policy_editor(start.clone());
-    assert!(html.contains(r#"<option value="named:production" selected>all production environments"#), "{html}");
-    assert!(
-        html.contains("Covers every environment that is named or counts as production, in all projects."),
-        "{html}"
-    );
+    assert!(html.contains(r#"<option value="organization" selected>all projects"#), "{html}");
+    assert!(html.contains(r#"<option value="named:production">production"#), "{html}");
     assert!(html.contains(r#"name="newTeams""#) && html.contains(r#"value="on-call""#), "{html}");
     let without = render_new_policy_editor(NewPolicyDefaults { can_create_teams: false, ..start });
     assert!(!without.contains(r#"name="newTeams""#), "{without}");

@@ -2,8 +2,8 @@
 import type { Page } from "@playwright/test";
 import { choices } from "./locators";
 
-/** The sections under "Conditions", "Approvers" and "More options". */
-type Section = "Environments" | "Labels" | "Kinds of change" | "Days and hours" | "Who can approve" | "Who must approve" | "How people approve" | "Requirements for requests" | "Reminders";
+/** The end of the sentence, and the sections under "Conditions", "Approvers" and "More options". */
+type Section = "Require a team" | "Labels" | "Kinds of change" | "Days and hours" | "Who can approve" | "Who must approve" | "How people approve" | "Requirements for requests" | "Reminders";
 
 /** Expands the given sections, if they're collapsed. */
 export async function expandSections(page: Page, ...sections: Section[]) {
@@ -14,6 +14,8 @@ export async function expandSections(page: Page, ...sections: Section[]) {
 }
 
 const bindingSelect = (page: Page) => page.getByRole("combobox", { name: "Where it applies" });
+
+export const environmentsSelect = (page: Page) => page.getByRole("combobox", { name: "Which environments" });
 
 export const actionsSelect = (page: Page) => page.getByRole("combobox", { name: "What it protects" });
 

@@ -13,11 +13,11 @@ const readSentence = (page: Page) =>
   page.locator(".policy-sentence").evaluate((sentence) => {
     const read = (node: Node): string => {
       if (!(node instanceof Element)) return node instanceof Text ? node.data : "";
-      if (node.matches("label") || !node.checkVisibility()) return "";
+      if (node.matches("label, summary") || !node.checkVisibility()) return "";
       if (node instanceof HTMLSelectElement) return `[${node.selectedOptions[0]?.text}]`;
       return node instanceof HTMLInputElement ? `[${node.value}]` : [...node.childNodes].map(read).join(" ");
     };
-    return read(sentence).replace(/\s+/g, " ").replaceAll(" ,", ",").trim();
+    return read(sentence).replace(/\s+/g, " ").trim();
   });
 
 test.describe("an empty installation", () => {
@@ -43,17 +43,18 @@ test.describe("an empty installation", () => {
     await link(page, "Next: Create a policy").click();
     await page.getByRole("combobox", { name: "What it protects" }).selectOption({ label: "Deployments" });
     await field(page, "Approvals").fill("2");
+    await page.getByText("Require a team").click();
     await field(page, "New team").fill("SRE");
     await field(page, "Name").fill("Production");
     // Only the island puts the noun into the plural while you type.
     const noun = hydrated ? "approvals" : "approval";
-    await expect.poll(() => readSentence(page)).toBe(`[Deployments] to [production] need [2] ${noun}, including 1 from [SRE]`);
+    await expect.poll(() => readSentence(page)).toBe(`[Deployments] to [production] of [all projects] need [2] ${noun} including 1 from [SRE]`);
     await button(page, "Create policy").click();
-    await expect(card(page, "Bindings")).toContainText("All production environments");
+    await expect(card(page, "Bindings")).toContainText("production of all projects");
 
     // Someone who is invited from the settings, such as an auditor, doesn't become an approver by default.
     const settings = await page.context().newPage();
-    await visit(settings, "/settings/invitations");
+    await visit(settings, "/settings/members?invite=people");
     await expect(settings.getByRole("checkbox", { name: "SRE" })).not.toBeChecked();
     await settings.close();
 

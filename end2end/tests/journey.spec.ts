@@ -20,7 +20,7 @@ test("an action is requested, approved by two people, run once and audited", { t
     await bindLater(owner, /^Environment/);
     await actionsSelect(owner).selectOption("Deployments");
     await field(owner, "Approvals").fill("2");
-    await expandSections(owner, "Who can approve", "Who must approve");
+    await expandSections(owner, "Require a team", "Who can approve", "Who must approve");
     await field(owner, "Different teams").fill("2");
     await teamSelect(owner).selectOption({ label: "SRE" });
     await choices(owner, "One person from each role").getByRole("checkbox", { name: /^tech-lead/ }).check();

@@ -122,7 +122,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/account",
       "/account/authenticator",
       "/settings",
-      ...["members", "invitations", "teams", "org-roles", "single-sign-on", "projects", "projects/import", "clusters", "actions"].map((list) => `/settings/${list}`),
+      ...["members", "members?invite=people", "teams", "org-roles", "single-sign-on", "projects/import", "clusters", "actions"].map((list) => `/settings/${list}`),
       "/settings/actions/release.deploy",
       "/settings/new-action",
       ...["tokens", "service-accounts", "slack", "webhooks", "email", "organization"].map((list) => `/settings/${list}`),

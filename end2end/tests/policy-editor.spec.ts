@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
-import { bindLater, actionsSelect, expandSections, teamSelect } from "../support/editor";
+import { bindLater, actionsSelect, environmentsSelect, expandSections, teamSelect } from "../support/editor";
 import { card, choices, expectError, expectNotice, field, main } from "../support/locators";
 
 const aside = (page: Page) => page.getByRole("complementary", { name: "Preview" });
@@ -47,7 +47,7 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
 
   await visit(owner, "/approval-policies/new");
   await expect(aside(owner)).toContainText(
-    "Every action in production except starting break-glass and changing policies needs 1 approval, at any time; the requester can't approve.",
+    "Every action in production of all projects except starting break-glass and changing policies needs 1 approval, at any time; the requester can't approve.",
   );
   await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
   await expect(activeIsland(owner)).toBeAttached();
@@ -59,11 +59,15 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
   await actionsSelect(owner).selectOption("chosen");
   await choices(owner, "Actions").getByRole("checkbox", { name: /^Release Deploy/ }).check();
   await field(owner, "Approvals").fill("2");
+  await expect(teamSelect(owner)).toBeHidden();
+  await expandSections(owner, "Require a team", "Days and hours");
   await teamSelect(owner).selectOption({ label: "SRE" });
-  await expandSections(owner, "Environments", "Days and hours");
-  await picker(owner, "Environments").fill("production");
-  await expect(aside(owner)).toContainText("Deployments to production need");
+  await expect(picker(owner, "Environments")).toBeHidden();
+  await environmentsSelect(owner).selectOption("chosen");
+  await picker(owner, "Environments").fill("staging");
+  await expect(aside(owner)).toContainText("Deployments to production or staging need");
   await picker(owner, "Environments").press("Enter");
+  await environmentsSelect(owner).selectOption({ label: "production" });
   for (const day of ["Sat", "Sun"]) await choices(owner, "Weekdays").getByRole("checkbox", { name: day }).check({ force: true });
   await field(owner, "From hour").fill("18");
   await field(owner, "To hour").fill("9");
@@ -118,7 +122,8 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await field(owner, "Name").fill("Early");
   await bindLater(owner, /^Environment/);
   await field(owner, "Approvals").fill("3");
-  await expandSections(owner, "Who must approve", "Environments");
+  await expandSections(owner, "Who must approve");
+  await environmentsSelect(owner).selectOption("chosen");
   await sre.check();
   await picker(owner, "Environments").fill("production");
   await field(owner, "Description").pressSequentially("Half a sen");
@@ -433,4 +438,29 @@ test("editing a refused policy keeps a lockout warning, but clears the error for
   await reason.fill("To be understood");
   await expect(owner.getByRole("alert")).toBeHidden();
   await expect(reason).not.toHaveAccessibleDescription(/requires a reason/);
+});
+
+test("choosing a project keeps production, and the sentence fits a phone", async ({ rest, owner, visit }) => {
+  const long = "payments-and-invoicing-platform-for-europe-and-the-middle-east";
+  await rest.post("/projects", { slug: long, name: "Payments" });
+  for (let number = 0; number < 14; number++) await rest.post("/teams", { name: `${number} ${long}` });
+  await owner.setViewportSize({ width: 390, height: 800 });
+
+  await visit(owner, "/approval-policies/new?preset=production-release-approval");
+  await expect(activeIsland(owner)).toBeAttached();
+  await owner.getByRole("combobox", { name: "Where it applies" }).selectOption({ label: long });
+  await expect(sentence(owner)).toContainText(`in production of ${long} except`);
+
+  await actionsSelect(owner).selectOption("except:");
+  await teamSelect(owner).selectOption({ label: `0 ${long}` });
+  await expandSections(owner, "Who can approve", "Who must approve");
+  await choices(owner, "Approvers").getByRole("radio", { name: /^Only these/ }).check();
+  await picker(owner, "Approving teams").fill("1 pay");
+  await picker(owner, "Approving teams").press("Enter");
+  const overflowing = await owner.locator("form#policy .card :is(select, input, label, summary)").evaluateAll((controls) => {
+    const sticksOut = (control: Element) => control.getBoundingClientRect().right > control.closest(".card")!.getBoundingClientRect().right;
+    return controls.filter(sticksOut).map((control) => control.outerHTML.slice(0, 80));
+  });
+  expect(overflowing).toEqual([]);
+  expect(await owner.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
 });

@@ -151,11 +151,10 @@ fn example_in_the_help_passes() {
     let output = policy_test_command().arg("--help").output().unwrap();
     assert_eq!(output.status.code(), Some(0));
     let help = stdout_text(&output);
-    let (_, example) = help.split_once("with gates.yaml:\n").unwrap();
-    let (example, _) = example.split_once("Exit status:").unwrap();
-    let folder = tempfile::tempdir().unwrap();
-    let output = policy_test_command().arg(write_file(folder.path(), "gates.yaml", example)).output().unwrap();
-    assert_eq!(output.status.code(), Some(0), "{}{}", stdout_text(&output), stderr_text(&output));
+    let (_, example) = help.split_once("that you apply:\n").unwrap();
+    let (policies, rest) = example.split_once("  and cases.yaml:\n").unwrap();
+    let (cases, _) = rest.split_once("Exit status:").unwrap();
+    assert_eq!(test_files(&[policies, cases]), (Some(0), "1 passed, 0 failed\n".to_owned(), String::new()));
 }
 
 #[test]

@@ -26,7 +26,7 @@ async fn ready_made_action_is_turned_on_and_protected() {
 
     owner.find("table").named("Your actions").follow("Create policy").await;
     assert_eq!(owner.field("What it protects").find("[selected]").text(), "Terraform Apply");
-    assert_eq!(owner.field("Where it applies").value(), "named:production");
+    assert_eq!(owner.field("Which environments").value(), "named:production");
     owner.fill("Approvals", "2");
     owner.press("Create policy").await;
     owner.assert_notice("Policy created.");

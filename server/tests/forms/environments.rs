@@ -64,7 +64,7 @@ async fn select_across_pages_and_searches(owner: &Page) {
     owner.press("Next").await;
     assert!(owner.path().contains("page=2"), "{owner}");
     owner.find("tr").last().check("staging");
-    owner.fill("Search environments", "app-3 /");
+    owner.fill("Search projects and environments", "app-3 /");
     owner.press("Filter").await;
     owner.assert_contains("2 more selected");
     owner.check("Select app-3 / staging");
@@ -145,4 +145,40 @@ async fn environment_page_shows_a_closed_schedule_and_a_history_but_no_policy_th
     owner.card("History").assert_contains("unbound");
     owner.card("History").assert_contains("One approval");
     owner.save_for_axe();
+}
+
+#[tokio::test]
+async fn environments_lists_every_project_and_the_old_links_lead_to_the_merged_pages() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    acme.create("/projects", json!({ "slug": "idea", "name": "Next big thing" })).await;
+    let owner = acme.owner().await;
+
+    owner.open("/settings/projects").await;
+    assert_eq!(owner.path(), "/environments");
+    owner.link("New project").assert_shown();
+    owner.find("tbody tr").containing("idea").assert_contains("No environments yet");
+    for (search, slug) in [("big thing", "idea"), ("public", "api")] {
+        owner.open(&format!("/environments?q={search}")).await;
+        assert_eq!(owner.find("tbody th a").texts(), [slug]);
+    }
+    owner.find("tbody th a").click().await;
+    owner.heading().assert_shows("Public API");
+    owner.main().follow("Settings").await;
+    owner.button("Save project").assert_shown();
+
+    owner.open("/settings/invitations").await;
+    owner.fill("Email addresses", "ana@acme.example");
+    owner.press("Invite").await;
+    owner.open("/settings/members").await;
+    owner.card("Pending invitations").assert_contains("ana@acme.example");
+    owner.field("Email addresses").assert_absent();
+
+    let bo = acme.join("Bo").await;
+    bo.open("/settings/invitations").await;
+    bo.heading().assert_shows("Members");
+    bo.main().assert_lacks("ana@acme.example");
+    bo.field("Email addresses").assert_absent();
+    bo.open("/environments").await;
+    bo.link("New project").assert_absent();
 }

@@ -64,7 +64,7 @@ async fn no_name_reason_payload_or_comment_becomes_markup() {
         &format!("/resources/environment/{environment}"),
         &format!("/resources/cluster/{cluster}"),
         &format!("/settings/members/{member}"),
-        "/settings/invitations",
+        "/settings/members?invite=people",
         &format!("/settings/teams/{team}"),
         &format!("/settings/org-roles/{role}"),
         &format!("/settings/projects/{project}"),

@@ -57,7 +57,7 @@ async fn one_colleague_does_not_tick_the_approvers_of_a_policy_that_needs_two() 
     let request = open_request(&acme.rest, deployment()).await;
     owner.open(&request.page).await;
     owner.follow("Invite an approver").await;
-    assert_eq!(owner.path(), "/settings/invitations?as=approver");
+    assert_eq!(owner.path(), "/settings/members?invite=approver");
 }
 
 #[tokio::test]

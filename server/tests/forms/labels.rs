@@ -23,14 +23,14 @@ async fn policy_covers_labelled_environments_including_those_labelled_later() {
     owner.card("About").assert_contains("team: payments, tier: critical");
 
     owner.open("/approval-policies/new").await;
-    owner.select("Where it applies", "the whole organization");
+    owner.select("Which environments", "all environments");
     owner.expand("Labels");
     owner.fill("Labels", "tier: critical, high");
     owner.fill("Name", "Critical systems");
     owner.save_for_axe();
     owner.press("Create policy").await;
     owner.assert_notice("Policy created.");
-    owner.card("Summary").assert_contains("Where tier is critical or high");
+    owner.card("Summary").assert_contains("In the organization, where tier is critical or high");
 
     let to_staging = merged(deployment(), json!({ "target": { "project": "api", "environment": "staging" } }));
     assert_eq!(acme.rest.post("/requests", deployment()).await["state"], "pending");

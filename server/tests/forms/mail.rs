@@ -81,7 +81,7 @@ async fn preferences_are_validated_and_saved_and_control_who_gets_an_email() {
 async fn an_admin_sees_that_email_is_on_and_sends_a_test() {
     let (acme, mailbox) = acme_with_mailbox().await;
     let owner = acme.owner().await;
-    owner.open("/settings/invitations").await;
+    owner.open("/settings/members?invite=people").await;
     owner.main().assert_shows("They get a link by email.");
     owner.open("/settings/email").await;
     owner.main().assert_shows("gate@acme.example");

@@ -2,6 +2,7 @@
 
 mod access;
 mod account;
+mod account_access;
 mod acme;
 mod audit;
 mod audit_rows;
@@ -37,6 +38,7 @@ mod payload;
 mod pipeline;
 mod pipelines;
 mod policy_editor;
+mod policy_round_trip;
 mod policy_versions;
 mod privacy;
 mod production;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::acme::{acme, deployment, merged, one_approval};
+use super::acme::{acme, deployment, merged, one_approval, two_approvals};
 use super::steps::open_request;
 use crate::driver::Page;
 
@@ -40,7 +40,7 @@ async fn preview_updates_as_the_form_changes() {
 
     owner.open("/approval-policies/new").await;
     preview.assert_contains(
-        "Every action in production except starting break-glass and changing policies needs 1 approval, at any time; \
+        "Every action in production of all projects except starting break-glass and changing policies needs 1 approval, at any time; \
          the requester can't approve.",
     );
     assert_eq!(preview.link("Name").attribute("href"), "#name");
@@ -53,9 +53,9 @@ async fn preview_updates_as_the_form_changes() {
     bind_later(&owner, "Environment");
     choose_actions(&owner, &["Release Deploy"]);
     owner.fill("Approvals", "2");
+    owner.field("Required team").shown().assert_absent();
+    owner.expand("Require a team");
     owner.select("Required team", "SRE");
-    owner.expand("Environments");
-    owner.fill("Add environments", "production");
     owner.expand("Days and hours");
     owner.group("Weekdays").check("Sat");
     owner.group("Weekdays").check("Sun");
@@ -105,7 +105,7 @@ async fn preview_saves_nothing_and_keeps_what_was_typed() {
 
     owner.open("/approval-policies/new?preset=nothing-like-it").await;
     owner.fill("Name", "Gate");
-    owner.select("Where it applies", "the whole organization");
+    owner.select("Which environments", "all environments");
     owner.fill("Approvals", "4");
     owner.press("Preview").await;
     owner.assert_shows("Nothing is saved yet.");
@@ -225,4 +225,76 @@ async fn request_says_when_the_next_reminder_comes() {
     owner.open(&request.page).await;
     owner.expand("0 of 1 approval");
     owner.assert_shows("Next reminder in");
+}
+
+#[tokio::test]
+async fn summary_page_and_history_name_the_place_alike() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    acme.create("/clusters", json!({ "slug": "eu-1", "name": "eu-1" })).await;
+    let owner = acme.owner().await;
+    for (environments, resource, place) in [
+        ("production", "api", "production of api"),
+        ("staging", "all projects", "staging of all projects"),
+        ("all environments", "eu-1", "eu-1"),
+        ("all environments", "all projects", "the organization"),
+    ] {
+        owner.open("/approval-policies/new").await;
+        owner.fill("Name", &format!("{environments} {resource}"));
+        owner.select("Which environments", environments);
+        owner.select("Where it applies", resource);
+        owner.press("Preview").await;
+        preview(&owner).assert_contains(&format!("Every action in {place} except"));
+        owner.press("Create policy").await;
+        owner.card("Summary").assert_contains(&format!("In {place}"));
+        assert_eq!(owner.card("Bindings").find("a.cell-title").text().to_lowercase(), place);
+        owner.find("#history").assert_contains(&format!("bound the policy to {place} ("));
+        owner.follow("Edit").await;
+        preview(&owner).assert_contains(&format!("Every action in {place} except"));
+    }
+}
+
+#[tokio::test]
+async fn history_keeps_the_environments_of_its_time() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    let rule = json!({ "scope": "project", "conditions": { "environments": ["production"] } });
+    let policy = acme.bind(merged(one_approval(), rule), json!({ "project": "api" })).await.policy;
+    acme.site.clock.advance(chrono::TimeDelta::minutes(1));
+    let owner = acme.owner().await;
+
+    owner.open(&format!("/approval-policies/{policy}/edit")).await;
+    owner.select("Which environments", "chosen environments");
+    owner.fill("Add environments", "staging");
+    owner.press("Save new version").await;
+    owner.card("Bindings").assert_contains("production or staging of api");
+    owner.find("#history").assert_contains("bound the policy to production of api (");
+}
+
+#[tokio::test]
+async fn row_of_a_policy_change_names_the_policy_and_says_that_it_gets_weaker() {
+    let acme = acme().await;
+    let policy = acme.protect_production(two_approvals()).await.policy;
+    let guard = json!({ "name": "Guard", "actions": ["environment.policy_update"] });
+    acme.bind(merged(one_approval(), guard), json!({ "environment": "api/production" })).await;
+    let bo = acme.join("Bo").await;
+    let owner = acme.owner().await;
+
+    for (verdict, text, is_weaker) in
+        [("reject", "Two approvals", false), ("approve", "Save version 2 of Two approvals", true)]
+    {
+        owner.open(&format!("/approval-policies/{policy}/edit")).await;
+        owner.fill("Approvals", "1");
+        owner.press("Save new version").await;
+        let id = acme.rest.get("/requests?status=pending").await["items"][0]["id"].as_str().unwrap().to_owned();
+        let row = bo.find(&format!("#request-{id}"));
+        bo.open("/approvals").await;
+        assert_eq!(row.find(".row-changes").text(), "Save version 2 of Two approvals");
+        row.assert_contains("Weaker");
+
+        bo.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": verdict, "comment": "Seen" })).await;
+        bo.open("/approvals?view=decided").await;
+        assert_eq!(row.find(".row-changes").text(), text);
+        assert_eq!(row.text().contains("Weaker"), is_weaker);
+    }
 }

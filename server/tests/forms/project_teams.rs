@@ -142,8 +142,9 @@ async fn plan_editor_policy_and_request_agree_that_a_team_of_one_lacks_approvers
     owner.follow("Edit").await;
     owner.assert_contains("2 approvals from Payments");
     owner.assert_contains(&missing[1..]);
-    owner.open("/settings/projects").await;
+    owner.open("/environments").await;
     owner.follow("billing").await;
+    owner.follow("Settings").await;
     owner.assert_contains("This project's team has only 1 approver");
 }
 
@@ -151,7 +152,7 @@ async fn plan_editor_policy_and_request_agree_that_a_team_of_one_lacks_approvers
 async fn pasted_addresses_are_all_invited_or_none() {
     let acme = acme().await;
     let owner = acme.owner().await.main();
-    owner.open("/settings/invitations").await;
+    owner.open("/settings/members?invite=people").await;
     owner.fill("Email addresses", "ana@acme.example, bo.acme.example");
     owner.press("Invite").await;
     owner.assert_contains("bo.acme.example");

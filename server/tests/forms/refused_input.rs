@@ -40,8 +40,9 @@ async fn policy_editor_keeps_every_field_after_a_validation_error() {
     owner.open("/approval-policies/new").await;
     bind_later(&owner, "Cluster");
     choose_actions(&owner, &["Command", "Manifest Apply"]);
+    owner.expand("Require a team");
     owner.select("Required team", "platform");
-    owner.expand("Environments");
+    owner.select("Which environments", "chosen environments");
     owner.expand("Who can approve");
     owner.expand("Who must approve");
     owner.expand("How people approve");
@@ -77,6 +78,7 @@ async fn policy_editor_keeps_every_field_after_a_validation_error() {
     assert!(owner.group("Scope").field("Cluster").is_checked());
     // The styles show the scopes and the actions only with these two values.
     assert_eq!(owner.field("Where it applies").value(), "");
+    assert_eq!(owner.field("Which environments").value(), "chosen");
     assert_eq!(owner.field("What it protects").value(), "chosen");
     assert_eq!(owner.group("Actions").find("[checked]").count(), 2);
     assert!(owner.group("Actions").field("Command").is_checked());

@@ -169,13 +169,7 @@ async fn a_member_without_permissions_sees_no_forms() {
     ana.main().find("button").assert_absent();
     ana.open("/settings").await;
     ana.main().link("API tokens").assert_absent();
-    for path in [
-        "/settings/tokens",
-        "/settings/service-accounts",
-        "/settings/invitations",
-        "/settings/teams/new",
-        "/approval-policies/new",
-    ] {
+    for path in ["/settings/tokens", "/settings/service-accounts", "/settings/teams/new", "/approval-policies/new"] {
         assert_eq!(ana.try_open(path).await, 403, "{path}");
         ana.heading().assert_shown();
     }

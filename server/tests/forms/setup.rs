@@ -47,7 +47,7 @@ async fn the_setup_link_creates_the_organization_and_its_owner_and_works_only_on
 async fn an_invitation_lets_someone_join_and_works_only_once() {
     let acme = acme().await;
     let owner = acme.owner().await;
-    owner.open("/settings/invitations").await;
+    owner.open("/settings/members?invite=people").await;
     owner.fill("Email address", "bo@acme.example");
     owner.group("Org roles").check("member");
     owner.press("Invite").await;
@@ -70,7 +70,7 @@ async fn an_invitation_lets_someone_join_and_works_only_once() {
     bo.assert_notice("Welcome.");
 
     assert_eq!(bo.try_open(&link).await, 404);
-    owner.open("/settings/invitations").await;
+    owner.open("/settings/members?invite=people").await;
     owner.assert_lacks(secret(&link));
 }
 
@@ -81,7 +81,7 @@ async fn an_invitation_can_be_revoked() {
     let body = json!({ "email": "cy@acme.example", "teams": ["SRE"], "orgRoles": ["member"] });
     let invitation = acme.rest.post("/invitations", body).await;
     let owner = acme.owner().await;
-    owner.open("/settings/invitations").await;
+    owner.open("/settings/members?invite=people").await;
     owner.press("Revoke the invitation for cy@acme.example").await;
     owner.assert_notice("Invitation revoked.");
     assert_eq!(acme.visitor().try_open(invitation["url"].as_str().unwrap()).await, 404);

@@ -34,12 +34,12 @@ async fn a_user_switches_between_organizations_and_each_shows_only_its_own_data(
     assert!(output.status.success(), "{output:?}");
     accept_invitation(&acme, &String::from_utf8_lossy(&output.stdout), "Olivia").await;
 
-    owner.open("/settings/projects").await;
+    owner.open("/environments").await;
     owner.main().assert_shows("Public API");
     owner.press("Switch organization").await;
     owner.press("Globex").await;
     owner.find("header.frame-bar").assert_shows("Globex");
-    owner.open("/settings/projects").await;
+    owner.open("/environments").await;
     owner.main().assert_shows("No projects yet");
 }
 
@@ -62,7 +62,7 @@ async fn another_organizations_ids_return_404() {
 
     let output = organizations::create(&acme.site.system, "Globex", "greta@globex.example").await.unwrap();
     let greta = accept_invitation(&acme, &output, "Greta").await;
-    greta.open("/settings/projects").await;
+    greta.open("/environments").await;
     for path in [
         format!("/approvals/{request}"),
         format!("/requests/new?from={request}"),

@@ -285,7 +285,7 @@ async fn replay_refuses_invalid_input() {
       "version: version 2 not found",
       "version: must be a version or a draft, not both",
       "places[0]: must be of the policy's scope, environment",
-      "places[0].environment: environment `nowhere` not found in this project. Check the spelling, or add it as another name of an environment in Settings → Projects",
+      "places[0].environment: environment `nowhere` not found in this project. Check the spelling, or add it under Other names in the environment's settings",
       "places[1]: needs exactly one of organization, project, environment, cluster"
     ]
     "#);

@@ -95,7 +95,7 @@ async fn all_errors_in_a_new_request_are_reported_together() {
       },
       {
         "field": "target.project",
-        "message": "project `shop` not found. Check the spelling, or add it as another name of a project in Settings → Projects"
+        "message": "project `shop` not found. Check the spelling, or add it under Other names in the project's settings"
       },
       {
         "field": "target.cluster",

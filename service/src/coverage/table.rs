@@ -8,7 +8,6 @@ use governance::grants::Resource;
 use governance::ids::TeamId;
 use governance::names::{search_key, sort_key};
 use governance::resources::Project;
-use governance::wire::Ref;
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Directory, Facts, Policy, Target};
 use std::collections::BTreeSet;
@@ -22,8 +21,8 @@ pub struct CoverageTable {
     pub action: Action,
     /// The page's environments, project by project.
     pub environments: Vec<CoverageItem>,
-    /// The page's projects, each named by its slug. Those without environments come last.
-    pub page_projects: Vec<Ref>,
+    /// The page's projects. Those without environments come last.
+    pub page_projects: Vec<Project>,
     /// The action that `clusters` are about: `manifest.apply`, if the chosen one can't target a cluster. Then each
     /// shows a critical action instead, if that is less protected.
     pub cluster_action: Action,
@@ -101,7 +100,7 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
     let gaps = ProductionGaps { environments: count_gaps(&all), clusters: count_gaps(&for_clusters) };
     Ok(CoverageTable {
         action,
-        page_projects: page.iter().map(|(project, _)| Ref::new(project.id.0, &project.slug)).collect(),
+        page_projects: page.iter().map(|(project, _)| (*project).clone()).collect(),
         cluster_action: cluster_actions[0],
         never_requested: unused_targets::among(&tx, caller.reader(), &visible).await?,
         target_ids,

@@ -1,6 +1,6 @@
 //! Lists a project's environments, with a form to add one.
 
-use governance::wire::directory::{ClusterView, EnvironmentView};
+use governance::wire::directory::ClusterView;
 use governance::wire::environments::{EnvironmentDetails, ProjectDetails};
 use leptos::prelude::*;
 use words::view;

@@ -1,6 +1,6 @@
 //! `/environments?action=release.deploy`: all projects, and whether each environment and cluster needs someone else's approval.
 
-use governance::resources::GateMode;
+use governance::resources::{GateMode, Project};
 use governance::wire::Ref;
 use governance::wire::coverage::CoverageItem;
 use governance::wire::requests::RequestView;
@@ -207,11 +207,11 @@ struct CellContext<'a> {
     moment: Moment,
 }
 
-fn project_rows(projects: &[Ref], items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
+fn project_rows(projects: &[Project], items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
     let Columns { titles, of_items } = Columns::new(items);
     let placed: Vec<(&CoverageItem, usize)> = items.iter().zip(of_items).collect();
-    let row = |project: &Ref| {
-        let own = Vec::from_iter(placed.iter().filter(|(item, _)| item.target.project.as_ref() == Some(&project.name)));
+    let row = |project: &Project| {
+        let own = Vec::from_iter(placed.iter().filter(|(item, _)| item.target.project.as_ref() == Some(&project.slug)));
         let column = |(index, title): (usize, &String)| {
             let cells = own.iter().filter(|(_, column)| *column == index).map(|(item, _)| {
                 let name = item.target.name.split_once(" / ").map_or(environment_name(item), |(_, name)| name);
@@ -220,10 +220,10 @@ fn project_rows(projects: &[Ref], items: &[CoverageItem], context: CellContext<'
             view! { <td role="cell">{cells.collect_view()}</td> }
         };
         let link =
-            view! { <a class="cell-title" href=resource_path(Scope::Project, project.id)>{project.name.clone()}</a> };
-        let note = own
-            .is_empty()
-            .then(|| view! { <p class="text-sm font-normal text-muted">{t!(coverage.no_environments)}</p> });
+            view! { <a class="cell-title" href=resource_path(Scope::Project, project.id.0)>{project.slug.clone()}</a> };
+        let name = (!project.name.eq_ignore_ascii_case(&project.slug)).then(|| project.name.clone());
+        let notes = name.into_iter().chain(own.is_empty().then(|| t!(coverage.no_environments).to_owned()));
+        let note = notes.map(|text| view! { <p class="text-sm font-normal text-muted">{text}</p> }).collect_view();
         view! { <tr role="row"><th role="rowheader" scope="row">{link} {note}</th>{titles.iter().enumerate().map(column).collect_view()}</tr> }
     };
     let rows = projects.iter().map(row).collect_view();

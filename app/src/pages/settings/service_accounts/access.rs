@@ -62,7 +62,7 @@ fn access_form(account: MemberId, team: Option<TeamId>, access: AccountAccess) -
         let named = missing[..missing.len().min(MAX_NAMED)].join(", ");
         describe_rest(missing.len()).map_or_else(|| named.clone(), |rest| format!("{named} {rest}"))
     });
-    let open = form.is_refused() || access.granted().next().is_none();
+    let open = form.is_refused() || (team_hint.is_some() && access.granted().next().is_none());
     view! {
         <Disclosure summary=t!(grants.account_change) open>
             <Form action={form::action::<SetAccountAccess>()}>

@@ -63,3 +63,14 @@ pub struct Policy {
     pub version: u32,
     pub template: Template,
 }
+
+impl Template {
+    /// Takes over the description of `current` if only their line ends differ, so that this is no change.
+    #[must_use]
+    pub fn with_line_ends_of(mut self, current: &Self) -> Self {
+        if self.description.lines().eq(current.description.lines()) {
+            self.description.clone_from(&current.description);
+        }
+        self
+    }
+}

@@ -64,7 +64,7 @@ fn random_policy(random: &mut StdRng, name: &str, scope: &str) -> Value {
     ];
     let quorum = some_of(random, json!({ "minApprovals": 1 }), &quorum_parts);
     let lists = [
-        json!([{ "description": "One line" }, { "description": "Two\n\nparagraphs with <b> & “quotes”" }]),
+        json!([{ "description": "One line" }, { "description": "From\r\na browser" }, { "description": "Two\n\nparagraphs with <b> & “quotes”" }]),
         json!([
             { "actions": ["release.deploy"] },
             { "actions": ["release.deploy", "promotion.execute", "rollback.execute"] },

@@ -53,6 +53,7 @@ pub async fn save_and_bind(
     let base = body.base_version.unwrap_or(stored.current.version);
     let outcome = change(system, caller, ChangeReason::new(&body.reason, body.confirm), None, |facts| {
         let template = body.policy.check_for_save(&facts.roster, facts.directory.actions())?;
+        let template = template.with_line_ends_of(&stored.current.template);
         let current = facts.policies.policy(id);
         // An identical version isn't saved, so the version number stays the same.
         let version =

@@ -77,7 +77,7 @@ pub async fn compare_draft(
     let facts = facts::load(&tx, caller.organization).await?;
     let current = policies::find(&tx, caller.organization, id).await?.current;
     drop(tx);
-    let draft = body.check_for_save(&facts.roster, facts.directory.actions())?;
+    let draft = body.check_for_save(&facts.roster, facts.directory.actions())?.with_line_ends_of(&current.template);
     let mut found = if draft == current.template {
         analyze_cached(system, caller.organization, facts.clone()).await?
     } else {

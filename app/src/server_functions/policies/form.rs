@@ -125,7 +125,8 @@ impl PolicyForm {
         let ProtectedActions { actions, except_actions } = ProtectedActions::parse(&self.protects, self.actions);
         PolicyBody {
             name: self.name,
-            description: self.description,
+            // A browser sends each line end as CRLF.
+            description: self.description.replace("\r\n", "\n"),
             scope: applies_to.map_or(self.scope, |applies_to| applies_to.scope().word().to_owned()),
             actions,
             except_actions,

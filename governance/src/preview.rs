@@ -1,13 +1,13 @@
 //! Previews what an unsaved policy would do. The server and the browser compute the same result.
 
 use crate::action::Actions;
-use crate::evaluation::{ApproverPool, FeasibilityOutlook, blocked_requesters, suggest_approvers};
+use crate::evaluation::{FeasibilityOutlook, blocked_requesters, suggest_approvers};
 use crate::fields::FieldErrors;
 use crate::gate::BindingPools;
 use crate::ids::TemplateId;
 use crate::list::abridge;
 use crate::names::sort_key;
-use crate::people::{Permission, Roster};
+use crate::people::{Member, Permission, Roster};
 use crate::policy::approvers::EligibilityReason;
 use crate::policy::clocks::{Clocks, ZoneDatabase};
 use crate::policy::next_days::{LocalTime, clock_changes, next_days};
@@ -133,18 +133,12 @@ impl Preview {
         clocks: &impl Clocks,
         now: Timestamp,
     ) -> Self {
-        Self::for_pools(
-            template,
-            None,
-            &BindingPools::for_organization(roster),
-            roster,
-            actions,
-            organization_zone,
-            clocks,
-            now,
-        )
+        let pools = BindingPools::for_organization(roster);
+        Self::for_pools(template, None, &pools, roster, actions, organization_zone, clocks, now)
+            .with_smallest(template, &pools)
     }
 
+    /// Leaves out `smallest`, which costs most in a large organization.
     pub(crate) fn for_pools(
         template: &Template,
         place: Option<String>,
@@ -155,17 +149,16 @@ impl Preview {
         clocks: &impl Clocks,
         now: Timestamp,
     ) -> Self {
-        // An unsaved policy has no id, and the preview doesn't depend on one.
-        let policy = Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() };
+        let policy = unsaved_policy(template);
         let FeasibilityOutlook { infeasible, in_vain } = pools.outlook(&policy);
         let count_requesters =
             || roster.members().filter(|member| roster.has_permission(member.id, Permission::RequestsOpen)).count();
         let in_vain_for_all = !in_vain.is_empty() && blocked_requesters(&policy, roster).len() == count_requesters();
-        let suggestion =
-            pools.only().and_then(|pool| suggest_approvers(&[&policy], &BTreeSet::new(), None, pool.roster()));
-        let smallest = suggestion.map(|finish| finish.describe());
         let (approvers, supply) = match pools.only() {
-            Some(pool) => (group_approvers(&policy, pool), describe_supply(&policy, pool)),
+            Some(pool) => {
+                let eligible = Vec::from_iter(pool.eligible(&policy));
+                (group_approvers(&eligible, pool.roster()), describe_supply(&policy, &eligible, pool.roster()))
+            }
             None => (group_approvers_by_place(&policy, pools), describe_smallest_supply(&policy, pools)),
         };
         Self {
@@ -182,8 +175,14 @@ impl Preview {
             in_vain,
             in_vain_for_all,
             supply,
-            smallest: smallest.filter(|description| !description.is_empty()),
+            smallest: None,
         }
+    }
+
+    pub(crate) fn with_smallest(self, template: &Template, pools: &BindingPools) -> Self {
+        let policy = unsaved_policy(template);
+        let found = pools.only().and_then(|pool| suggest_approvers(&[&policy], &BTreeSet::new(), None, pool.roster()));
+        Self { smallest: found.map(|finish| finish.describe()).filter(|text| !text.is_empty()), ..self }
     }
 
     /// Returns the number of members who can approve.
@@ -220,25 +219,27 @@ impl SchedulePreview {
     }
 }
 
-fn describe_supply(policy: &Policy, pool: &ApproverPool) -> String {
-    let approvers: Vec<_> = pool.eligible(policy).map(|(member, _)| member).collect();
+/// An unsaved policy has no id, and a preview doesn't depend on one.
+fn unsaved_policy(template: &Template) -> Policy {
+    Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() }
+}
+
+fn describe_supply(policy: &Policy, eligible: &[(&Member, EligibilityReason)], roster: &Roster) -> String {
     let teams = policy.template.quorum.required_team_ids.iter().map(|team| {
-        let count = approvers.iter().filter(|member| member.teams.contains(team)).count();
-        t!(policy.supply_in_team, count, team = pool.roster().team_name(*team))
+        let count = eligible.iter().filter(|(member, _)| member.teams.contains(team)).count();
+        t!(policy.supply_in_team, count, team = roster.team_name(*team))
     });
-    t!(policy.supply, count = approvers.len(), teams = teams.collect::<String>())
+    t!(policy.supply, count = eligible.len(), teams = teams.collect::<String>())
 }
 
 /// Groups all eligible approvers by the reason they're eligible, smallest group first.
-fn group_approvers(policy: &Policy, pool: &ApproverPool) -> Vec<ApproverGroup> {
+fn group_approvers(eligible: &[(&Member, EligibilityReason)], roster: &Roster) -> Vec<ApproverGroup> {
     let mut groups: Vec<(EligibilityReason, ApproverGroup)> = Vec::new();
-    for (member, ground) in pool.eligible(policy) {
-        match groups.iter_mut().find(|(known, _)| *known == ground) {
+    for (member, ground) in eligible {
+        match groups.iter_mut().find(|(known, _)| known == ground) {
             Some((_, group)) => group.names.push(member.name.clone()),
-            None => groups.push((
-                ground,
-                ApproverGroup { ground: ground.describe(pool.roster()), names: vec![member.name.clone()] },
-            )),
+            None => groups
+                .push((*ground, ApproverGroup { ground: ground.describe(roster), names: vec![member.name.clone()] })),
         }
     }
     let mut groups: Vec<ApproverGroup> = groups.into_iter().map(|(_, group)| group).collect();

@@ -181,11 +181,13 @@ pub struct Draft {
     pub policy: Option<TemplateId>,
     /// A place that the draft is also bound to.
     pub place: Option<Place>,
+    /// Leaves out [`Preview::smallest`], which the editor doesn't show.
+    pub skips_smallest: bool,
 }
 
 impl Draft {
     pub const fn new(body: PolicyBody, new_teams: Vec<String>) -> Self {
-        Self { body, new_teams, policy: None, place: None }
+        Self { body, new_teams, policy: None, place: None, skips_smallest: false }
     }
 }
 
@@ -223,7 +225,8 @@ impl EditorData {
         DraftPreview::build(&draft.body, &roster, &self.actions, |template| {
             let pools = BindingPools::at_places(template, &places, &roster, &self.directory);
             let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.directory));
-            Preview::for_pools(template, place, &pools, &roster, &self.actions, self.zone, clocks, now)
+            let preview = Preview::for_pools(template, place, &pools, &roster, &self.actions, self.zone, clocks, now);
+            if draft.skips_smallest { preview } else { preview.with_smallest(template, &pools) }
         })
     }
 

@@ -184,6 +184,7 @@ impl PolicyForm {
         draft.new_teams = self.new_team_names();
         draft.policy = self.id.parse().ok();
         draft.place = self.applies_to().and_then(|choice| choice.bound_place());
+        draft.skips_smallest = true;
         draft.body = self.into_body();
         draft
     }

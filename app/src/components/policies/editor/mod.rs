@@ -81,6 +81,7 @@ impl NewPolicyDefaults {
         }
         let mut draft = Draft::new(body, new_teams);
         draft.place = place;
+        draft.skips_smallest = true;
         draft
     }
 }

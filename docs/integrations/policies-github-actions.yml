@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with: { persist-credentials: false }
       - env:
-          COUNTERSIGN_TOKEN: ${{ secrets.COUNTERSIGN_READ_TOKEN }}
+          COUNTERSIGN_TOKEN: ${{ secrets.COUNTERSIGN_READ_TOKEN }} # zizmor: ignore[secrets-outside-env]
         run: |
           curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
           chmod +x countersign
@@ -31,7 +31,7 @@ jobs:
     steps:
       # The newest commit, so that re-running an old job doesn't bring back old policies.
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with: { persist-credentials: false, ref: main }
+        with: { persist-credentials: false, ref: refs/heads/main }
       - run: |
           curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
           chmod +x countersign

@@ -21,6 +21,11 @@ export interface Run {
   attempts: number;
 }
 
+/** Starts a run for a pull or merge request instead of a push. */
+export interface PullRequest {
+  secrets: Record<string, string>;
+}
+
 export class Repository {
   private runs = 0;
 
@@ -42,9 +47,10 @@ export class Repository {
     return readFileSync(join(this.site.folder, "deployed"), "utf8").split("\n").filter(Boolean);
   }
 
-  push(version: string): Run {
+  push(version: string, otherFiles: Record<string, string> = {}): Run {
     const folder = mkdtempSync(join(this.site.folder, "run-"));
     const files = {
+      ...otherFiles,
       [RECIPE_PATHS[this.host]]: this.recipe,
       "render.sh": `#!/bin/sh\necho "image: api:${version}"\n`,
       "deploy.sh": `#!/bin/sh\necho $(cut -d: -f3 "$1") $REGION >> ${this.site.folder}/deployed\nexit $(cat ${this.site.folder}/status)\n`,
@@ -59,12 +65,12 @@ export class Repository {
   }
 
   /** Starts the run's next attempt. At GitLab, `job` chooses one of a matrix, because each needs its own ID token. */
-  async start(run: Run, person: Person = "ana", job = "deploy"): Promise<RunningScript> {
+  async start(run: Run, person: Person = "ana", job = "deploy", pullRequest?: PullRequest): Promise<RunningScript> {
     run.attempts += 1;
     const home = mkdtempSync(join(this.site.folder, "attempt-"));
     const cwd = join(home, "api");
     cpSync(run.folder, cwd, { recursive: true });
-    const [program, ...args] = this.host === "github" ? await this.actCommand(run, person, home) : this.gitlabCommand(run, person, job);
+    const [program, ...args] = this.host === "github" ? await this.actCommand(run, person, home, pullRequest) : this.gitlabCommand(run, person, job, pullRequest);
     const env = { PATH, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
     // In a namespace of its own, the engine takes its jobs with it when it's killed, as a lost runner does.
     const child = spawn("unshare", ["--pid", "--kill-child", program!, ...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
@@ -75,7 +81,7 @@ export class Repository {
     return { output: () => output, signal: (signal) => child.kill(signal), ended };
   }
 
-  private async actCommand(run: Run, person: Person, home: string): Promise<string[]> {
+  private async actCommand(run: Run, person: Person, home: string, pullRequest?: PullRequest): Promise<string[]> {
     const claims = { repository: "acme/api", ref: "refs/heads/main", sha: run.commit, actor: "ana", run_id: run.id, run_attempt: String(run.attempts) };
     const variables = {
       GITHUB_RUN_ID: run.id,
@@ -90,17 +96,21 @@ export class Repository {
     probe.close();
     const actions = this.recipe.match(/actions\/\w+-artifact@\w+/g) ?? [];
     return [
-      ..."act push --actor ana -P ubuntu-latest=-self-hosted --no-cache-server --action-offline-mode --container-daemon-socket -".split(" "),
+      "act",
+      pullRequest ? "pull_request" : "push",
+      ..."--actor ana -P ubuntu-latest=-self-hosted --no-cache-server --action-offline-mode --container-daemon-socket -".split(" "),
       ...["--artifact-server-path", home, "--artifact-server-addr", "127.0.0.1", "--artifact-server-port", String(port)],
       ...actions.flatMap((action) => ["--local-repository", `${action}=${process.env.ACTIONS}/${action}`]),
       ...Object.entries(variables).flatMap(([name, value]) => ["--env", `${name}=${value}`]),
+      ...Object.entries(pullRequest?.secrets ?? {}).flatMap(([name, value]) => ["--secret", `${name}=${value}`]),
     ];
   }
 
-  private gitlabCommand(run: Run, person: Person, job: string): string[] {
+  private gitlabCommand(run: Run, person: Person, job: string, pullRequest?: PullRequest): string[] {
     const claims = { aud: this.site.url, project_path: "acme/api", ref: "main", sha: run.commit, pipeline_id: run.id, user_email: `${person}@acme.example` };
     const variables = { GITLAB_CI: true, CI_PIPELINE_ID: run.id, COUNTERSIGN_ID_TOKEN: this.site.issuer.idToken(claims) };
-    const options = Object.entries(variables).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
-    return ["gitlab-ci-local", job, "--needs", "--shell-isolation", "--force-shell-executor", ...options];
+    const ofMergeRequest = pullRequest && { CI_PIPELINE_SOURCE: "merge_request_event", ...pullRequest.secrets };
+    const options = Object.entries({ ...variables, ...ofMergeRequest }).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
+    return ["gitlab-ci-local", job, "--needs", "--shell-isolation", "--force-shell-executor", "--evaluate-rule-changes=false", ...options];
   }
 }

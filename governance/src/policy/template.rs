@@ -48,6 +48,15 @@ pub struct Template {
 }
 
 impl Template {
+    /// Takes over the description of `current` if only their line ends differ, so that this is no change.
+    #[must_use]
+    pub fn with_line_ends_of(mut self, current: &Self) -> Self {
+        if self.description.lines().eq(current.description.lines()) {
+            self.description.clone_from(&current.description);
+        }
+        self
+    }
+
     /// Whether the policy accepts approvals from Slack, where no one can confirm with a second factor.
     pub const fn accepts_chat_approvals(&self) -> bool {
         self.allow_chat_approval && !self.require_step_up
@@ -62,15 +71,4 @@ pub struct Policy {
     /// Starts at 1 and increases by one with every save.
     pub version: u32,
     pub template: Template,
-}
-
-impl Template {
-    /// Takes over the description of `current` if only their line ends differ, so that this is no change.
-    #[must_use]
-    pub fn with_line_ends_of(mut self, current: &Self) -> Self {
-        if self.description.lines().eq(current.description.lines()) {
-            self.description.clone_from(&current.description);
-        }
-        self
-    }
 }

@@ -31,4 +31,4 @@ apply:
       aud: https://countersign.example.com
   script:
     # Status 20 means that the change waits for approval. Countersign then applies it without this job.
-    - ./countersign policy apply policies.yaml --prune --reason "$CI_COMMIT_TITLE" || [ $? = 20 ]
+    - ./countersign policy apply policies.yaml --prune --reason "$(git log -1 --format=%s)" || [ $? = 20 ]

@@ -46,9 +46,7 @@ fn unknown_name_error_says_where_to_add_an_alias() {
     let errors = target("acme/api", "production", "arn:aws:eks:x").resolve(&directory()).unwrap_err();
     assert_eq!(
         errors.message_for("target.project"),
-        Some(
-            "project `acme/api` not found. Check the spelling, or add it as another name of a project in Settings → Projects"
-        )
+        Some("project `acme/api` not found. Check the spelling, or add it under Other names in the project's settings")
     );
     assert_eq!(errors.message_for("target.environment"), None, "only the project is wrong");
     assert!(

@@ -22,8 +22,9 @@ const STUBBED_PROGRAMS: [&str; 10] = [
 ];
 
 /// Variables that snippets expect from their CI system or from earlier snippets.
-const ENV_VARS: [(&str, &str); 20] = [
+const ENV_VARS: [(&str, &str); 21] = [
     ("COUNTERSIGN_TOKEN", "csn_secret"),
+    ("COUNTERSIGN_READ_TOKEN", "csn_secret"),
     ("TOKEN", "csn_secret"),
     ("KEY", "job-7"),
     ("REASON", "Fix checkout"),
@@ -63,7 +64,8 @@ impl SnippetShell {
             ("live.yaml", "image: api:1.4.1\n"),
             ("ca-certificates.crt", "certificates\n"),
             ("company-ca.pem", "certificate\n"),
-            ("my-policies.test.yaml", &snippets::read("governance/tests/files/production-gate.yaml")),
+            ("policies.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "policies:")),
+            ("cases.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "members:")),
             ("export.jsonl", &export),
             ("last-month.jsonl", &export),
             ("key.pem", &snippets::first_code_block("docs/audit-format.md", "pem")),

@@ -43,6 +43,11 @@ pub fn first_code_block(page: &str, language: &str) -> String {
     code_blocks(page).into_iter().find(|block| block.language == language).unwrap().text
 }
 
+/// Returns the page's first code block that starts with this text.
+pub fn code_block_starting_with(page: &str, start: &str) -> String {
+    code_blocks(page).into_iter().find(|block| block.text.starts_with(start)).unwrap().text
+}
+
 fn repository_root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
@@ -117,7 +122,7 @@ fn collect_scripts(value: &Value, scripts: &mut Vec<String>) {
         Value::Mapping(fields) => {
             for (key, value) in fields {
                 match (key.as_str(), as_script(value)) {
-                    (Some("args" | "run" | "script"), Some(script)) => scripts.push(script),
+                    (Some("args" | "before_script" | "run" | "script"), Some(script)) => scripts.push(script),
                     _ => collect_scripts(value, scripts),
                 }
             }

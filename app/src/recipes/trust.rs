@@ -49,7 +49,11 @@ impl Trust<'_> {
              cat > trust.json <<END\n{policy}\nEND\n\
              aws iam create-role --role-name {name} \\\n  --assume-role-policy-document file://trust.json"
         );
-        let login = format!("export AWS_ROLE_ARN=\"arn:aws:iam::${{ACCOUNT:?}}:role/{name}\"");
+        // The SDKs prefer a key or a profile to the token, such as the read-only one that made a plan.
+        let login = format!(
+            "unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN AWS_PROFILE\n\
+             export AWS_ROLE_ARN=\"arn:aws:iam::${{ACCOUNT:?}}:role/{name}\""
+        );
         let has_port = host.split('/').next().is_some_and(|authority| authority.contains(':'));
         Verifier {
             name: "AWS",
@@ -58,7 +62,7 @@ impl Trust<'_> {
                 (t!(credentials.aws_provider), provider),
                 (t!(credentials.aws_role), role),
                 flag("AWS_WEB_IDENTITY_TOKEN_FILE", "sts.amazonaws.com"),
-                (t!(credentials.aws_login), login),
+                (t!(credentials.aws_login), with_token("AWS_WEB_IDENTITY_TOKEN_FILE", &login)),
             ],
         }
     }

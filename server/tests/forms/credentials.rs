@@ -116,6 +116,15 @@ async fn page_gives_the_trust_for_the_chosen_target_and_warns_of_gaps() {
         assert_eq!(text.matches(&format!(":{}:{account}:", api.production)).count(), 6, "{text}");
         assert!(!text.contains("unreviewed") && !text.contains('*'), "{text}");
     }
+    // With a token, it wins over the job's key. Without one, as in an emergency, the key stays.
+    let login = owner.find("pre[aria-label='AWS, step 4']").html();
+    let login = login[login.find("if [").unwrap()..login.rfind("fi").unwrap() + 2].to_owned();
+    for (token_file, expected) in [("token", "role\n"), ("", "key\n")] {
+        let script = format!("{login}\necho ${{AWS_ACCESS_KEY_ID:-}}${{AWS_ROLE_ARN:+role}}");
+        let variables = [("AWS_WEB_IDENTITY_TOKEN_FILE", token_file), ("AWS_ACCESS_KEY_ID", "key"), ("ACCOUNT", "1")];
+        let output = std::process::Command::new("/bin/sh").args(["-c", &script]).env_clear().envs(variables).output();
+        assert_eq!(String::from_utf8(output.unwrap().stdout).unwrap(), expected);
+    }
     owner.save_for_axe();
 
     owner.select("Target", "api / staging");

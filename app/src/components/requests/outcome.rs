@@ -270,8 +270,9 @@ fn ClaimInstructions(
             (true, false) => t!(request_run.requester_runs_it, name = reveal_hidden(&request.requester.name).0),
             (false, _) => t!(request_run.pipeline_runs_it).to_owned(),
         };
-        let summary = if is_manual { t!(request_run.use_pipeline_summary) } else { t!(request_run.claim_summary) };
-        let claim = can_run.then(|| {
+        let summary = t!(request_run.use_pipeline_summary);
+        // For a job's request, a claim by hand would use up the approval and deploy nothing.
+        let claim = (is_manual && can_run).then(|| {
             let text = claim_curl_command(&request);
             view! { <Disclosure summary><CodeBlock label=t!(request_run.claim_label) wrap=true text /></Disclosure> }
         });

@@ -7,7 +7,7 @@ mod origin;
 mod trust_body;
 
 pub use claims::{JobClaims, NameKind, NamedId};
-pub use job::{MAX_CLAIM_DELAY, MERGE_QUEUE_BOT, VerifiedJob};
+pub use job::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, MAX_CLAIM_DELAY, MERGE_QUEUE_BOT, VerifiedJob};
 pub use origin::{Origin, RunClaims};
 pub use trust_body::PipelineTrustBody;
 

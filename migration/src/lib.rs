@@ -88,6 +88,7 @@ mod m0068_doubts_and_dangers;
 mod m0069_doubts_of_requests;
 mod m0070_release_outlines;
 mod m0071_recorded_outages;
+mod m0072_stacks_and_bots;
 mod postgres_faults;
 mod postgres_options;
 
@@ -171,6 +172,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0069_doubts_of_requests::Migration),
             Box::new(m0070_release_outlines::Migration),
             Box::new(m0071_recorded_outages::Migration),
+            Box::new(m0072_stacks_and_bots::Migration),
         ]
     }
 }

@@ -100,6 +100,7 @@ pub async fn trust_pipeline(
     #[server(default)]
     #[server(rename = "allowMergeQueue")]
     allow_merge_queue: bool,
+    #[server(default)] bots: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let mut body = PipelineTrustBody::from(NewPipelineBody {
@@ -111,6 +112,7 @@ pub async fn trust_pipeline(
         allow_outside_events: Some(allow_outside_events),
     });
     body.allow_merge_queue = allow_merge_queue;
+    body.bots = append_names(Vec::new(), &bots);
     let key = Idempotency::for_form(&once, &format!("pipelines of service account {id}"), &body)?;
     let token = service_accounts::add_trust(&system()?, &caller().await?, id, body, key.as_ref()).await?;
     form::redirect_with_notice(

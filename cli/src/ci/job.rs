@@ -4,7 +4,7 @@
 use super::non_empty_var;
 use crate::client::CliFailure;
 use governance::change_summary::MAX_LEG_BYTES;
-use governance::pipelines::MERGE_QUEUE_BOT;
+use governance::pipelines::{MAX_AUTHOR_BYTES, MERGE_QUEUE_BOT};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::process::{Command, Stdio};
@@ -70,7 +70,7 @@ impl CiJob {
     /// Returns the commit's message, after the leg: "[eu] Fix checkout".
     pub fn reason(&self) -> String {
         let message =
-            self.pushed_commit["message"].as_str().map(str::to_owned).or_else(|| message_from_git(&self.commit));
+            self.pushed_commit["message"].as_str().map(str::to_owned).or_else(|| read_from_git(&self.commit, "%B"));
         let message = message
             .filter(|text| !text.trim().is_empty())
             .unwrap_or_else(|| t!(run.commit_reason, commit = self.commit));
@@ -79,6 +79,18 @@ impl CiJob {
             reason = format!("[{}] {reason}", first_chars(&self.leg, MAX_LEG_CHARS));
         }
         self.url.iter().fold(reason, |reason, url| format!("{reason} ({url})"))
+    }
+
+    /// Returns the names of the commit's author that fit into a header. The server uses them if a bot started the job.
+    pub fn author_header(&self) -> Option<String> {
+        let author = &self.pushed_commit["author"];
+        let username = author["username"].as_str().map(|name| format!("github:{name}"));
+        let email = author["email"].as_str().map(str::to_owned).or_else(|| read_from_git(&self.commit, "%ae"));
+        let fits = |name: &String| {
+            (1..MAX_AUTHOR_BYTES / 2).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_graphic())
+        };
+        let names = Vec::from_iter(username.into_iter().chain(email).map(|name| name.trim().to_owned()).filter(fits));
+        (!names.is_empty()).then(|| names.join(","))
     }
 
     /// Returns the commit's author, if GitHub's merge queue started the job.
@@ -109,9 +121,12 @@ fn read_pushed_commit() -> Option<Value> {
     event.get("head_commit").or_else(|| event.pointer("/merge_group/head_commit")).cloned()
 }
 
+/// Reads a part of the commit, such as `%B` for its message.
+///
 /// Not from `CI_COMMIT_MESSAGE`: GitLab replaces `$NAME` in it by that variable, so a message could spell out a secret.
-fn message_from_git(commit: &str) -> Option<String> {
-    let arguments = ["log", "-1", "--no-show-signature", "--format=%B", commit, "--"];
+fn read_from_git(commit: &str, placeholder: &str) -> Option<String> {
+    let format = format!("--format={placeholder}");
+    let arguments = ["log", "-1", "--no-show-signature", &format, commit, "--"];
     let output = Command::new("git").args(arguments).stdin(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
 }

@@ -167,9 +167,14 @@ impl Client {
         &self,
         key: &str,
         leg: Option<&str>,
+        commit_author: Option<&str>,
         body: &impl Serialize,
     ) -> Result<T, CliFailure> {
-        let headers = [(KEY_HEADER, Some(key)), (governance::change_summary::LEG_HEADER, leg)];
+        let headers = [
+            (KEY_HEADER, Some(key)),
+            (governance::change_summary::LEG_HEADER, leg),
+            (governance::pipelines::COMMIT_AUTHOR_HEADER, commit_author),
+        ];
         self.retrier.run_idempotent(|| self.send_post("/requests", headers, body))
     }
 

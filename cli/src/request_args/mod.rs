@@ -75,6 +75,8 @@ pub struct RequestArgs {
     merge_queue_author: Option<String>,
     #[arg(skip)]
     pub(crate) leg: Option<String>,
+    #[arg(skip)]
+    pub(crate) commit_author: Option<String>,
 }
 
 impl RequestArgs {
@@ -92,6 +94,7 @@ impl RequestArgs {
         self.not_before.get_or_insert_with(|| NEXT_WINDOW.to_owned());
         self.merge_queue_author = job.merge_queue_author();
         self.leg = job.leg_header();
+        self.commit_author = job.author_header();
     }
 
     /// Returns whether the caller or Countersign runs the action after approval.

@@ -36,8 +36,10 @@ impl RunContext<'_> {
         let (client, retrier) = self.retrying_client();
         let body = NewRequestBody { resubmission_of, ..self.args.request.body(&self.inputs, &client) };
         let leg = self.args.request.leg.clone();
-        let task =
-            self.interrupts.spawn(move || client.open_request::<RequestWithContext>(&key, leg.as_deref(), &body));
+        let author = self.args.request.commit_author.clone();
+        let task = self
+            .interrupts
+            .spawn(move || client.open_request::<RequestWithContext>(&key, leg.as_deref(), author.as_deref(), &body));
         let progress = &mut self.progress;
         let event = self.interrupts.wait(&task, None, || {
             progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.opening).to_owned()));

@@ -9,6 +9,12 @@ use serde::{Deserialize, Serialize};
 /// The starter of the jobs for a merge through GitHub's merge queue.
 pub const MERGE_QUEUE_BOT: &str = "github:github-merge-queue[bot]";
 
+/// Names the author of a job's commit in `POST /requests`. A job can't know whether that counts, and older servers ignore
+/// a header.
+pub const COMMIT_AUTHOR_HEADER: &str = "Countersign-Commit-Author";
+
+pub const MAX_AUTHOR_BYTES: usize = 600;
+
 /// A waiting job claims its request within this time. It's shorter than the delay of emails, so they can say that none did.
 pub const MAX_CLAIM_DELAY: TimeDelta = TimeDelta::seconds(15);
 
@@ -26,6 +32,11 @@ pub struct VerifiedJob {
     pub rerun_by: Option<String>,
     /// Whether the job's trust lets the merge queue's jobs name their requester.
     pub allow_merge_queue: bool,
+    /// Whether the job's trust lists its starter as a bot.
+    pub is_from_listed_bot: bool,
+    /// As the job reports it with each request. Nothing proves it.
+    #[serde(skip)]
+    pub commit_author: Option<String>,
 }
 
 impl VerifiedJob {
@@ -38,10 +49,23 @@ impl VerifiedJob {
             starter: pipeline.host.starter_identities(&first_attempt),
             rerun_by: is_rerun.then(|| one_line(claims.triggered_by.as_deref().unwrap_or_default(), MAX_NAME_CHARS)),
             allow_merge_queue: false,
+            is_from_listed_bot: false,
+            commit_author: None,
         }
     }
 
     pub fn is_from_merge_queue(&self) -> bool {
         self.starter == [MERGE_QUEUE_BOT]
+    }
+}
+
+impl JobClaims {
+    /// Whether the account that started the job has one of these names. At GitHub, that's the first attempt's starter.
+    pub fn is_started_by_one_of(&self, host: CodeHost, names: &[String]) -> bool {
+        let starter = match host {
+            CodeHost::GitHub => &self.actor,
+            CodeHost::GitLab => &self.user_login,
+        };
+        starter.as_ref().is_some_and(|starter| names.iter().any(|name| name.eq_ignore_ascii_case(starter)))
     }
 }

@@ -1,7 +1,9 @@
 //! The input that makes a service account trust a pipeline.
 
 use super::NewPipelineBody;
+use crate::fields::FieldErrors;
 use crate::people::CodeHost;
+use crate::visible::one_line;
 use serde::{Deserialize, Serialize};
 
 /// The body of `POST /service-accounts/{id}/pipelines`. In each pattern, `*` matches any text.
@@ -30,7 +32,14 @@ pub struct PipelineTrustBody {
     /// GitHub only. Whether a job that the merge queue started can name its requester, which nothing proves.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_merge_queue: bool,
+    /// The bots that can start jobs, by the account name in the ID token, such as `renovate[bot]`. The commit's author is
+    /// then the requester if that's a member, which nothing proves. Otherwise the service account is.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bots: Vec<String>,
 }
+
+const MAX_BOTS: usize = 10;
+const MAX_BOT_NAME_CHARS: usize = 255;
 
 impl PipelineTrustBody {
     /// Returns the fields that select the jobs.
@@ -38,11 +47,43 @@ impl PipelineTrustBody {
         let Self { host, issuer, repository, branch, environment, allow_outside_events, .. } = self.clone();
         NewPipelineBody { host, issuer, repository, branch, environment, allow_outside_events }
     }
+
+    /// Returns the bots' names without repeats. A pattern is refused, because it could admit people.
+    pub fn check_bots(&self) -> Result<Vec<String>, FieldErrors> {
+        if self.bots.len() > MAX_BOTS {
+            return Err(FieldErrors::one("bots", t!(people.too_many_bots, most = MAX_BOTS)));
+        }
+        let mut names: Vec<String> = Vec::new();
+        for text in &self.bots {
+            let name = text.trim().trim_start_matches('@');
+            let plain = name.strip_suffix("[bot]").unwrap_or(name);
+            let is_valid = plain.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_.".contains(letter));
+            if !is_valid || !(1..=MAX_BOT_NAME_CHARS).contains(&plain.len()) {
+                return Err(FieldErrors::one(
+                    "bots",
+                    t!(people.bot_name_invalid, text = one_line(text, MAX_BOT_NAME_CHARS)),
+                ));
+            }
+            if !names.iter().any(|known| known.eq_ignore_ascii_case(name)) {
+                names.push(name.to_owned());
+            }
+        }
+        Ok(names)
+    }
 }
 
 impl From<NewPipelineBody> for PipelineTrustBody {
     fn from(body: NewPipelineBody) -> Self {
         let NewPipelineBody { host, issuer, repository, branch, environment, allow_outside_events } = body;
-        Self { host, issuer, repository, branch, environment, allow_outside_events, allow_merge_queue: false }
+        Self {
+            host,
+            issuer,
+            repository,
+            branch,
+            environment,
+            allow_outside_events,
+            allow_merge_queue: false,
+            bots: Vec::new(),
+        }
     }
 }

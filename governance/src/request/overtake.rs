@@ -1,4 +1,5 @@
 //! Pending releases that are no longer worth deciding, because a newer one has succeeded (docs/rules.md, section 7).
+//! The same holds for an own action that replaces older requests, such as a Terraform plan.
 //!
 //! An overtaken request stays pending, and can still be approved. But it waits for no one: it's in no one's "Needs
 //! you", and causes no notification or reminder. A rollback is never overtaken, because it's meant to go back.
@@ -8,19 +9,23 @@ use crate::action::Action;
 use crate::ids::RequestId;
 
 impl Request {
-    /// The actions that overtake one another.
+    /// The built-in actions that overtake one another.
     pub const OVERTAKING_ACTIONS: &'static [Action] = &[Action::ReleaseDeploy, Action::PromotionExecute];
+
+    fn takes_part_in_overtaking(&self) -> bool {
+        let is_own_action = matches!(self.action, Action::Custom(_));
+        Self::OVERTAKING_ACTIONS.contains(&self.action) || (is_own_action && self.definition.replaces_older)
+    }
 
     /// Returns the [`Self::supersede_key`] of the older requests that this one overtakes, once it has succeeded.
     pub fn overtaken_key(&self) -> Option<String> {
-        let overtakes = self.state.name() == StateName::Succeeded && Self::OVERTAKING_ACTIONS.contains(&self.action);
+        let overtakes = self.state.name() == StateName::Succeeded && self.takes_part_in_overtaking();
         if overtakes { self.supersede_key() } else { None }
     }
 
     /// Returns the id and number of the newer release that has overtaken this pending one.
     pub fn overtaken_by(&self) -> Option<(RequestId, u64)> {
-        let can_be_overtaken =
-            self.state.name() == StateName::Pending && Self::OVERTAKING_ACTIONS.contains(&self.action);
+        let can_be_overtaken = self.state.name() == StateName::Pending && self.takes_part_in_overtaking();
         if can_be_overtaken { self.ran_since } else { None }
     }
 

@@ -17,7 +17,7 @@
 //! one supersedes the older request, if there is one.
 //!
 //! The requests of one verified pipeline run with the same action are parts of one release, such as its regions. The
-//! store leaves them out when it looks for newer and older requests.
+//! store leaves them out when it looks for newer and older requests, and so it does with other legs of an own action.
 //!
 //! Some actions never supersede, because their payload says what they act on, and the rules don't read payloads: policy
 //! changes, manifests, commands, tokens, break-glass sessions, and scaling, restarting, rolling back or deleting in a

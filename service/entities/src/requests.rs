@@ -87,6 +87,8 @@ pub struct Model {
     pub awaited_session_id: Option<Uuid>,
     /// The request that last recorded an outage on this one's target while this one was open.
     pub outage_record_id: Option<Uuid>,
+    /// The leg, such as a Terraform stack, if a verified run requested one of the organization's own actions.
+    pub leg: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

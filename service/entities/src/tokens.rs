@@ -26,6 +26,8 @@ pub struct Model {
     pub pipeline: Option<String>,
     /// Whether the jobs of GitHub's merge queue can name their requester.
     pub allow_merge_queue: bool,
+    /// The names of the bots that can start the pipeline's jobs, as JSON.
+    pub bots: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

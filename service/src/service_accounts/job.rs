@@ -81,6 +81,7 @@ pub async fn sign_in_with_run(
     let job = token.pipeline.as_ref().map(|pipeline| {
         let mut job = VerifiedJob::new(pipeline, claims, run);
         job.allow_merge_queue = token.allow_merge_queue;
+        job.is_from_listed_bot = lists_starter(&token, claims);
         job
     });
     let secret = new_secret();
@@ -145,9 +146,9 @@ async fn find_trusting_token(
     if accounts.len() > 1 {
         return Err(Error::field("serviceAccount", t!(tokens.several_accounts)));
     }
-    // The oldest trust keeps its idempotency keys, unless only a newer one serves the merge queue's job.
+    // The oldest trust keeps its idempotency keys, unless only a newer one serves the job of the merge queue or a bot.
     let is_merge_queue = claims.actor.as_deref() == MERGE_QUEUE_BOT.strip_prefix("github:");
-    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, token.id);
+    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, !lists_starter(token, claims), token.id);
     matching.into_iter().min_by_key(|(token, ..)| rank(token)).ok_or_else(|| {
         let part = |text: &Option<String>| text.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
@@ -163,6 +164,10 @@ async fn find_trusting_token(
         let advice = needed_environment.map(|name| t!(tokens.needs_environment, name)).unwrap_or_default();
         Error::IdToken(t!(tokens.job_not_trusted, job) + &advice)
     })
+}
+
+fn lists_starter(token: &Token, claims: &JobClaims) -> bool {
+    token.pipeline.as_ref().is_some_and(|pipeline| claims.is_started_by_one_of(pipeline.host, &token.bots))
 }
 
 /// Returns the environment that the pipeline asks for, if that is all that keeps it from trusting the job.

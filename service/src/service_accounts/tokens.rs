@@ -75,6 +75,7 @@ pub async fn add_trust(
             return Ok(token.into_view(&roster, system.now()));
         }
         let pipeline = body.jobs().check()?;
+        let bots = body.check_bots()?;
         // The server fetches keys from the issuer, so the egress rules apply.
         Endpoint::validate("issuer", &pipeline.issuer, system.egress())?;
         check_can_issue(&tx, caller, &account, None, &roster).await?;
@@ -83,10 +84,13 @@ pub async fn add_trust(
         if allow_merge_queue {
             description = t!(tokens.with_merge_queue, pipeline = description);
         }
+        if !bots.is_empty() {
+            description = t!(tokens.with_bots, pipeline = description, bots = bots.join(", "));
+        }
         // The secret is discarded, so no one can authenticate with it.
         let base =
             build_token(system, caller.organization, id, description.clone(), &new_secret(), account.scopes, None);
-        let token = Token { prefix: String::new(), pipeline: Some(pipeline), allow_merge_queue, ..base };
+        let token = Token { prefix: String::new(), pipeline: Some(pipeline), allow_merge_queue, bots, ..base };
         kept::insert(&tx, &token).await?;
         let happening = Happening::ServiceAccountChanged {
             change: t!(tokens.trusted_jobs, name = account.name, pipeline = description),
@@ -99,7 +103,7 @@ pub async fn add_trust(
     .await
 }
 
-/// Like [`add_trust`], without the merge queue.
+/// Like [`add_trust`], without the merge queue and without bots.
 #[operation]
 pub async fn trust_pipeline(
     system: &System,

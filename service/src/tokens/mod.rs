@@ -97,5 +97,6 @@ pub(crate) fn build_token(
         revoked_at: None,
         pipeline: None,
         allow_merge_queue: false,
+        bots: Vec::new(),
     }
 }

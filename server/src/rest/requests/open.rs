@@ -5,6 +5,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use governance::change_summary::LEG_HEADER;
+use governance::pipelines::COMMIT_AUTHOR_HEADER;
 use governance::wire::requests::{NewRequestBody, RequestView};
 use service::requests::{self, Submission};
 use service::{Error, System};
@@ -27,11 +28,15 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(IntoParams)]
 #[into_params(parameter_in = Header)]
 #[allow(dead_code, reason = "only its description is used")]
-struct LegHeader {
+struct JobHeaders {
     /// The leg of a matrix, such as `eu`, in at most 200 ASCII characters. A release is never compared with a deployment
-    /// of another leg.
+    /// of another leg. Jobs with ID tokens and different legs don't replace each other's requests for your own actions.
     #[param(rename = "Countersign-Leg")]
     leg: Option<String>,
+    /// The author of the job's commit, as in `triggeredBy`. If a bot that its trusted pipeline lists started the job, this
+    /// member is the requester. Otherwise it's ignored.
+    #[param(rename = "Countersign-Commit-Author")]
+    commit_author: Option<String>,
 }
 
 /// Open a request
@@ -48,7 +53,7 @@ struct LegHeader {
 /// `application/vnd.countersign.access+json` as the payload. The claim starts it.
 ///
 /// An empty name in `target` counts as omitted, but is rejected if omitting it would skip a policy or a freeze.
-#[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader, LegHeader), responses(
+#[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader, JobHeaders), responses(
     (status = 201, description = "The request", body = RequestView),
     (status = 200, description = "The request that an earlier call with this Idempotency-Key opened", body = RequestView)))]
 async fn open(
@@ -66,7 +71,8 @@ async fn open(
     let (body, bound) = body.into_parts();
     let mut submission = Submission::new(body).with_token_secret(api_token(&headers).as_deref());
     (submission.bound, submission.options) = (bound, options);
-    submission.leg = read_leg(&headers)?;
+    submission.leg = read_header(&headers, LEG_HEADER)?;
+    submission.commit_author = read_header(&headers, COMMIT_AUTHOR_HEADER)?;
     let opened = match (requests::submit(&system, &caller, submission, key.as_ref()).await, &key) {
         (Err(conflict @ Error::Conflict(_)), Some(key)) => {
             return Err(Problem::from(conflict).with_key_used_for(key.used_for(&system, &caller).await?));
@@ -80,8 +86,8 @@ async fn open(
     })
 }
 
-fn read_leg(headers: &HeaderMap) -> Result<Option<String>, Problem> {
-    let Some(value) = headers.get(LEG_HEADER) else { return Ok(None) };
-    let leg = value.to_str().map_err(|_| Problem::invalid_field(LEG_HEADER, t!(problems.not_ascii)))?.trim();
-    Ok((!leg.is_empty()).then(|| leg.to_owned()))
+fn read_header(headers: &HeaderMap, name: &'static str) -> Result<Option<String>, Problem> {
+    let Some(value) = headers.get(name) else { return Ok(None) };
+    let text = value.to_str().map_err(|_| Problem::invalid_field(name, t!(problems.not_ascii)))?.trim();
+    Ok((!text.is_empty()).then(|| text.to_owned()))
 }

@@ -17,7 +17,7 @@ use crate::store::identity::pipeline_sessions;
 use crate::store::organization::facts;
 use crate::store::outgoing::executors;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{self, bound_inputs, co_requesters};
+use crate::store::requests::{self, bound_inputs, co_requesters, same_run};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
 use governance::change_summary::MAX_LEG_BYTES;
@@ -27,7 +27,7 @@ use governance::gate::supplied_permission;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::{self, BoundInputs, Payload};
-use governance::pipelines::VerifiedJob;
+use governance::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob};
 use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
@@ -51,14 +51,24 @@ pub struct Submission {
     pub bound: BoundInputs,
     /// The planned start, the artifact and the ticket.
     pub options: OptionsBody,
-    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg.
+    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg. Requests for an
+    /// own action stay apart if they have verified runs and different legs.
     pub leg: Option<String>,
+    /// The author of the job's commit, as in `triggeredBy`. Counts only if a listed bot started the job.
+    pub commit_author: Option<String>,
     secret_hash: Option<String>,
 }
 
 impl Submission {
     pub fn new(body: OpenBody) -> Self {
-        Self { body, bound: BoundInputs::default(), options: OptionsBody::default(), leg: None, secret_hash: None }
+        Self {
+            body,
+            bound: BoundInputs::default(),
+            options: OptionsBody::default(),
+            leg: None,
+            commit_author: None,
+            secret_hash: None,
+        }
     }
 
     /// Names the secret that authenticated the caller. If a job got it for its ID token, the request records that job's
@@ -114,20 +124,37 @@ pub async fn submit(
     submission: Submission,
     key: Option<&Idempotency>,
 ) -> Result<SubmittedRequest, Error> {
-    let Submission { body, bound, options, leg, secret_hash } = &submission;
+    let Submission { body, bound, options, leg, commit_author, secret_hash } = &submission;
     if leg.as_ref().is_some_and(|leg| leg.len() > MAX_LEG_BYTES) {
         return Err(Error::field("leg", t!(requests.leg_too_long, max = MAX_LEG_BYTES)));
+    }
+    if commit_author.as_ref().is_some_and(|author| author.len() > MAX_AUTHOR_BYTES) {
+        return Err(Error::field(COMMIT_AUTHOR_HEADER, t!(requests.leg_too_long, max = MAX_AUTHOR_BYTES)));
     }
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
     let (mut reading, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
     if let Some(reading) = &mut reading {
         reading.outline = std::mem::take(&mut reading.outline).with_leg(leg.clone());
     }
-    let job = load_job(system, caller, secret_hash.as_deref()).await?;
+    let mut job = load_job(system, caller, secret_hash.as_deref()).await?;
+    if let Some(job) = &mut job {
+        job.commit_author.clone_from(commit_author);
+    }
     let (reading, job) = (reading.as_ref(), job.as_ref());
     let origin = job.and_then(|job| job.origin.as_ref());
     let early = comparison::compare_new(system, caller, body, reading, origin, &mut memory).await?;
-    let call = OpenCall { system, caller, body, bound, options, reading, job, early: early.as_ref(), key };
+    let call = OpenCall {
+        system,
+        caller,
+        body,
+        bound,
+        options,
+        leg: leg.as_deref(),
+        reading,
+        job,
+        early: early.as_ref(),
+        key,
+    };
     let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
     if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {
         call.attempt().record_refusal(system).await?;
@@ -149,6 +176,7 @@ struct OpenCall<'a> {
     body: &'a OpenBody,
     bound: &'a BoundInputs,
     options: &'a OptionsBody,
+    leg: Option<&'a str>,
     reading: Option<&'a PayloadReading>,
     job: Option<&'a VerifiedJob>,
     early: Option<&'a EarlyComparison>,
@@ -248,6 +276,7 @@ pub(crate) struct NewRequest {
     /// Set if a cluster's gate opens the request, with the ID that its denials have linked to.
     pub admission: Option<(RequestId, Admission)>,
     pub job: Option<VerifiedJob>,
+    pub leg: Option<String>,
 }
 
 impl NewRequest {
@@ -268,6 +297,7 @@ impl NewRequest {
             awaited_session: None,
             admission: None,
             job: None,
+            leg: None,
         }
     }
 }
@@ -349,6 +379,7 @@ async fn validate(
             earlier_starters,
             awaited_session: awaited_session.map(|session| session.id),
             job: call.job.cloned(),
+            leg: call.leg.map(str::to_owned),
             ..NewRequest::new(action, target, reason, payload)
         }),
         _ => Err(Error::internal("a validated request lacks a required field")),
@@ -421,6 +452,12 @@ pub(crate) async fn open_in_transaction(
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, id, &new.bound).await?;
+    // Releases replace one another across legs, and only an ID token's job is trusted to stay apart.
+    if let (Some(leg), Action::Custom(_)) = (&new.leg, new.action)
+        && outcome.origin().is_some_and(|origin| origin.run_url.is_some())
+    {
+        same_run::set_leg(tx, id, leg).await?;
+    }
     if let Some(member) = people.co_requester {
         co_requesters::insert(tx, caller.organization, id, member).await?;
     }

@@ -59,8 +59,14 @@ impl RequesterAttribution {
                 .any(|reported| proved.iter().any(|name| governance::names::same(name, reported.trim()))),
         };
         let merge_queue = job.filter(|job| job.is_from_merge_queue());
+        let starter_name = proved.first().map_or("", String::as_str);
+        let bots_job = job.filter(|job| job.is_from_listed_bot && member.is_none());
         let first_attempt = match (reported.filter(|reported| !matches_proof(reported)), merge_queue) {
-            (None, _) => Self::for_job_starter(caller, member, proved.first().map_or("", String::as_str), true),
+            (named, _) if bots_job.is_some() => {
+                let author = named.or(bots_job.and_then(|job| job.commit_author.as_deref()));
+                Self::for_bot(caller, starter_name, author.unwrap_or_default(), roster)
+            }
+            (None, _) => Self::for_job_starter(caller, member, starter_name, true),
             (Some(name), Some(job)) if job.allow_merge_queue => as_reported(name),
             (Some(_), Some(_)) => {
                 let url = format!("{}/settings/service-accounts/{}", system.base_url(), caller.member);
@@ -72,6 +78,17 @@ impl RequesterAttribution {
             Some(colleague) => first_attempt.rerun_by(caller, colleague, roster),
             None => first_attempt,
         })
+    }
+
+    /// The commit's author is the requester if that's a member, and otherwise the service account. Neither is proved.
+    fn for_bot(caller: &Caller, bot: &str, author: &str, roster: &Roster) -> Self {
+        let Some(member) = roster.find_job_starter(author) else {
+            // With `opened_by`, the starter counts as known.
+            return Self { opened_by: Some(caller.member), ..Self::for_job_starter(caller, None, bot, false) };
+        };
+        // The author's username and email address can belong to two members. Then neither approves.
+        let both = roster.find_two_starters(author).into_iter().flatten();
+        Self::for_job_starter(caller, Some(member), author, false).with_co_requester(both.map(|one| one.id))
     }
 
     /// GitHub doesn't sign the colleague's name, so it only bars them. An unknown colleague could be any approver, which
@@ -98,7 +115,10 @@ impl RequesterAttribution {
         for Violation { message, .. } in violations.iter_mut().filter(|one| one.code == "unknown-trigger") {
             if starter.name == MERGE_QUEUE_BOT {
                 *message = t!(requests.name_merge_queue_author, refusal = message);
-            } else if starter.name.ends_with("[bot]") {
+            } else if starter.verified && looks_like_bot(&starter.name) {
+                let url = format!("{}/settings/service-accounts/{}#pipeline-bots", system.base_url(), self.requester);
+                *message = t!(requests.list_the_bot, refusal = message, url);
+            } else if looks_like_bot(&starter.name) {
                 *message = t!(requests.start_run_in_person, refusal = message);
             } else if has_account_name {
                 let url = format!("{}/account#code-hosts", system.base_url());
@@ -121,4 +141,9 @@ impl RequesterAttribution {
             co_requester: None,
         }
     }
+}
+
+/// GitLab names the accounts of access tokens like `project_7_bot_1f`, and its service accounts `service_account_1f`.
+fn looks_like_bot(name: &str) -> bool {
+    name.ends_with("[bot]") || name.contains("_bot_") || name.contains("service_account_")
 }

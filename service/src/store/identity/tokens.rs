@@ -43,6 +43,8 @@ pub struct Token {
     pub pipeline: Option<TrustedPipeline>,
     /// Whether the jobs of GitHub's merge queue can name their requester.
     pub allow_merge_queue: bool,
+    /// The account names of the bots that can start the pipeline's jobs.
+    pub bots: Vec<String>,
 }
 
 /// The token that a presented secret belongs to.
@@ -101,6 +103,7 @@ fn from_row(row: tokens::Model) -> Result<Token, Error> {
         last_used_at: row.last_used_at,
         revoked_at: row.revoked_at,
         allow_merge_queue: row.allow_merge_queue,
+        bots: row.bots.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         pipeline: row.pipeline.as_deref().map(json::deserialize).transpose()?,
     })
 }
@@ -123,6 +126,7 @@ pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
         last_used_at: Set(token.last_used_at),
         revoked_at: Set(token.revoked_at),
         allow_merge_queue: Set(token.allow_merge_queue),
+        bots: Set((!token.bots.is_empty()).then(|| json::serialize(&token.bots)).transpose()?),
         pipeline: Set(token.pipeline.as_ref().map(json::serialize).transpose()?),
     };
     row.insert(&**tx).await?;

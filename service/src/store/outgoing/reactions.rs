@@ -60,7 +60,7 @@ pub(in crate::store) async fn on_request_outcome(
     }
     if let (Some(before), State::Succeeded { at, .. }) = (before, &outcome.request.state)
         && before.request.state.name() == StateName::Executing
-        && outcome.request.is_release()
+        && (outcome.request.is_release() || outcome.request.overtaken_key().is_some())
     {
         overtaking::after_success(tx, before, &outcome.request, *at).await?;
     }

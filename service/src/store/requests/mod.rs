@@ -359,6 +359,7 @@ pub async fn insert(
         overtaken_by_number: Set(None),
         awaited_session_id: Set(awaited_session.map(|id| id.0)),
         outage_record_id: Set(None),
+        leg: Set(None),
         run: Set(outcome.origin().and_then(|origin| origin.run_url.clone())),
     };
     tx.write_later(requests::Entity::insert(row)).await?;

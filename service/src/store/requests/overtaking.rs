@@ -1,7 +1,8 @@
-//! Updates the open requests of a target when a release has succeeded there. They can get a new base, and older ones
+//! Updates the open requests of a target when a release or an own action has succeeded there.
+//! They can get a new base, and older ones
 //! are overtaken ([`Request::overtaken_by`]). That changes no state, so they get no event.
 
-use super::{LoadedRequest, comparisons};
+use super::{LoadedRequest, comparisons, same_run};
 use crate::store::entities::change_summaries;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::outgoing::notifications::{self, RequestKey};
@@ -9,7 +10,7 @@ use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
 use governance::event::EventKind;
 use governance::ids::RequestId;
-use governance::{Request, StateName, Timestamp};
+use governance::{Action, Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, JoinType, QueryFilter, QuerySelect};
 use uuid::Uuid;
@@ -22,6 +23,8 @@ struct OpenRequest {
     supersede_key: Option<String>,
     overtaken_by_id: Option<Uuid>,
     run: Option<String>,
+    /// False for another leg of an own action.
+    is_apart: bool,
     outline: Option<String>,
 }
 
@@ -32,17 +35,22 @@ pub(in crate::store) async fn after_success(
     release: &Request,
     now: Timestamp,
 ) -> Result<(), Error> {
-    let Some(environment) = release.target.environment else { return Ok(()) };
+    // The expressions keep the database from using an index of the target's whole past.
+    let is_on_target = match (release.target.environment, release.overtaken_key()) {
+        (Some(environment), _) => Expr::cust("COALESCE(environment_id, environment_id)").eq(environment.0),
+        (None, Some(key)) => Expr::cust("aim || ''").eq(key),
+        (None, None) => return Ok(()),
+    };
     let open = Entity::find()
         .select_only()
         .columns([C::Id, C::Number, C::Action, C::OvertakenById, C::Run])
         .column_as(C::SupersedeKey, "supersede_key")
+        .column_as(same_run::is_apart_from(release.id), "is_apart")
         .column(change_summaries::Column::Outline)
         .join(JoinType::LeftJoin, comparisons::summary_of_request())
         .filter(C::OrganizationId.eq(before.organization.0))
         .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
-        // `COALESCE` keeps the database from using the index of the environment's whole past.
-        .filter(Expr::cust("COALESCE(environment_id, environment_id)").eq(environment.0))
+        .filter(is_on_target)
         .into_model::<OpenRequest>()
         .all(&**tx)
         .await?;
@@ -66,7 +74,8 @@ pub(in crate::store) async fn after_success(
         let is_same_run = run_url.is_some() && other.run == run_url;
         other.number < number
             && other.supersede_key.as_ref() == Some(&key)
-            && Request::OVERTAKING_ACTIONS.iter().any(|action| action.key() == other.action)
+            && other.action != Action::RollbackExecute.key()
+            && other.is_apart
             && other.overtaken_by_id.is_none()
             && !is_same_run
     };

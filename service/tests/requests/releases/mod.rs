@@ -1,6 +1,7 @@
 //! Releases: their comparison with the last deployment, their origin, and what a newer one does to them.
 
 mod asking;
+mod bots;
 mod comparing;
 mod doubts;
 mod jobs;
@@ -8,6 +9,7 @@ mod legs;
 mod matrix;
 mod origin;
 mod overtaking;
+mod stacks;
 mod starters;
 
 use crate::organization::resource_access::{approvals, approve, body, world_with};

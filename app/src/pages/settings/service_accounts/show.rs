@@ -145,6 +145,7 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
         ("branch", t!(service_accounts.branch)),
         ("environment", t!(service_accounts.environment)),
         ("issuer", t!(service_accounts.issuer)),
+        ("bots", t!(service_accounts.bots)),
     ];
     let hosts = CodeHost::ALL.map(|host| Choice::new(host.word(), host.title())).to_vec();
     let host = form.value("host", CodeHost::GitHub.word());
@@ -199,6 +200,9 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                         error=form.error("issuer")
                     >
                         <TextInput kind="url" value=form.value("issuer", "") autocomplete="off" />
+                    </Field>
+                    <Field name="bots" id=id("bots") label=t!(service_accounts.bots) hint=t!(service_accounts.bots_hint) error=form.error("bots")>
+                        <TextInput value=form.value("bots", "") autocomplete="off" mono=true />
                     </Field>
                     <Checkbox
                         name="allowOutsideEvents"

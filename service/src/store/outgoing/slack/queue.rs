@@ -147,7 +147,9 @@ pub(in crate::store) async fn updates_after_change(
             .filter(Expr::cust("COALESCE(environment_id, environment_id)").eq(environment.0));
         updates(tx, C::RequestId.in_subquery(pending.into_query()), at).await?;
     }
-    if let Some(key) = request.supersede_key().filter(|_| !request.state.name().can_supersede())
+    let overtakes_own_action = !request.is_release() && request.overtaken_key().is_some();
+    if let Some(key) = request.supersede_key()
+        && (overtakes_own_action || !request.state.name().can_supersede())
         && has_slack(tx, organization).await?
     {
         let older = superseding::select_superseded(organization, key, i64::try_from(request.number).or_internal()?, at);

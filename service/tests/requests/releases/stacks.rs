@@ -1,0 +1,82 @@
+//! Requests for an own action that replaces older ones, such as the plans of several Terraform stacks.
+
+use super::{Releases, run};
+use crate::organization::resource_access::{approve, body};
+use governance::wire::requests::{RequestView, RequestWithContext};
+use serde_json::{Value, json};
+use service::requests::{self, Submission};
+use service::{actions, bindings, policies};
+
+async fn with_terraform() -> Releases {
+    let scene = Releases::new().await.at_github().await;
+    let system = scene.system();
+    let admin = &scene.cast.di;
+    let action = json!({ "key": "terraform.apply", "replacesOlder": true, "targets": ["environment", "project"] });
+    actions::create(system, admin, &body(action)).await.unwrap();
+    let policy = json!({ "name": "Plans", "scope": "project", "actions": ["terraform.apply"] });
+    policies::create(system, admin, &body(policy), None).await.unwrap();
+    bindings::bind(system, admin, &body(json!({ "policy": "Plans", "project": "api" })), "", None).await.unwrap();
+    scene
+}
+
+fn plan(target: &Value, leg: Option<&str>) -> Submission {
+    let mut submission = Submission::new(body(json!({ "action": "terraform.apply", "target": target })));
+    submission.leg = leg.map(str::to_owned);
+    submission
+}
+
+fn production() -> Value {
+    json!({ "project": "api", "environment": "production" })
+}
+
+async fn show(scene: &Releases, request: &RequestView) -> RequestWithContext {
+    requests::show_with_context(scene.system(), &scene.cast.ana, request.id).await.unwrap()
+}
+
+#[tokio::test]
+async fn only_different_verified_legs_stay_apart() {
+    let table = [
+        (Some("app"), Some("network"), true),
+        (Some("app"), Some("app"), false),
+        (Some("app"), None, false),
+        (None, Some("app"), false),
+    ];
+    for target in [production(), json!({ "project": "api" })] {
+        for (older_leg, newer_leg, is_apart) in table {
+            let scene = with_terraform().await;
+            let older = scene.start_job(json!({ "run_id": 1 })).await.submit(plan(&target, older_leg)).await.unwrap();
+            let job = scene.start_job(json!({ "run_id": 2 })).await;
+            let newer = job.submit(plan(&target, newer_leg)).await.unwrap();
+            assert_eq!(show(&scene, &older).await.superseded_by.is_none(), is_apart, "{older_leg:?} {newer_leg:?}");
+
+            approve(scene.system(), &scene.cast.ana, newer.id).await.unwrap();
+            run(scene.system(), &job.caller, newer.id, "succeeded").await;
+            assert_eq!(show(&scene, &older).await.context.overtaken_by.is_none(), is_apart, "{target}");
+            let waiting = requests::counts(scene.system(), &scene.cast.bo).await.unwrap().waiting_for_me;
+            assert_eq!(waiting, u64::from(is_apart));
+        }
+    }
+}
+
+#[tokio::test]
+async fn another_stacks_run_outdates_no_approval() {
+    for (newer_leg, can_run) in [("app", true), ("network", false)] {
+        let scene = with_terraform().await;
+        let older =
+            scene.start_job(json!({ "run_id": 1 })).await.submit(plan(&production(), Some("network"))).await.unwrap();
+        approve(scene.system(), &scene.cast.ana, older.id).await.unwrap();
+        let job = scene.start_job(json!({ "run_id": 2 })).await;
+        let newer = job.submit(plan(&production(), Some(newer_leg))).await.unwrap();
+        approve(scene.system(), &scene.cast.ana, newer.id).await.unwrap();
+        run(scene.system(), &job.caller, newer.id, "succeeded").await;
+        assert_eq!(show(&scene, &older).await.blocked_by.is_empty(), can_run);
+    }
+}
+
+#[tokio::test]
+async fn leg_without_an_id_token_keeps_nothing_apart() {
+    let scene = with_terraform().await;
+    let older = scene.start_job(json!({})).await.submit(plan(&production(), Some("network"))).await.unwrap();
+    requests::submit(scene.system(), &scene.cast.el, plan(&production(), Some("app")), None).await.unwrap();
+    assert!(show(&scene, &older).await.superseded_by.is_some());
+}

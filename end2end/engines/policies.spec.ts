@@ -1,9 +1,8 @@
 // The recipes that keep policies in Git, as the manual has them.
 import { expect } from "@playwright/test";
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expectExit } from "../support/pipeline";
-import { PATH, Repository } from "./repository";
+import { lintWorkflow, Repository } from "./repository";
 import { test, type Host, type Site } from "./site";
 
 const FILES = { github: "policies-github-actions.yml", gitlab: "policies-gitlab-ci.yml" };
@@ -69,8 +68,5 @@ for (const host of ["github", "gitlab"] as const) {
 }
 
 test("actionlint and zizmor accept GitHub's recipe for policies", async ({ site }) => {
-  const { folder } = createRepository(site, "github").push("policies");
-  const lint = (program: string, ...args: string[]) => execFileSync(program, args, { cwd: folder, env: { PATH, HOME: folder }, stdio: "inherit" });
-  expect(() => lint("actionlint")).not.toThrow();
-  expect(() => lint("zizmor", "--offline", "--min-severity", "medium", ".")).not.toThrow();
+  lintWorkflow(createRepository(site, "github").push("policies"));
 });

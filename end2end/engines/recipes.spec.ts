@@ -1,8 +1,7 @@
 // The recipes, as the app prints them, on engines that imitate their hosts.
 import { expect } from "@playwright/test";
-import { execFileSync } from "node:child_process";
 import { expectExit, waitForRequestPath, type RunningScript } from "../support/pipeline";
-import { PATH, Repository } from "./repository";
+import { lintWorkflow, Repository } from "./repository";
 import { test, type Site } from "./site";
 
 const REGIONS = ["asia", "eu", "us"];
@@ -100,8 +99,5 @@ for (const host of ["github", "gitlab"] as const) {
 }
 
 test("actionlint and zizmor accept GitHub's recipe", async ({ site }) => {
-  const { folder } = new Repository(site, "github", await site.recipe("github")).push("1.0");
-  const lint = (program: string, ...args: string[]) => execFileSync(program, args, { cwd: folder, env: { PATH, HOME: folder }, stdio: "inherit" });
-  expect(() => lint("actionlint")).not.toThrow();
-  expect(() => lint("zizmor", "--offline", "--min-severity", "medium", ".")).not.toThrow();
+  lintWorkflow(new Repository(site, "github", await site.recipe("github")).push("1.0"));
 });

@@ -1,5 +1,5 @@
 // A Git repository with a recipe, whose runs start on act or gitlab-ci-local.
-import { test } from "@playwright/test";
+import { expect, test } from "@playwright/test";
 import { execFileSync, spawn } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -13,12 +13,20 @@ const ENGINES = process.env.ENGINES!;
 export const PATH = `${ENGINES}/bin:${ENGINES}/node_modules/.bin:/usr/bin:/bin`;
 const RECIPE_PATHS = { github: ".github/workflows/deploy.yml", gitlab: ".gitlab-ci.yml" };
 
+/** The trials reach no other host, so each action comes from a folder. */
+function folderOfAction(action: string): string {
+  if (action.startsWith("hashicorp/")) return new URL("setup-terraform", import.meta.url).pathname;
+  return `${process.env.ACTIONS}/${action.startsWith("actions/upload-artifact") ? process.env.UPLOAD_FOR_ACT : action}`;
+}
+
 /** One commit, which Ana pushed. */
 export interface Run {
   id: number;
   commit: string;
   folder: string;
   attempts: number;
+  /** The account that pushed in her place. */
+  bot?: string;
 }
 
 /** Starts a run for a pull or merge request instead of a push. */
@@ -71,7 +79,7 @@ export class Repository {
     const cwd = join(home, "api");
     cpSync(run.folder, cwd, { recursive: true });
     const [program, ...args] = this.host === "github" ? await this.actCommand(run, person, home, pullRequest) : this.gitlabCommand(run, person, job, pullRequest);
-    const env = { PATH, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
+    const env = { PATH: `${PATH}:${this.site.folder}/bin`, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
     // In a namespace of its own, the engine takes its jobs with it when it's killed, as a lost runner does.
     const child = spawn("unshare", ["--pid", "--kill-child", program!, ...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
     let output = "";
@@ -82,11 +90,11 @@ export class Repository {
   }
 
   private async actCommand(run: Run, person: Person, home: string, pullRequest?: PullRequest): Promise<string[]> {
-    const claims = { repository: "acme/api", ref: "refs/heads/main", sha: run.commit, actor: "ana", run_id: run.id, run_attempt: String(run.attempts) };
+    const claims = { repository: "acme/api", ref: "refs/heads/main", sha: run.commit, actor: run.bot ?? "ana", run_id: run.id, run_attempt: String(run.attempts) };
     const variables = {
       GITHUB_RUN_ID: run.id,
       GITHUB_RUN_ATTEMPT: run.attempts,
-      GITHUB_TRIGGERING_ACTOR: person,
+      GITHUB_TRIGGERING_ACTOR: run.bot ?? person,
       GITHUB_REPOSITORY: "acme/api",
       ACTIONS_ID_TOKEN_REQUEST_URL: this.site.issuer.tokenUrl(claims),
       ACTIONS_ID_TOKEN_REQUEST_TOKEN: "x",
@@ -94,23 +102,30 @@ export class Repository {
     const probe = createServer();
     const port = await listen(probe);
     probe.close();
-    const actions = this.recipe.match(/actions\/\w+-artifact@\w+/g) ?? [];
+    const actions = this.recipe.match(/(actions\/\w+-artifact|hashicorp\/setup-terraform)@\w+/g) ?? [];
     return [
       "act",
       pullRequest ? "pull_request" : "push",
       ..."--actor ana -P ubuntu-latest=-self-hosted --no-cache-server --action-offline-mode --container-daemon-socket -".split(" "),
       ...["--artifact-server-path", home, "--artifact-server-addr", "127.0.0.1", "--artifact-server-port", String(port)],
-      ...actions.flatMap((action) => ["--local-repository", `${action}=${process.env.ACTIONS}/${action}`]),
+      ...actions.flatMap((action) => ["--local-repository", `${action}=${folderOfAction(action)}`]),
       ...Object.entries(variables).flatMap(([name, value]) => ["--env", `${name}=${value}`]),
       ...Object.entries(pullRequest?.secrets ?? {}).flatMap(([name, value]) => ["--secret", `${name}=${value}`]),
     ];
   }
 
   private gitlabCommand(run: Run, person: Person, job: string, pullRequest?: PullRequest): string[] {
-    const claims = { aud: this.site.url, project_path: "acme/api", ref: "main", sha: run.commit, pipeline_id: run.id, user_email: `${person}@acme.example` };
+    const claims = { aud: this.site.url, project_path: "acme/api", ref: "main", sha: run.commit, pipeline_id: run.id, user_email: `${run.bot ?? person}@acme.example`, user_login: run.bot };
     const variables = { GITLAB_CI: true, CI_PIPELINE_ID: run.id, COUNTERSIGN_ID_TOKEN: this.site.issuer.idToken(claims) };
     const ofMergeRequest = pullRequest && { CI_PIPELINE_SOURCE: "merge_request_event", ...pullRequest.secrets };
     const options = Object.entries({ ...variables, ...ofMergeRequest }).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
     return ["gitlab-ci-local", job, "--needs", "--shell-isolation", "--force-shell-executor", "--evaluate-rule-changes=false", ...options];
   }
+}
+
+/** Fails unless actionlint and zizmor accept the run's workflow. */
+export function lintWorkflow({ folder }: Run) {
+  const lint = (program: string, ...args: string[]) => execFileSync(program, args, { cwd: folder, env: { PATH, HOME: folder }, stdio: "inherit" });
+  expect(() => lint("actionlint")).not.toThrow();
+  expect(() => lint("zizmor", "--offline", "--min-severity", "medium", ".")).not.toThrow();
 }

@@ -23,7 +23,7 @@ export interface Site {
   rest: Rest;
   issuer: Issuer;
   /** Trusts a pipeline, and returns the recipe that its page shows. */
-  recipe: (host: Host) => Promise<string>;
+  recipe: (host: Host, options?: { kind?: "terraform"; bots?: string[] }) => Promise<string>;
   /** Waits until this many requests are pending, and returns their IDs, the newest first. */
   pending: (count?: number) => Promise<string[]>;
   /** Returns the HTTP status of the review. */
@@ -48,7 +48,7 @@ export const test = base.extend<{ site: Site }>({
       authority: join(folder, "ca.pem"),
       rest,
       issuer,
-      recipe: (host) => readRecipe(rest, url, { host, issuer: issuer.url, repository: "acme/api", branch: "main" }),
+      recipe: (host, { kind, bots } = {}) => readRecipe(rest, url, { host, issuer: issuer.url, repository: "acme/api", branch: "main", bots }, kind),
       pending: async (count = 1) => {
         await expect.poll(listPending).toHaveLength(count);
         return listPending();
@@ -78,12 +78,12 @@ async function addMember(rest: Rest, url: string, name: Person): Promise<APIRequ
   return session;
 }
 
-async function readRecipe(rest: Rest, url: string, trust: object): Promise<string> {
+async function readRecipe(rest: Rest, url: string, trust: object, kind = "release"): Promise<string> {
   const account = await rest.post("/service-accounts", { name: "Deployments", scopes: ["requests.open", "requests.read", "requests.claim"] });
   const trusted = await rest.post(`/service-accounts/${account.id}/pipelines`, trust);
   const owner = await newSession(url);
   await expect(await owner.post("/api/v1/session", { data: OWNER })).toBeOK();
-  const page = await (await owner.get(`/settings/service-accounts/${account.id}/pipelines/${trusted.id}`)).text();
+  const page = await (await owner.get(`/settings/service-accounts/${account.id}/pipelines/${trusted.id}?kind=${kind}`)).text();
   const html = page.match(/<pre[^]*?<\/pre>/)![0];
   return html.replace(/<[^>]*>/g, "").replaceAll("&gt;", ">").replaceAll("&lt;", "<").replaceAll("&amp;", "&");
 }

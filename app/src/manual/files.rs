@@ -141,6 +141,8 @@ pub const FILES: &[ManualAsset] = files! {
     "docs/integrations/policies-github-actions.yml"
     "docs/integrations/policies-gitlab-ci.yml"
     "docs/integrations/tekton.yaml"
+    "docs/integrations/terraform-github-actions.yml"
+    "docs/integrations/terraform-gitlab-ci.yml"
     "docs/prometheus/alerts.yaml"
 };
 

@@ -12,6 +12,13 @@ use governance::pipelines::TrustedPipeline;
 use crate::components::settings::shell_quote;
 use crate::manual::FILES;
 
+/// The change that a recipe's job makes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RecipeKind {
+    Release,
+    Terraform,
+}
+
 pub(crate) struct Recipe {
     /// The file's path in the user's repository.
     pub path: &'static str,
@@ -19,10 +26,24 @@ pub(crate) struct Recipe {
 }
 
 impl Recipe {
-    pub fn new(pipeline: &TrustedPipeline, server_url: &str, project: &str, environment: &str) -> Self {
-        let (source, path) = match pipeline.host {
-            CodeHost::GitHub => ("docs/integrations/github-actions.yml", ".github/workflows/deploy.yml"),
-            CodeHost::GitLab => ("docs/integrations/gitlab-ci.yml", ".gitlab-ci.yml"),
+    pub fn new(
+        kind: RecipeKind,
+        pipeline: &TrustedPipeline,
+        server_url: &str,
+        project: &str,
+        environment: &str,
+    ) -> Self {
+        let (source, path) = match (kind, pipeline.host) {
+            (RecipeKind::Release, CodeHost::GitHub) => {
+                ("docs/integrations/github-actions.yml", ".github/workflows/deploy.yml")
+            }
+            (RecipeKind::Release, CodeHost::GitLab) => ("docs/integrations/gitlab-ci.yml", ".gitlab-ci.yml"),
+            (RecipeKind::Terraform, CodeHost::GitHub) => {
+                ("docs/integrations/terraform-github-actions.yml", ".github/workflows/terraform.yml")
+            }
+            (RecipeKind::Terraform, CodeHost::GitLab) => {
+                ("docs/integrations/terraform-gitlab-ci.yml", ".gitlab-ci.yml")
+            }
         };
         let bytes = FILES.iter().find(|file| file.path == source).map(|file| (file.read)()).unwrap_or_default();
         let mut text = String::from_utf8_lossy(&bytes).replace("https://countersign.example.com", server_url);
@@ -95,14 +116,17 @@ mod tests {
                 environment: Some("live".into()),
                 allow_outside_events: None,
             };
-            let text = Recipe::new(&pipeline, "https://approve.acme.test", "shop", "prod eu").text;
-            let lines =
-                Vec::from_iter(text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')));
-            let target = "--project shop --environment 'prod eu'";
-            for part in [trigger, target, r#"environment: "live""#, "https://approve.acme.test", "--proto =https"] {
-                assert!(lines.iter().any(|line| line.contains(part)), "{part}: {text}");
+            for kind in [RecipeKind::Release, RecipeKind::Terraform] {
+                let text = Recipe::new(kind, &pipeline, "https://approve.acme.test", "shop", "prod eu").text;
+                let lines = Vec::from_iter(
+                    text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')),
+                );
+                let target = "--project shop --environment 'prod eu'";
+                for part in [trigger, target, r#"environment: "live""#, "https://approve.acme.test", "--proto =https"] {
+                    assert!(lines.iter().any(|line| line.contains(part)), "{part}: {text}");
+                }
+                assert!(lines.len() <= 30 && !text.contains("example.com"), "{text}");
             }
-            assert!(lines.len() <= 30 && !text.contains("example.com"), "{text}");
         }
     }
 }

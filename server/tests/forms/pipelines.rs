@@ -41,8 +41,12 @@ async fn trusting_a_pipeline_shows_its_recipe_and_then_its_first_request() {
     owner.fill("Repository", "acme/api");
     owner.fill("Branch", "trunk");
     owner.check("Let the merge queue name the requester");
+    owner.fill("Bots", "renovate[bot], *");
     owner.press("Trust pipeline").await;
-    owner.assert_notice("with the merge queue");
+    owner.field("Bots").assert_described("isn't an account name");
+    owner.fill("Bots", "renovate[bot], @Renovate[bot], mergify[bot]");
+    owner.press("Trust pipeline").await;
+    owner.assert_notice("with the merge queue, also started by renovate[bot], mergify[bot].");
     for part in [r#"branches: ["trunk"]"#, "--project api --environment production", acme.site.system.base_url()] {
         owner.main().find("pre").assert_contains(part);
     }
@@ -52,6 +56,14 @@ async fn trusting_a_pipeline_shows_its_recipe_and_then_its_first_request() {
     owner.select("Deploys to", "api / staging");
     owner.press("Update recipe").await;
     owner.main().find("pre").assert_contains("--environment staging");
+
+    owner.select("Runs", "Terraform");
+    owner.press("Update recipe").await;
+    owner.main().find("pre").assert_contains("--action terraform.apply --project api --environment staging");
+    owner.main().assert_shows("Turn on the action");
+    acme.rest.post("/actions", json!({ "key": "terraform.apply" })).await;
+    owner.reload().await;
+    owner.main().assert_lacks("Turn on the action");
 
     let request = open_request(&start_job(&acme).await, deployment()).await;
     owner.reload().await;

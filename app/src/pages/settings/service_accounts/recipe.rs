@@ -19,11 +19,20 @@ use super::require_account_manager;
 use crate::components::requests::row::RequestRow;
 use crate::components::settings::{AccountAccess, EnvironmentAccess, SettingsFrame, SettingsSection};
 use crate::kit::{Button, Card, Choice, Code, CodeBlock, CopyButton, Crumb, Field, Notice, Select, Tone};
-use crate::recipes::{DownloadFolder, Recipe, is_local};
+use crate::recipes::{DownloadFolder, Recipe, RecipeKind, is_local};
 use crate::session::{Viewer, system};
 use crate::{AppError, page};
 
+const TERRAFORM_ACTION: &str = "terraform.apply";
+
+/// Each kind of recipe, with its value in the query and its label.
+const KINDS: [(RecipeKind, &str, &str); 2] = [
+    (RecipeKind::Release, "release", t!(recipe.kind_release)),
+    (RecipeKind::Terraform, "terraform", t!(recipe.kind_terraform)),
+];
+
 struct RecipePageData {
+    kind: RecipeKind,
     viewer: Viewer,
     token: TokenView,
     pipeline: TrustedPipeline,
@@ -65,7 +74,9 @@ async fn load() -> Result<RecipePageData, AppError> {
         newest = Some((number, found.items.pop()));
     }
     let target = chosen.or_else(|| likely_target(&environments, &pipeline, &access)).cloned();
+    let kind = KINDS.iter().find(|(_, word, _)| page::query("kind").as_deref() == Some(word));
     Ok(RecipePageData {
+        kind: kind.map_or(RecipeKind::Release, |(kind, ..)| *kind),
         is_refused: target.as_ref().map(access.by_environment()) == Some(EnvironmentAccess::Refused),
         target,
         lacks_name: pipeline.host == CodeHost::GitHub && code_hosts::show(&system, caller).await?.github.is_none(),
@@ -102,10 +113,15 @@ fn likely_target<'a>(
 
 fn render(data: RecipePageData) -> impl IntoView {
     let missing = missing_steps(&data);
-    let RecipePageData { viewer, token, pipeline, server_url, environments, target, newest, .. } = data;
+    let RecipePageData { kind, viewer, token, pipeline, server_url, environments, target, newest, .. } = data;
     let (project, environment) = target.as_ref().map_or(("api", "production"), |one| (&one.project.name, &one.name));
-    let Recipe { path, text } = Recipe::new(&pipeline, &server_url, project, environment);
-    let chooser = (environments.len() > 1).then(|| target_form(&environments, target.as_ref()));
+    let Recipe { path, text } = Recipe::new(kind, &pipeline, &server_url, project, environment);
+    let chooser = recipe_form(kind, &environments, target.as_ref());
+    let file = view! { <Code>{path}</Code> };
+    let instructions = match kind {
+        RecipeKind::Release => view! { {rich!(recipe.save_as, path = file, render = <Code>"./render.sh"</Code>, deploy = <Code>"./deploy.sh"</Code>)} }.into_any(),
+        RecipeKind::Terraform => view! { {rich!(recipe.save_terraform_as, path = file, stack = <Code>"STACK"</Code>)} }.into_any(),
+    };
     let (me, moment) = (viewer.caller.member, viewer.moment);
     let arrival = match newest {
         Some((_, Some(request))) => view! { <ul class="rows"><RequestRow request me moment /></ul> }.into_any(),
@@ -119,7 +135,7 @@ fn render(data: RecipePageData) -> impl IntoView {
             <Card title=t!(recipe.file_title)>
                 <div class="grid grid-cols-1 gap-3">
                     {chooser}
-                    <p>{rich!(recipe.save_as, path = <Code>{path}</Code>, render = <Code>"./render.sh"</Code>, deploy = <Code>"./deploy.sh"</Code>)}</p>
+                    <p>{instructions}</p>
                     <CodeBlock label=path text=text.clone() />
                     <div class="actions">
                         <CopyButton text label=t!(recipe.copy).to_owned() />
@@ -134,14 +150,19 @@ fn render(data: RecipePageData) -> impl IntoView {
     }
 }
 
-fn target_form(environments: &[EnvironmentView], target: Option<&EnvironmentView>) -> AnyView {
+fn recipe_form(kind: RecipeKind, environments: &[EnvironmentView], target: Option<&EnvironmentView>) -> AnyView {
     let choice =
         |one: &EnvironmentView| Choice::new(one.id.to_string(), format!("{} / {}", one.project.name, one.name));
     let choices: Vec<Choice> = environments.iter().map(choice).collect();
     let selected = target.map(|one| one.id.to_string()).unwrap_or_default();
+    let target = (choices.len() > 1)
+        .then(|| view! { <Field name="environment" label=t!(recipe.target)><Select choices selected /></Field> });
+    let kinds = KINDS.map(|(_, word, label)| Choice::new(word, label)).to_vec();
+    let kind = KINDS.iter().find(|(one, ..)| *one == kind).map_or("", |(_, word, _)| word);
     view! {
         <form method="get" class="flex flex-wrap items-end gap-2">
-            <Field name="environment" label=t!(recipe.target)><Select choices selected /></Field>
+            <Field name="kind" label=t!(recipe.kind)><Select choices=kinds selected=kind /></Field>
+            {target}
             <Button>{t!(recipe.update)}</Button>
         </form>
     }
@@ -167,6 +188,10 @@ fn missing_steps(data: &RecipePageData) -> AnyView {
     if data.target.is_none() {
         let link = link("/settings/projects/new", t!(recipe.create_project));
         steps.push(view! { {rich!(recipe.no_target, link)} }.into_any());
+    }
+    if data.kind == RecipeKind::Terraform && data.viewer.actions.find(TERRAFORM_ACTION).is_err() {
+        let link = link("/settings/actions", t!(recipe.turn_on_action));
+        steps.push(view! { {rich!(recipe.no_action, link, action = <Code>{TERRAFORM_ACTION}</Code>)} }.into_any());
     }
     if data.is_refused {
         let href = format!("/settings/service-accounts/{}#access", data.token.owner.id);

@@ -1,0 +1,120 @@
+// The recipes for Terraform, as the app prints them, with OpenTofu behind a wrapper like that of the usual setup actions.
+import { expect } from "@playwright/test";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { expectExit, waitForRequestPath, type RunningScript } from "../support/pipeline";
+import { lintWorkflow, PATH, Repository, type Run } from "./repository";
+import { test, type Host, type Site } from "./site";
+
+const requestOf = async (job: RunningScript) => (await waitForRequestPath(job)).split("/").pop()!;
+
+/** The wrapper turns status 2 into 0, and notes the folder of each plan. */
+async function prepare(site: Site, host: Host, bots?: string[]): Promise<string> {
+  mkdirSync(join(site.folder, "bin"));
+  const wrapper = `#!/bin/sh
+[ "$1" != plan ] || pwd > ${site.folder}/planned-in
+${process.env.OPENTOFU}/bin/tofu "$@"
+status=$?
+[ $status = 2 ] || exit $status
+`;
+  writeFileSync(join(site.folder, "bin/terraform"), wrapper, { mode: 0o755 });
+  await site.rest.post("/actions", { key: "terraform.apply", replacesOlder: true });
+  await createBoundPolicy(site.rest, { ...ONE_APPROVAL, name: "Plans", actions: ["terraform.apply"] }, { environment: "api/production" });
+  return site.recipe(host, { kind: "terraform", bots });
+}
+
+class Stack {
+  private readonly repository: Repository;
+  private readonly state: string;
+
+  constructor(site: Site, host: Host, recipe: string, name: string) {
+    this.repository = new Repository(site, host, recipe.replace("STACK: main", `STACK: ${name}`));
+    this.state = join(site.folder, `${name}.tfstate`);
+  }
+
+  configuration(size: string): string {
+    return `terraform {\n  backend "local" {\n    path = "${this.state}"\n  }\n}\nresource "terraform_data" "disk" {\n  input = "${size}"\n}\n`;
+  }
+
+  push(size: string): Run {
+    return this.repository.push(size, { "main.tf": this.configuration(size) });
+  }
+
+  start(run: Run): Promise<RunningScript> {
+    return this.repository.start(run, "ana", "apply");
+  }
+
+  appliedSize(): string | undefined {
+    const text = existsSync(this.state) ? readFileSync(this.state, "utf8") : "";
+    return text ? JSON.parse(text).resources[0]?.instances[0].attributes.input.value : undefined;
+  }
+}
+
+for (const host of ["github", "gitlab"] as const) {
+  test.describe(`Terraform at ${host}`, () => {
+    test("an approval applies, also in a re-run, and an empty plan asks no one", async ({ site }) => {
+      const stack = new Stack(site, host, await prepare(site, host), "app");
+      const first = await stack.start(stack.push("10"));
+      await site.review("cy", await requestOf(first));
+      await expectExit(first, 0, "Apply complete");
+      expect(stack.appliedSize()).toBe("10");
+
+      const run = stack.push("20");
+      const lost = await stack.start(run);
+      const id = await requestOf(lost);
+      lost.signal("SIGKILL");
+      await lost.ended;
+      await site.review("cy", id);
+      await expectExit(await stack.start(run), 0, "Apply complete");
+      expect(stack.appliedSize()).toBe("20");
+
+      await expectExit(await stack.start(run), 0, "No changes");
+      expect((await site.rest.get("/requests?action=terraform.apply")).items).toHaveLength(2);
+    });
+
+    test("a plan that is swapped while it waits isn't applied, with or without its text", async ({ site }) => {
+      const stack = new Stack(site, host, await prepare(site, host), "app");
+      for (const swap of ["terraform plan -out plan", "terraform plan -out plan && terraform show -no-color plan > plan.txt"]) {
+        const job = await stack.start(stack.push("10"));
+        const id = await requestOf(job);
+        const cwd = readFileSync(join(site.folder, "planned-in"), "utf8").trim();
+        writeFileSync(join(cwd, "main.tf"), stack.configuration("9000"));
+        execFileSync("sh", ["-c", swap], { cwd, env: { PATH: `${PATH}:${site.folder}/bin`, HOME: cwd } });
+        await site.review("cy", id);
+        await expectExit(job, 1, /differ|changed/);
+        expect(stack.appliedSize()).toBeUndefined();
+      }
+    });
+
+    test("two stacks in two runs are both applied", async ({ site }) => {
+      const recipe = await prepare(site, host);
+      const network = new Stack(site, host, recipe, "network");
+      const app = new Stack(site, host, recipe, "app");
+      const older = await network.start(network.push("1"));
+      const olderId = await requestOf(older);
+      const newer = await app.start({ ...app.push("2"), id: 2 });
+      expect(await site.review("cy", await requestOf(newer))).toBe(201);
+      await expectExit(newer, 0, "Apply complete");
+      expect(await site.review("cy", olderId)).toBe(201);
+      await expectExit(older, 0, "Apply complete");
+      expect([network.appliedSize(), app.appliedSize()]).toEqual(["1", "2"]);
+    });
+
+    test("a listed bot's push is requested by the commit's author, and another bot is refused", async ({ site }) => {
+      const [listed, other] = host === "github" ? ["renovate[bot]", "dependabot[bot]"] : ["project_7_bot_1f", "project_7_bot_2e"];
+      const stack = new Stack(site, host, await prepare(site, host, [listed]), "app");
+      await expectExit(await stack.start({ ...stack.push("1"), bot: other }), 1, "#pipeline-bots");
+      const job = await stack.start({ ...stack.push("2"), bot: listed });
+      const id = await requestOf(job);
+      expect(await site.review("ana", id)).toBe(403);
+      expect(await site.review("cy", id)).toBe(201);
+      await expectExit(job, 0, "Apply complete");
+    });
+  });
+}
+
+test("actionlint and zizmor accept GitHub's recipe for Terraform", async ({ site }) => {
+  lintWorkflow(new Stack(site, "github", await prepare(site, "github"), "app").push("1"));
+});

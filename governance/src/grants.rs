@@ -110,6 +110,11 @@ impl ResourceAccess {
         self.requesters_anywhere().filter_map(|to| if let Grantee::Team(id) = to { Some(id) } else { None }).collect()
     }
 
+    /// Returns the teams that can request in every environment.
+    pub fn unlimited_teams(&self) -> BTreeSet<TeamId> {
+        self.teams(None)
+    }
+
     /// Returns the service accounts that have a grant to request in some environment.
     pub fn service_accounts(&self) -> BTreeSet<MemberId> {
         self.requesters_anywhere()

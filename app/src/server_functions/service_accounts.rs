@@ -4,10 +4,12 @@ use governance::CodeHost;
 use governance::ids::MemberId;
 use governance::payload::Digest;
 use governance::pipelines::{NewPipelineBody, PipelineTrustBody};
+use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
 use leptos::prelude::*;
 use service::service_accounts::code_host_ids;
 use service::{Idempotency, resource_access, service_accounts};
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 use crate::components::settings::AccountAccess;
@@ -37,7 +39,10 @@ pub async fn create_service_account(
     let caller = caller().await?;
     let access = append_names(access, &more_access);
     let restricted = AccountAccess::load(&system, &caller, None).await?;
-    let resources = Vec::from_iter(restricted.parse(&groups, &access, team.parse().ok())?);
+    // The team's projects are preset, and a grant would let an account that only reads see their private requests.
+    let can_request = scopes.iter().any(|scope| scope == TokenScope::RequestsOpen.key());
+    let preset_team = if can_request { team.parse().ok() } else { None };
+    let resources = Vec::from_iter(restricted.parse(&groups, &access, preset_team)?);
     let body = ServiceAccountBody { name, team: Some(team), scopes, active: true };
     let key = Idempotency::for_form(&once, "service accounts", &(&body, &groups, &access))?;
     let account = service_accounts::create_with_access(&system, &caller, body, &resources, key.as_ref()).await?;
@@ -45,8 +50,9 @@ pub async fn create_service_account(
     Ok(())
 }
 
-/// Sets the restricted projects and clusters in which a service account can request. If it loses one where it recently
-/// requested, fails with 409 and the impact, unless `confirmed` is that impact's digest.
+/// Sets the restricted projects and clusters in which a service account can request. `shown` has those that the form
+/// listed as granted. If the account loses one where it recently requested,
+/// fails with 409 and the impact, unless `confirmed` is that impact's digest.
 #[server(endpoint = "service-accounts/set-access")]
 pub async fn set_account_access(
     id: MemberId,
@@ -55,15 +61,19 @@ pub async fn set_account_access(
     #[server(default)]
     #[server(rename = "access.more")]
     more_access: String,
+    #[server(default)] shown: Vec<Uuid>,
     #[server(default)] confirmed: Option<Digest>,
 ) -> Result<(), AppError> {
     let system = system()?;
     let caller = caller().await?;
     let team = service_accounts::show(&system, &caller, id).await?.team.map(|team| team.id.into());
     let current = AccountAccess::load(&system, &caller, Some(id)).await?;
+    let chosen = current.parse(&groups, &append_names(access, &more_access), team)?;
+    let shown = BTreeSet::from_iter(shown);
     let mut change = resource_access::AccountAccessChange::default();
-    change.add = current.parse(&groups, &append_names(access, &more_access), team)?;
-    change.remove = current.granted().map(|one| one.resource).filter(|one| !change.add.contains(one)).collect();
+    change.add = chosen.iter().copied().filter(|one| !shown.contains(&one.id())).collect();
+    let granted = current.granted().map(|one| one.resource);
+    change.remove = granted.filter(|one| shown.contains(&one.id()) && !chosen.contains(one)).collect();
     change.confirmed = confirmed;
     resource_access::set_for_account(&system, &caller, id, &change).await?;
     form::redirect_with_notice(&service_account_url(id), t!(grants.saved));

@@ -115,3 +115,40 @@ async fn saving_keeps_limited_and_read_only_grants_and_needs_the_permission() {
     keeper.card("Can deploy").assert_contains("app-2");
     keeper.button("Save access").assert_absent();
 }
+
+#[tokio::test]
+async fn preset_gives_no_more_than_the_team_has_and_nothing_to_an_account_that_only_reads() {
+    let acme = with_services().await;
+    let staging_only = json!([{ "team": "Payments", "level": "request", "environments": ["staging"] }]);
+    acme.rest.put("/projects/app-0/access", json!({ "mode": "restricted", "grants": staging_only })).await;
+    let owner = acme.owner().await;
+    for can_request in [false, true] {
+        owner.open("/settings/service-accounts/new").await;
+        owner.fill("Name", &format!("ci-{can_request}"));
+        owner.select("Team in charge", "Payments");
+        if !can_request {
+            owner.uncheck("Request approval");
+        }
+        owner.press("Create service account").await;
+        assert_eq!(grants(&acme, "app-0").await, staging_only);
+        assert_eq!(grants(&acme, "app-1").await.to_string().contains("serviceAccount"), can_request);
+    }
+}
+
+#[tokio::test]
+async fn form_that_was_open_for_long_undoes_no_other_change() {
+    let acme = with_services().await;
+    let account = acme.create("/service-accounts", json!({ "name": "ci", "scopes": ["requests.open"] })).await;
+    let granted = json!({ "mode": "restricted", "grants": [{ "serviceAccount": "ci", "level": "request" }] });
+    acme.rest.put("/projects/app-0/access", granted.clone()).await;
+    let owner = acme.owner().await;
+    let card = owner.card("Can deploy");
+    owner.open(&format!("/settings/service-accounts/{account}")).await;
+
+    acme.rest.put("/projects/app-0/access", json!({ "mode": "restricted", "grants": [] })).await;
+    acme.rest.put("/projects/app-1/access", granted).await;
+    card.expand("Change");
+    card.fill("Add resources", "app-2");
+    card.press("Save access").await;
+    assert_eq!(card.find("a").texts(), ["app-1", "app-2"]);
+}

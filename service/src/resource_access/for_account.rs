@@ -18,7 +18,7 @@ pub struct RestrictedResource {
     /// Such as "project api".
     pub description: String,
     pub slug: String,
-    /// The teams that can request in it.
+    /// The teams that can request in all of its environments.
     pub teams: BTreeSet<TeamId>,
     /// `None` if the account can't request in it.
     pub grant: Option<AccountGrant>,
@@ -71,7 +71,13 @@ pub async fn for_account(
             AccountGrant::Limited { environments }
         });
         let description = Place::from(resource).describe(directory);
-        found.push(RestrictedResource { resource, description, slug: slug.clone(), teams: access.own_teams(), grant });
+        found.push(RestrictedResource {
+            resource,
+            description,
+            slug: slug.clone(),
+            teams: access.unlimited_teams(),
+            grant,
+        });
     }
     found.sort_by_cached_key(|one| (!one.is_project(), sort_key(&one.slug)));
     Ok(found)

@@ -95,7 +95,7 @@ async fn request_target_is_resolved_by_alias() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let says = field_error(open_deployment(&world, &cast.el, "api", "review/login").await, "target.environment");
-    assert!(says.contains("add it as another name of an environment in Settings → Projects"), "{says}");
+    assert!(says.contains("add it under Other names in the environment's settings"), "{says}");
 
     let body = ProjectBody { slug: "api".into(), name: "API".into(), aliases: Some(vec!["acme/api".into()]) };
     assert_eq!(projects::update(system, di, cast.api, body).await.unwrap().aliases, ["acme/api"]);

@@ -1,4 +1,4 @@
-//! The restricted projects and clusters that a service account can deploy: what it has, and the fields that change it.
+//! The restricted projects and clusters that a service account can deploy, and the fields that change them.
 
 use std::collections::BTreeSet;
 
@@ -111,9 +111,14 @@ pub fn AccountAccessFields(form: FormHandle, access: AccountAccess, team_hint: O
         let selected = form.values("groups", &preset);
         view! { <CheckboxGroup name="groups[]" legend=t!(grants.groups) hint=t!(grants.groups_hint) choices=groups selected /> }
     });
+    // Only the user's own changes count, so that a page that was open for long undoes no one else's.
+    let hidden = |id: String| view! { <input type="hidden" name="shown[]" value=id /> };
+    let shown = Vec::from_iter(access.granted().map(|one| one.resource.id().to_string()));
+    let shown = form.values("shown", &shown).into_iter().map(hidden).collect_view();
     let choices = access.0.into_iter().map(|one| Choice::new(one.description.clone(), one.description)).collect();
     let selected = form.values("access", &stored);
     view! {
+        {shown}
         {groups}
         <ResourceField form name="access" legend=t!(grants.offered) kind=PickerKind::Resources choices selected />
     }

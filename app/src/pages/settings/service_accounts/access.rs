@@ -20,11 +20,14 @@ pub(super) fn AccessCard(
     account: MemberId,
     team: Option<TeamId>,
     access: AccountAccess,
+    /// Whether the account has the scope to open requests.
+    can_request: bool,
     /// Whether the viewer can manage resources.
     can_change: bool,
 ) -> impl IntoView {
     let granted = Vec::from_iter(access.granted());
     let summary = match (access.is_empty(), granted.is_empty()) {
+        _ if !can_request => t!(grants.account_cannot_request),
         (true, _) => t!(grants.account_everywhere),
         (false, true) => t!(grants.account_open_only),
         (false, false) => t!(grants.account_granted),
@@ -34,6 +37,7 @@ pub(super) fn AccessCard(
         let more = describe_rest(granted.len()).map(|text| view! { <span class="text-muted">{text}</span> });
         view! { <div class="chips">{chips} {more}</div> }
     });
+    let team = if can_request { team } else { None };
     let form = (can_change && !access.is_empty()).then(|| access_form(account, team, access.clone()));
     view! { <Card title=t!(grants.account_title) id="access"><div class="grid gap-3"><p>{summary}</p> {chips} {form}</div></Card> }
 }

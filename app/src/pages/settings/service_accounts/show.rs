@@ -2,7 +2,7 @@
 
 use governance::ids::MemberId;
 use governance::wire::Ref;
-use governance::wire::directory::TokenView;
+use governance::wire::directory::{TokenScope, TokenView};
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 use governance::{CodeHost, Permission};
 use leptos::prelude::*;
@@ -68,6 +68,7 @@ fn render(data: ServiceAccountPageData) -> impl IntoView {
     let ServiceAccountPageData { viewer, account, teams, access, new_secret: made, issuer, moment } = data;
     let viewer_id = viewer.caller.member;
     let account_id = account.id.into();
+    let can_request = account.scopes.contains(&TokenScope::RequestsOpen);
     let can_change = viewer.can(Permission::ResourcesManage);
     let team = account.team.as_ref().map(|team| team.id.into());
     let badges = view! { <DeactivatedBadge active=account.active /> };
@@ -107,7 +108,7 @@ fn render(data: ServiceAccountPageData) -> impl IntoView {
             <ErrorSummary title=t!(tokens.not_revoked) errors={form::state_for::<RevokeToken>().problems(&[])} />
             <ErrorSummary title=t!(tokens.not_rotated) errors={form::state_for::<RotateToken>().problems(&ROTATE_LABELS)} />
             {credentials}
-            <AccessCard account=account_id team access can_change />
+            <AccessCard account=account_id team access can_request can_change />
             <CredentialsCard account=id issuer />
             <EditCard account teams />
         </SettingsFrame>

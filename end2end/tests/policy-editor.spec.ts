@@ -47,7 +47,7 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
 
   await visit(owner, "/approval-policies/new");
   await expect(aside(owner)).toContainText(
-    "Every action in production of all projects except starting break-glass and changing policies needs 1 approval, at any time; the requester can't approve.",
+    "Every action in production of all projects, except starting break-glass and changing policies, needs 1 approval, at any time; the requester can't approve.",
   );
   await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
   await expect(activeIsland(owner)).toBeAttached();
@@ -449,7 +449,7 @@ test("choosing a project keeps production, and the sentence fits a phone", async
   await visit(owner, "/approval-policies/new?preset=production-release-approval");
   await expect(activeIsland(owner)).toBeAttached();
   await owner.getByRole("combobox", { name: "Where it applies" }).selectOption({ label: long });
-  await expect(sentence(owner)).toContainText(`in production of ${long} except`);
+  await expect(sentence(owner)).toContainText(`in production of ${long}, except`);
 
   await actionsSelect(owner).selectOption("except:");
   await teamSelect(owner).selectOption({ label: `0 ${long}` });

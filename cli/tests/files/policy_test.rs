@@ -236,3 +236,23 @@ fn fault_in_a_policy_file_is_reported_once_with_that_file_and_line() {
     assert_eq!(status, Some(2));
     assert!(stdout.starts_with("0 passed, 0 failed") && stderr.contains("0.yaml:5:"), "{stdout} {stderr}");
 }
+
+#[test]
+fn cases_cannot_supply_a_binding_that_the_policy_file_lacks() {
+    let (policies, bindings) = POLICY_FILE.split_once("bindings:").unwrap();
+    let (status, _, stderr) =
+        test_files(&[&format!("{policies}bindings: []"), &format!("{CASES_FILE}bindings:{bindings}")]);
+    assert_eq!(status, Some(2));
+    assert!(stderr.contains("move this binding to the policy file"), "{stderr}");
+}
+
+#[test]
+fn missing_time_zone_or_policy_file_gets_a_warning() {
+    let on_weekdays = POLICY_FILE.replace("  quorum:", "  conditions: { weekdays: [wed] }\n  quorum:");
+    assert!(test_files(&[&on_weekdays, CASES_FILE]).2.contains("tested in UTC"));
+    assert_eq!(test_files(&[&on_weekdays, &format!("organization: {{ timezone: UTC }}\n{CASES_FILE}")]).2, "");
+
+    let (cases, _) = CASES_FILE.split_once("- name: production").unwrap();
+    let case = "- { name: asks, request: { requester: ana, action: token.issue, at: 2026-01-07T12:00:00Z }, expect: { gate: pending } }";
+    assert!(test_files(&[&format!("{cases}{case}")]).2.contains("pass that file, too"));
+}

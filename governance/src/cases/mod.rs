@@ -58,6 +58,7 @@ mod report;
 pub use crate::yaml::Problem;
 pub use report::{CaseReport, Difference, Report, ReportValue};
 
+use crate::policy::Policy;
 use crate::policy_file::empty_approvers_warnings;
 use crate::simulation::dry_run_with_options;
 use crate::yaml::{Path, locate, parse_documents};
@@ -122,6 +123,13 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
         if !files.iter().all(TestedFile::is_readable) {
             continue;
         }
+        // Such a binding would let the cases pass, although the applied file lacks it.
+        let own_binding = document.bindings.iter().position(|binding| binding.schedule.is_none());
+        if let (Some(index), false) = (own_binding, files.is_empty()) {
+            let issue = DocumentIssue::new(Path::from_key("bindings").index(index), t!(policy_tests.binding_in_cases));
+            problems.push(issue.into_problem(text, number));
+            continue;
+        }
         for file in files.iter() {
             file.add_to(&mut document);
         }
@@ -145,6 +153,16 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
             }
         }
         report.warnings.extend(empty_approvers_warnings(text, number, &read.tree));
+        // A policy file doesn't have the organization's zone, so the cases could disagree with the server.
+        let uses_default_zone =
+            |policy: &Policy| policy.template.conditions.limits_time() && policy.template.conditions.timezone.is_none();
+        if !files.is_empty()
+            && read.tree.get("organization").is_none()
+            && facts.policies.policies.iter().any(uses_default_zone)
+        {
+            report.warnings.push(Problem::at(text, number, &Path::default(), t!(policy_tests.zone_missing)));
+        }
+        let first_case = report.cases.len();
         for case in cases {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();
             let mut actual =
@@ -154,6 +172,9 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
             // Finding the line parses the file again, so do it only for failed cases.
             let line = (!differences.is_empty()).then(|| locate(text, number, &case.path).0);
             report.cases.push(CaseReport { document: number, line, name: case.name, differences });
+        }
+        if document.policies.is_empty() && !report.cases[first_case..].iter().all(CaseReport::passed) {
+            report.warnings.push(Problem::at(text, number, &Path::default(), t!(policy_tests.no_policies)));
         }
     }
     if problems.is_empty() { Ok(report) } else { Err(problems) }

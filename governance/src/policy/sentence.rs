@@ -120,6 +120,11 @@ fn describe_subject(
         join_with_conjunction(&names, t!(policy.and))
     };
     let environments: Vec<String> = conditions.environments.iter().cloned().collect();
+    let mut exceptions = exceptions_suffix(except_actions, known_actions);
+    // Without the commas, "of all projects except…" would read as an exception among the projects.
+    if place.is_some() && !exceptions.is_empty() {
+        exceptions = format!(",{exceptions},");
+    }
     let is_to_environments = !actions.is_empty()
         && !environments.is_empty()
         && definitions.iter().all(|definition| definition.is_some_and(Definition::uses_to_preposition));
@@ -129,7 +134,7 @@ fn describe_subject(
         Some(place) => t!(policy.in_place, place),
     };
     let labels = conditions.labels.sentence().map(|labels| format!(" {labels}")).unwrap_or_default();
-    capital(&format!("{subject}{place}{labels}{}", exceptions_suffix(except_actions, known_actions)))
+    capital(&format!("{subject}{place}{labels}{exceptions}"))
 }
 
 fn describe_hours(conditions: &Conditions, organization_zone: Tz) -> String {

@@ -53,12 +53,7 @@ fn unknown_name_error_says_where_to_add_an_alias() {
         errors.message_for("target.cluster").unwrap().ends_with("another name of a cluster in Settings → Clusters")
     );
     let errors = target("api", "review/login", "").resolve(&directory()).unwrap_err();
-    assert!(
-        errors
-            .message_for("target.environment")
-            .unwrap()
-            .contains("another name of an environment in Settings → Projects")
-    );
+    assert!(errors.message_for("target.environment").unwrap().contains("Other names in the environment's settings"));
 }
 
 #[test]

@@ -40,7 +40,7 @@ async fn preview_updates_as_the_form_changes() {
 
     owner.open("/approval-policies/new").await;
     preview.assert_contains(
-        "Every action in production of all projects except starting break-glass and changing policies needs 1 approval, at any time; \
+        "Every action in production of all projects, except starting break-glass and changing policies, needs 1 approval, at any time; \
          the requester can't approve.",
     );
     assert_eq!(preview.link("Name").attribute("href"), "#name");
@@ -244,13 +244,13 @@ async fn summary_page_and_history_name_the_place_alike() {
         owner.select("Which environments", environments);
         owner.select("Where it applies", resource);
         owner.press("Preview").await;
-        preview(&owner).assert_contains(&format!("Every action in {place} except"));
+        preview(&owner).assert_contains(&format!("Every action in {place}, except"));
         owner.press("Create policy").await;
         owner.card("Summary").assert_contains(&format!("In {place}"));
         assert_eq!(owner.card("Bindings").find("a.cell-title").text().to_lowercase(), place);
         owner.find("#history").assert_contains(&format!("bound the policy to {place} ("));
         owner.follow("Edit").await;
-        preview(&owner).assert_contains(&format!("Every action in {place} except"));
+        preview(&owner).assert_contains(&format!("Every action in {place}, except"));
     }
 }
 

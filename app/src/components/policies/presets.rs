@@ -4,8 +4,7 @@ use governance::policy::presets::{Preset, presets};
 use leptos::prelude::*;
 use words::view;
 
-use super::scope::{scope_icon, scope_title};
-use crate::kit::{Badge, LinkButton, Size, VisuallyHidden};
+use crate::kit::{LinkButton, Size, VisuallyHidden};
 
 /// Finds a preset by key, and clears its time zone so that it uses the organization's.
 pub fn find_preset(key: &str) -> Option<Preset> {
@@ -25,9 +24,6 @@ pub fn PresetCards(
         .into_iter()
         .map(|preset| {
             let current = preset.key == chosen;
-            let level = preset.body.scope.parse().ok().map(|scope| {
-                view! { <Badge icon=scope_icon(scope)>{scope_title(scope)}</Badge> }
-            });
             let link_or_status = if current {
                 view! { <span class="text-sm text-muted">{t!(policies.example_in_use)}</span> }.into_any()
             } else {
@@ -38,10 +34,7 @@ pub fn PresetCards(
             view! {
                 <li class="card grid content-between gap-3 p-4">
                     <div class="grid gap-1">
-                        <div class="flex flex-wrap items-center justify-between gap-x-2 gap-y-1">
-                            <h3 class="font-medium">{preset.body.name}</h3>
-                            {level}
-                        </div>
+                        <h3 class="font-medium">{preset.body.name}</h3>
                         <p class="text-sm">{preset.body.description}</p>
                         <p class="text-sm text-muted">{preset.when}</p>
                     </div>

@@ -65,7 +65,7 @@ impl SnippetShell {
             ("ca-certificates.crt", "certificates\n"),
             ("company-ca.pem", "certificate\n"),
             ("policies.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "policies:")),
-            ("cases.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "members:")),
+            ("cases.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "organization:")),
             ("export.jsonl", &export),
             ("last-month.jsonl", &export),
             ("key.pem", &snippets::first_code_block("docs/audit-format.md", "pem")),

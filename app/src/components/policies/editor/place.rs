@@ -74,6 +74,7 @@ pub(super) fn place_fields(
     let below = view! {
         <p class="field-hint policy-place-hint">
             <span class="policy-named">{t!(editor.named_hint)} " "</span>
+            <span class="policy-named-cluster">{t!(editor.named_cluster_hint)}</span>
             <span class="policy-everywhere">{t!(editor.organization_hint)}</span>
         </p>
         <div class="policy-chosen-environments">{picker}</div>

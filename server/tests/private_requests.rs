@@ -297,6 +297,8 @@ fn router_has_no_further_route_that_the_crawl_misses() {
             "/download/{name}",
             "/issuers/{id}/.well-known/openid-configuration",
             "/issuers/{id}/jwks.json",
+            "/settings/projects",
+            "/settings/invitations",
             "/healthz",
             "/readyz"
         ]

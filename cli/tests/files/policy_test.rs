@@ -247,6 +247,17 @@ fn cases_cannot_supply_a_binding_that_the_policy_file_lacks() {
 }
 
 #[test]
+fn schedule_of_the_policy_file_needs_its_binding_there_and_a_time_zone() {
+    let schedule =
+        "schedules:\n- { name: Holidays, windows: [{ kind: deny, start: 2020-12-24T00:00, end: 2020-12-27T00:00 }] }\n";
+    let policy_file = format!("{schedule}{POLICY_FILE}");
+    let bound_in_cases = format!("bindings: [{{ schedule: Holidays, organization: true }}]\n{CASES_FILE}");
+    assert!(test_files(&[&policy_file, &bound_in_cases]).2.contains("move this binding to the policy file"));
+    assert_eq!(test_files(&[POLICY_FILE, &format!("{schedule}{bound_in_cases}")]).0, Some(0));
+    assert!(test_files(&[&policy_file, CASES_FILE]).2.contains("tested in UTC"));
+}
+
+#[test]
 fn missing_time_zone_or_policy_file_gets_a_warning() {
     let on_weekdays = POLICY_FILE.replace("  quorum:", "  conditions: { weekdays: [wed] }\n  quorum:");
     assert!(test_files(&[&on_weekdays, CASES_FILE]).2.contains("tested in UTC"));

@@ -124,7 +124,9 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
             continue;
         }
         // Such a binding would let the cases pass, although the applied file lacks it.
-        let own_binding = document.bindings.iter().position(|binding| binding.schedule.is_none());
+        let is_own_schedule = |name: &str| document.schedules.iter().any(|own| crate::names::same(&own.name, name));
+        let own_binding =
+            document.bindings.iter().position(|binding| !binding.schedule.as_deref().is_some_and(is_own_schedule));
         if let (Some(index), false) = (own_binding, files.is_empty()) {
             let issue = DocumentIssue::new(Path::from_key("bindings").index(index), t!(policy_tests.binding_in_cases));
             problems.push(issue.into_problem(text, number));
@@ -156,10 +158,9 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
         // A policy file doesn't have the organization's zone, so the cases could disagree with the server.
         let uses_default_zone =
             |policy: &Policy| policy.template.conditions.limits_time() && policy.template.conditions.timezone.is_none();
-        if !files.is_empty()
-            && read.tree.get("organization").is_none()
-            && facts.policies.policies.iter().any(uses_default_zone)
-        {
+        let needs_zone = facts.policies.policies.iter().any(uses_default_zone)
+            || document.schedules.iter().any(|schedule| schedule.timezone.is_none());
+        if !files.is_empty() && read.tree.get("organization").is_none() && needs_zone {
             report.warnings.push(Problem::at(text, number, &Path::default(), t!(policy_tests.zone_missing)));
         }
         let first_case = report.cases.len();

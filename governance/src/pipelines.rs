@@ -2,13 +2,20 @@
 //! trusts, and who started them. The ID token itself is verified elsewhere.
 
 mod claims;
+mod host_run;
 mod job;
 mod origin;
+mod rerun;
 mod trust_body;
 
 pub use claims::{JobClaims, NameKind, NamedId};
-pub use job::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, MAX_CLAIM_DELAY, MERGE_QUEUE_BOT, VerifiedJob};
+pub use host_run::{HostJob, HostRun, JobStatus};
+pub use job::{
+    COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, MAX_CLAIM_DELAY, MAX_JOB_SILENCE, MERGE_QUEUE_BOT, POLL_RECORD_INTERVAL,
+    VerifiedJob,
+};
 pub use origin::{Origin, RunClaims};
+pub use rerun::{JobLink, Rerun, RerunFailure, RerunPost};
 pub use trust_body::PipelineTrustBody;
 
 use crate::fields::{FieldErrors, required_line};

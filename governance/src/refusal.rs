@@ -242,6 +242,10 @@ impl Violation {
         Self::new(Self::RESTORED_CODE, t!(refusals.restored), None)
     }
 
+    pub(crate) fn rerun_failed(reason: &str) -> Self {
+        Self::new("rerun-failed", reason, None)
+    }
+
     const RESTORED_CODE: &str = "restored";
 
     /// Returns whether a restore holds the request until someone confirms it.

@@ -89,6 +89,7 @@ mod m0069_doubts_of_requests;
 mod m0070_release_outlines;
 mod m0071_recorded_outages;
 mod m0072_stacks_and_bots;
+mod m0073_reruns;
 mod postgres_faults;
 mod postgres_options;
 
@@ -173,6 +174,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0070_release_outlines::Migration),
             Box::new(m0071_recorded_outages::Migration),
             Box::new(m0072_stacks_and_bots::Migration),
+            Box::new(m0073_reruns::Migration),
         ]
     }
 }

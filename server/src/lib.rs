@@ -8,6 +8,7 @@ words::track!();
 mod admission;
 pub mod auth;
 pub mod body;
+mod code_hosts;
 pub mod commands;
 pub mod config;
 mod database_url;

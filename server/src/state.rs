@@ -9,6 +9,7 @@ use service::System;
 use service::store::OpaqueArc;
 use tokio_util::sync::CancellationToken;
 
+use crate::code_hosts::CodeHostClient;
 use crate::config::Config;
 use crate::id_tokens::JobTokenVerifier;
 use crate::issuers::IssuerCache;
@@ -49,7 +50,9 @@ impl AppState {
             if system.egress().is_empty() { UnresolvedHostPolicy::AllowHttps } else { UnresolvedHostPolicy::Allow };
         let code_hosts = EgressClient::new(system.egress(), Proxies::from_env(), unresolved);
         let slack = SlackClient::new(&config, system.egress());
-        let system = system.with_slack(Arc::new(slack.clone()));
+        // An invalid webhook proxy stops the start.
+        let reruns = CodeHostClient::new(system.egress(), config.webhook_proxies().unwrap_or_default());
+        let system = system.with_slack(Arc::new(slack.clone())).with_code_hosts(Arc::new(reruns));
         Self {
             downloads: crate::web::downloads::folder(&config),
             slack: SlackApp::new(slack),

@@ -26,7 +26,8 @@
 //! | [`cluster_gates`] | connect, change, rotate the key; answer admission reviews; submit and discard drafts |
 //! | [`mail`] | delivery status, test, retry |
 //! | [`slack`] | connect, disconnect, test; link accounts; decide from a message; lease the socket |
-//! | [`outbox`] | lease, settle and purge outgoing mails, Slack messages, deliveries and executions |
+//! | [`reruns`] | list, save and remove the tokens with which Countersign re-runs jobs |
+//! | [`outbox`] | lease, settle and purge outgoing mails, Slack messages, deliveries, executions and re-runs |
 //! | [`live`] | subscribe to live updates |
 //! | [`search`] | global text search |
 //! | [`home`] | setup steps, recent failures, the caller's follow-ups |
@@ -74,6 +75,7 @@ pub mod policies;
 mod rate;
 pub mod replay;
 pub mod requests;
+pub mod reruns;
 pub mod resource_access;
 pub mod restores;
 pub mod retention;

@@ -10,6 +10,7 @@ use crate::memory::{self, Budget};
 use crate::policies::AnalysisRunner;
 use crate::rate::KeyedRateLimiter;
 use crate::requests::LongPollWatcher;
+use crate::reruns::CodeHostApi;
 use crate::slack::SlackTokenCheck;
 use crate::store::Store;
 use governance::Timestamp;
@@ -47,6 +48,7 @@ pub struct System {
     providers: Arc<[Provider]>,
     has_passwords: bool,
     slack: Option<Arc<dyn SlackTokenCheck>>,
+    code_hosts: Option<Arc<dyn CodeHostApi>>,
 }
 
 /// The source of the key that signs the audit log.
@@ -82,6 +84,7 @@ impl System {
             providers: Arc::new([]),
             has_passwords: true,
             slack: None,
+            code_hosts: None,
             clock,
         }
     }
@@ -163,6 +166,16 @@ impl System {
     /// Returns the sender address, or `None` if email is disabled.
     pub fn mail_from(&self) -> Option<&str> {
         self.mail_from.as_deref()
+    }
+
+    /// Sets the client for GitHub and GitLab. Without one, no job is re-run.
+    #[must_use]
+    pub fn with_code_hosts(self, api: Arc<dyn CodeHostApi>) -> Self {
+        Self { code_hosts: Some(api), ..self }
+    }
+
+    pub(crate) fn code_hosts(&self) -> Result<&dyn CodeHostApi, crate::Error> {
+        self.code_hosts.as_deref().ok_or_else(|| crate::Error::internal("no client for code hosts is set"))
     }
 
     /// Sets the client that checks the tokens of a Slack app. Without one, no app can be connected.

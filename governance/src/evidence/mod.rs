@@ -42,7 +42,7 @@ use crate::event::EventKind;
 use crate::grants::AccessScope;
 use crate::ids::MemberId;
 use crate::payload::Digest;
-use crate::pipelines::Origin;
+use crate::pipelines::{JobLink, Origin};
 use crate::policy_file::Planned;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
@@ -134,9 +134,34 @@ pub struct Evidence {
     /// Set at the start and the end of a session that was recorded after an outage.
     #[serde(rename = "recordedLater", skip_serializing_if = "Option::is_none")]
     pub(crate) recorded_later: Option<Box<RecordedLater>>,
+    /// The job that Countersign re-runs, or gives up on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) job: Option<Box<JobLink>>,
+    #[serde(rename = "codeHostToken", skip_serializing_if = "Option::is_none")]
+    pub(crate) code_host_token: Option<TokenChange>,
+}
+
+/// A change of the token with which Countersign re-runs jobs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum TokenChange {
+    Saved,
+    Removed,
+    /// The code host no longer accepts it.
+    Refused,
 }
 
 impl Evidence {
+    pub fn for_code_host_token(change: TokenChange) -> Self {
+        Self { code_host_token: Some(change), ..Self::default() }
+    }
+
+    /// Makes the event an alert for the members who can replace the token.
+    pub fn has_refused_token(&self) -> bool {
+        self.code_host_token == Some(TokenChange::Refused)
+    }
+
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
@@ -153,7 +178,11 @@ impl Evidence {
 
     /// Whether the event must stand out, whatever its kind.
     pub fn is_important(&self) -> bool {
-        self.weakens() || self.loses_protection() || self.changes_access() || self.has_arranged_approval()
+        self.weakens()
+            || self.loses_protection()
+            || self.changes_access()
+            || self.has_arranged_approval()
+            || self.code_host_token.is_some()
     }
 
     pub(crate) fn effect(&self) -> Option<Change> {

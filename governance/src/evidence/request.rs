@@ -75,6 +75,7 @@ impl Evidence {
                 Self { digest: outcome.claimed_digest, credentials, ..evidence }
             }
             EventKind::BreakGlassBypassed => Self { let_through_for: event.concerns, ..Self::default() },
+            EventKind::RequestResumed | EventKind::ClaimRefused => Self { job: outcome.job.clone(), ..Self::default() },
             _ => Self::default(),
         };
         outcome.events().iter().map(for_event).collect()

@@ -18,6 +18,12 @@ pub const MAX_AUTHOR_BYTES: usize = 600;
 /// A waiting job claims its request within this time. It's shorter than the delay of emails, so they can say that none did.
 pub const MAX_CLAIM_DELAY: TimeDelta = TimeDelta::seconds(15);
 
+/// The polls of a waiting job are recorded at most this often.
+pub const POLL_RECORD_INTERVAL: TimeDelta = TimeDelta::seconds(30);
+
+/// A job without a recorded poll for this long has ended. The command polls every 25 seconds, so every other poll is recorded.
+pub const MAX_JOB_SILENCE: TimeDelta = TimeDelta::seconds(75);
+
 const MAX_NAME_CHARS: usize = 255;
 
 /// A job with a verified ID token.
@@ -26,6 +32,10 @@ const MAX_NAME_CHARS: usize = 255;
 #[non_exhaustive]
 pub struct VerifiedJob {
     pub origin: Option<Origin>,
+    /// The issuer of the job's ID token.
+    pub issuer: String,
+    /// The job's ID at its code host, if the ID token has one.
+    pub id: Option<u64>,
     /// The names of the starter that the ID token gives. At GitHub, that's the starter of the first attempt.
     pub starter: Vec<String>,
     /// The colleague who ran the job again at GitHub, as the job reports them. Empty if it reports no one.
@@ -46,6 +56,8 @@ impl VerifiedJob {
         let first_attempt = JobClaims { run_attempt: None, ..claims.clone() };
         Self {
             origin: Origin::from_claims(pipeline, claims, run),
+            issuer: pipeline.issuer.clone(),
+            id: run.job(pipeline.host),
             starter: pipeline.host.starter_identities(&first_attempt),
             rerun_by: is_rerun.then(|| one_line(claims.triggered_by.as_deref().unwrap_or_default(), MAX_NAME_CHARS)),
             allow_merge_queue: false,

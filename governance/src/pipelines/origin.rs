@@ -7,6 +7,8 @@ use crate::visible::one_line;
 use serde::{Deserialize, Serialize};
 
 const MAX_CHARS: usize = 255;
+/// The start of each issuer that GitHub itself runs.
+const HOSTED_ISSUER_PREFIX: &str = "https://token.actions.";
 /// Hosts abbreviate a commit to this many digits.
 const SHORT_COMMIT_DIGITS: usize = 7;
 
@@ -22,6 +24,22 @@ pub struct RunClaims {
     /// GitLab only. A retried job keeps it.
     #[serde(default, deserialize_with = "id")]
     pub pipeline_id: Option<String>,
+    /// GitHub only. Each attempt of a job has its own.
+    #[serde(default, deserialize_with = "id")]
+    pub check_run_id: Option<String>,
+    /// GitLab only. Each attempt of a job has its own.
+    #[serde(default, deserialize_with = "id")]
+    pub job_id: Option<String>,
+}
+
+impl RunClaims {
+    pub(super) fn job(&self, host: CodeHost) -> Option<u64> {
+        let id = match host {
+            CodeHost::GitHub => &self.check_run_id,
+            CodeHost::GitLab => &self.job_id,
+        };
+        id.as_ref()?.parse().ok()
+    }
 }
 
 /// The source of a request, as the ID token of its job proved it.
@@ -77,6 +95,15 @@ impl Origin {
         })
     }
 
+    /// Returns the page of a job of this run.
+    pub fn job_url(&self, job: u64) -> String {
+        match (self.host, &self.run_url) {
+            (CodeHost::GitHub, Some(run_url)) => format!("{run_url}/job/{job}"),
+            (CodeHost::GitHub, None) => self.repository_url.clone(),
+            (CodeHost::GitLab, _) => format!("{}/-/jobs/{job}", self.repository_url),
+        }
+    }
+
     pub fn short_commit(&self) -> Option<&str> {
         self.commit.as_deref().map(|commit| commit.get(..SHORT_COMMIT_DIGITS).unwrap_or(commit))
     }
@@ -93,9 +120,21 @@ impl Origin {
     }
 }
 
+impl CodeHost {
+    /// Returns the address of the REST API that belongs to this issuer of ID tokens.
+    pub fn api_url(self, issuer: &str) -> String {
+        let website = website(self, issuer);
+        match self {
+            Self::GitHub if issuer.starts_with(HOSTED_ISSUER_PREFIX) => website.replacen("://", "://api.", 1),
+            Self::GitHub => format!("{website}/api/v3"),
+            Self::GitLab => format!("{website}/api/v4"),
+        }
+    }
+}
+
 /// Returns the website of the host that has this issuer.
 fn website(host: CodeHost, issuer: &str) -> String {
-    let hosted = issuer.strip_prefix("https://token.actions.").and_then(|rest| rest.split('/').next());
+    let hosted = issuer.strip_prefix(HOSTED_ISSUER_PREFIX).and_then(|rest| rest.split('/').next());
     match (host, hosted) {
         (CodeHost::GitLab, _) => issuer.to_owned(),
         (CodeHost::GitHub, Some("githubusercontent.com")) => "https://github.com".to_owned(),

@@ -34,6 +34,7 @@ mod queue;
 mod readers;
 mod reevaluate;
 mod reminders;
+mod rerun;
 mod restore;
 mod resubmission;
 mod review;

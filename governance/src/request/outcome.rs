@@ -8,7 +8,7 @@ use crate::event::{Actor, Event, Happening};
 use crate::execution::GiveUpReason;
 use crate::ids::{ClaimId, MemberId};
 use crate::payload::Digest;
-use crate::pipelines::Origin;
+use crate::pipelines::{JobLink, Origin};
 use crate::resources::Target;
 
 /// A request in its new state, with the events that record the change.
@@ -26,18 +26,32 @@ pub struct Outcome {
     origin: Option<Box<Origin>>,
     /// The only member whom a nudge notifies.
     pub(crate) asked: Option<MemberId>,
+    /// The job that Countersign re-runs, or gives up on.
+    pub(crate) job: Option<Box<JobLink>>,
 }
 
 impl Outcome {
     pub fn new(request: Request, actor: Actor, at: Timestamp, happening: Happening) -> Self {
-        Self { request, events: Vec::new(), claimed_digest: None, credentials: None, origin: None, asked: None }
-            .and(actor, at, happening)
+        Self {
+            request,
+            events: Vec::new(),
+            claimed_digest: None,
+            credentials: None,
+            origin: None,
+            asked: None,
+            job: None,
+        }
+        .and(actor, at, happening)
     }
 
     /// Records the source of a new request.
     #[must_use]
     pub fn with_origin(self, origin: Option<Origin>) -> Self {
         Self { origin: origin.map(Box::new), ..self }
+    }
+
+    pub(super) fn with_job(self, job: JobLink) -> Self {
+        Self { job: Some(Box::new(job)), ..self }
     }
 
     pub fn origin(&self) -> Option<&Origin> {

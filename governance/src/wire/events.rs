@@ -9,6 +9,7 @@ use crate::event::{EventKind, Happening};
 use crate::evidence::{self, ArrangedApproval, PassedCounts, RecordedLater, TargetNames, Uncovered};
 use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::people::Roster;
+use crate::pipelines::JobLink;
 use crate::policy::{Scope, Template, describe_place};
 use crate::policy_file::Planned;
 use crate::resources::Target;
@@ -122,6 +123,12 @@ impl EventView {
         if let Some(issued) = self.evidence::<IssuedCredentials>("credentials") {
             self.sentence = format!("{}. {}", self.sentence, issued.describe());
         }
+        if let Some(JobLink { host, url }) = self.evidence("job") {
+            if self.kind == Some(EventKind::RequestResumed) {
+                self.sentence = t!(reruns.event, host = host.title());
+            }
+            self.text = Some(url);
+        }
         if let Some(passed) = self.evidence::<PassedCounts>("passed") {
             self.sentence = format!("{}. {}", self.sentence.trim_end_matches('.'), passed.describe());
         }
@@ -154,10 +161,13 @@ impl EventView {
         Some(t!(evidence.recorded, actions, scope, from, until))
     }
 
-    /// Returns the title of an alert that is about an arranged approval or a loss, and not about the event's request.
+    /// Returns the title of an alert that is about an arranged approval, a loss or a refused token, and not about the event's request.
     pub fn finding_title(&self) -> Option<&'static str> {
         if !self.arranged_approvals().is_empty() {
             return Some(t!(evidence.arranged_title));
+        }
+        if self.evidence("codeHostToken") == Some(evidence::TokenChange::Refused) {
+            return Some(t!(reruns.token_refused_title));
         }
         self.evidence::<TargetNames>("loss")?.is_in_production().then_some(t!(evidence.loss_title))
     }

@@ -123,3 +123,35 @@ pub struct CodeHostNames {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub gitlab: Option<String>,
 }
+
+/// An issuer of ID tokens, and the token with which Countersign re-runs its jobs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct CodeHostTokenView {
+    pub host: CodeHost,
+    pub issuer: String,
+    /// The only address that gets the token.
+    pub api_url: String,
+    /// The username of the token's account. Absent without a token.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub saved_at: Option<Timestamp>,
+    /// The host's answer, once it has refused the token. Nothing is re-run until you replace it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<String>,
+}
+
+impl CodeHostTokenView {
+    /// Returns the view of an issuer without a token.
+    pub fn new(host: CodeHost, issuer: String) -> Self {
+        Self { host, api_url: host.api_url(&issuer), issuer, account: None, saved_at: None, refusal: None }
+    }
+
+    pub const fn is_usable(&self) -> bool {
+        self.account.is_some() && self.refusal.is_none()
+    }
+}

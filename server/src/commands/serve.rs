@@ -75,7 +75,7 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
     start_metrics_server(&state).await?;
     let exports = state.config.payload_exports.clone();
     let workers = if state.config.drill {
-        tracing::warn!("this is a drill: nothing is sent to webhooks, executors, email or Slack");
+        tracing::warn!("this is a drill: nothing is sent to webhooks, executors, email or Slack, and no job is re-run");
         workers::start_for_drill(&state.system, &shutdown)
     } else {
         workers::start(&state.system, sender, mailer, &state.slack, exports, &shutdown)

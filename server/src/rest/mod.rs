@@ -13,6 +13,7 @@ mod bindings;
 mod break_glass;
 mod cluster_gates;
 mod clusters;
+mod code_host_tokens;
 mod common;
 mod coverage;
 mod delegations;
@@ -95,6 +96,7 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(retention::routes())
         .merge(tokens::routes())
         .merge(service_accounts::routes())
+        .merge(code_host_tokens::routes())
         .merge(issuer::routes())
         .merge(webhooks::routes())
         .merge(invitations::routes())

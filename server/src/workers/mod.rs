@@ -10,13 +10,14 @@ use std::time::Duration;
 use futures::FutureExt;
 use service::accounts::sessions;
 use service::directory::erasure;
-use service::outbox::{AccountMails, Executions, Mails, Outbox, SlackMessages, Webhooks};
+use service::outbox::{AccountMails, Executions, Mails, Outbox, Reruns, SlackMessages, Webhooks};
 use service::{Error, System, audit, cluster_gates, insights, live, notifications, requests, restores};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
+use crate::code_hosts::RerunTransport;
 use crate::mail::Mailer;
 use crate::outgoing::HttpSender;
 use crate::slack::SlackApp;
@@ -48,6 +49,7 @@ pub fn start(
 
     workers.spawn_outbox(Webhooks, Some(&sender));
     workers.spawn_outbox(Executions, Some(&sender));
+    workers.spawn_outbox(Reruns::default(), Some(&RerunTransport));
     workers.spawn_outbox(AccountMails, mailer.as_ref());
     workers.spawn_outbox(Mails::Urgent, mailer.as_ref());
     workers.spawn_outbox(Mails::Ordinary, mailer.as_ref());

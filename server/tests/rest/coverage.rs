@@ -168,6 +168,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         (_, "/service-accounts" | "/service-accounts/{id}") => json!({ "name": "new", "scopes": ["requests.read"] }),
         ("POST", "/service-accounts/{id}/tokens") => json!({ "name": "new" }),
         ("POST", "/service-accounts/{id}/pipelines") => json!({ "host": "github", "repository": "acme/shop" }),
+        ("PUT", "/code-host-tokens") => json!({ "issuer": "https://untrusted.example", "secret": "x" }),
         ("PUT", "/code-host-names") => json!({ "github": "octocat" }),
         ("POST", "/session/pipeline") => json!({ "idToken": "x" }),
         ("POST", "/invitations") => json!({ "email": "gus@example.com" }),

@@ -89,6 +89,8 @@ pub struct Model {
     pub outage_record_id: Option<Uuid>,
     /// The leg, such as a Terraform stack, if a verified run requested one of the organization's own actions.
     pub leg: Option<String>,
+    /// A recent poll by the token that opened the request.
+    pub polled_at: Option<DateTimeUtc>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -1,6 +1,6 @@
 //! Measures how far each outbox is behind.
 
-use super::{AccountMails, Executions, Mails, Outbox, SlackMessages, Webhooks};
+use super::{AccountMails, Executions, Mails, Outbox, Reruns, SlackMessages, Webhooks};
 use crate::store::outgoing::backlog;
 use crate::{Error, System};
 use chrono::TimeDelta;
@@ -17,6 +17,7 @@ pub async fn oldest_message_ages(system: &System) -> Result<Vec<(&'static str, T
         (Mails::NAME, backlog::oldest_mail(&tx, now).await?),
         (AccountMails::NAME, backlog::oldest_account_mail(&tx, now).await?),
         (SlackMessages::NAME, backlog::oldest_slack_message(&tx, now).await?),
+        (Reruns::NAME, backlog::oldest_rerun(&tx, now).await?),
     ];
     Ok(oldest.into_iter().map(|(name, due_at)| (name, now - due_at.unwrap_or(now))).collect())
 }

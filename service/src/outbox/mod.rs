@@ -1,4 +1,4 @@
-//! Outgoing work: mails, Slack messages, webhook deliveries and executions.
+//! Outgoing work: mails, Slack messages, webhook deliveries, executions and re-runs of jobs.
 //!
 //! Each kind has a table, whose rows are written in the transaction that causes them (`store/outgoing/reactions.rs`). Workers of
 //! any process lease due rows, send them, and settle the result (`store/outgoing/lease.rs`). If a process dies, its leases
@@ -9,6 +9,7 @@ mod ages;
 mod execution;
 mod http;
 mod mail;
+mod rerun;
 mod slack;
 mod webhook;
 
@@ -18,6 +19,7 @@ pub use ages::{oldest_message_ages, unsent_message_ages};
 pub use execution::{Executions, OutgoingExecution};
 pub use http::{HttpAttempt, HttpMessage, HttpPost};
 pub use mail::{MAIL_SEND_TIMEOUT, Mails, OutgoingMail};
+pub use rerun::{OutgoingRerun, RerunAttempt, Reruns};
 pub use slack::{OutgoingSlackMessage, SLACK_SEND_TIMEOUT, SlackAttempt, SlackMessages, SlackRecipient};
 pub use webhook::{DueDelivery, OutgoingDelivery, Webhooks};
 

@@ -9,8 +9,8 @@ use governance::event::{Actor, Happening};
 use governance::ids::OrganizationId;
 
 /// Gives up the secrets that the configured keys can't decrypt, and returns a line for each kind with what to do next.
-/// Webhooks and executors are disabled, gates get new keys, Slack apps are disconnected, and authenticator apps stop
-/// working.
+/// Webhooks and executors are disabled, gates get new keys, Slack apps are disconnected, tokens for code hosts are removed,
+/// and authenticator apps stop working.
 #[operation]
 pub async fn reset(system: &System) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
@@ -50,6 +50,7 @@ fn describe(lost: &LostSecrets, is_included: impl Fn(OrganizationId) -> bool) ->
         count(&lost.executors).map(|count| t!(database.lost_executors, count)),
         count(&lost.gates).map(|count| t!(database.lost_gates, count)),
         count(&lost.slack_apps).map(|count| t!(database.lost_slack_apps, count)),
+        count(&lost.code_host_tokens).map(|count| t!(database.lost_code_host_tokens, count)),
     ];
     lines.into_iter().flatten().collect()
 }

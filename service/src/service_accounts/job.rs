@@ -1,6 +1,7 @@
 //! Exchanges a CI job's ID token for an API token. The server has already verified the ID token's signature.
 
 use super::code_host_ids;
+use crate::reruns::starters::restore_starter;
 use crate::secret::fingerprint;
 use crate::store::Tx;
 use crate::store::identity::pipeline_sessions::{self, PipelineSession as Kept};
@@ -74,16 +75,21 @@ pub async fn sign_in_with_run(
     if pipeline_sessions::is_id_token_used(&tx, &id_token_hash).await? {
         return Err(id_token_used_error());
     }
-    let (token, name, started_by) = find_trusting_token(&tx, claims, requested, now).await?;
+    let (token, name, mut started_by) = find_trusting_token(&tx, claims, requested, now).await?;
     if let Some(pipeline) = &token.pipeline {
         code_host_ids::pin_or_verify(&tx, token.organization, pipeline, claims, now).await?;
     }
-    let job = token.pipeline.as_ref().map(|pipeline| {
+    let mut job = token.pipeline.as_ref().map(|pipeline| {
         let mut job = VerifiedJob::new(pipeline, claims, run);
         job.allow_merge_queue = token.allow_merge_queue;
         job.is_from_listed_bot = lists_starter(&token, claims);
         job
     });
+    if let Some(job) = &mut job
+        && restore_starter(&tx, token.organization, claims, job).await?
+    {
+        started_by.clone_from(&job.starter);
+    }
     let secret = new_secret();
     let session = Kept {
         organization: token.organization,
@@ -146,10 +152,13 @@ async fn find_trusting_token(
     if accounts.len() > 1 {
         return Err(Error::field("serviceAccount", t!(tokens.several_accounts)));
     }
-    // The oldest trust keeps its idempotency keys, unless only a newer one serves the job of the merge queue or a bot.
+    // The oldest trust keeps its idempotency keys, unless only a newer one serves the merge queue's job. It takes over
+    // the bots of all, because at GitLab a retry of a bot's job has another starter, and must find the same request.
     let is_merge_queue = claims.actor.as_deref() == MERGE_QUEUE_BOT.strip_prefix("github:");
-    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, !lists_starter(token, claims), token.id);
-    matching.into_iter().min_by_key(|(token, ..)| rank(token)).ok_or_else(|| {
+    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, token.id);
+    let bots = Vec::from_iter(matching.iter().flat_map(|(token, ..)| token.bots.clone()));
+    let chosen = matching.into_iter().min_by_key(|(token, ..)| rank(token));
+    chosen.map(|(token, name, started_by)| (Token { bots, ..token }, name, started_by)).ok_or_else(|| {
         let part = |text: &Option<String>| text.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
         let (repository, branch) = (part(&repository), part(&claims.git_ref));

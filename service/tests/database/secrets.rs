@@ -130,7 +130,16 @@ async fn reset_after_a_lost_key_disables_what_it_cannot_read() {
 fn every_column_with_a_secret_has_the_type_for_it() {
     let encrypted = service::store::database::secrets::columns();
     let tables: std::collections::BTreeSet<_> = encrypted.iter().map(|(table, _)| *table).collect();
-    let reset = ["audit_keys", "cluster_gates", "executions", "executors", "factors", "slack_connections", "webhooks"];
+    let reset = [
+        "audit_keys",
+        "cluster_gates",
+        "code_host_tokens",
+        "executions",
+        "executors",
+        "factors",
+        "slack_connections",
+        "webhooks",
+    ];
     assert_eq!(tables, reset.into());
     for (table, columns) in copy::tables() {
         for column in columns

@@ -156,6 +156,7 @@ impl History<'_> {
             awaited_session_id: Set(None),
             outage_record_id: Set(None),
             leg: Set(None),
+            polled_at: Set(None),
         }
     }
 

@@ -109,6 +109,10 @@ pub struct RequestContext {
     /// Present if the claim returned tokens. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub credentials: Option<IssuedCredentials>,
+    /// While a job's request is open: whether the job waits, and whether Countersign re-runs it. Left out in lists and
+    /// long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub job: Option<JobView>,
     /// Only in the lists of web pages.
     #[serde(skip)]
     pub policy_change: Option<PolicyChangeSummary>,
@@ -127,6 +131,26 @@ impl RequestContext {
             ..Self::default()
         }
     }
+}
+
+/// The job that is to run a request.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(default, rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct JobView {
+    /// Whether the job has polled within the last 75 seconds.
+    pub waiting: bool,
+    /// Whether Countersign re-runs the job if it has ended, or has just done that.
+    pub automatic_rerun: bool,
+    /// Whether the code host has accepted the re-run.
+    pub rerun_started: bool,
+    /// The reason why Countersign gave up on the re-run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rerun_failure: Option<String>,
+    /// The page of the job, or else of its run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
 }
 
 /// Another request, with its state.

@@ -10,7 +10,7 @@ mod progress;
 mod views;
 
 pub use bodies::*;
-pub use context::{AskBody, EarlierRejection, PolicyNote, RequestContext, RequestWithContext, RunView};
+pub use context::{AskBody, EarlierRejection, JobView, PolicyNote, RequestContext, RequestWithContext, RunView};
 pub use conversions::{request_url, target_body};
 pub use gate::{GateAnswer, GateData};
 pub use policy_change::PolicyChangeSummary;

@@ -15,9 +15,9 @@ use crate::store::audit::events;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::identity::pipeline_sessions;
 use crate::store::organization::facts;
-use crate::store::outgoing::executors;
+use crate::store::outgoing::{executors, request_jobs};
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{self, bound_inputs, co_requesters, same_run};
+use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters, same_run, watch};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
 use governance::change_summary::MAX_LEG_BYTES;
@@ -31,7 +31,7 @@ use governance::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob}
 use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
-use governance::{Action, Executor, Facts, FieldErrors, Permission};
+use governance::{Action, Executor, Facts, FieldErrors, Permission, Timestamp};
 use std::collections::BTreeSet;
 
 /// A request that was opened by this call, or by an earlier call with the same idempotency key.
@@ -213,7 +213,10 @@ async fn try_open(
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = find_created(&tx, caller, key).await? {
-        let current = RequestWithFacts::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
+        let mut current = RequestWithFacts::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
+        if let Some(job) = call.job {
+            continue_with_job(&tx, &mut current.loaded, job, system.now()).await?;
+        }
         let comparison = current.loaded.hints.comparison()?;
         let request = commit_for_requester(tx, call, current, comparison).await?;
         return Ok(Ok(SubmittedRequest { request, created: false }));
@@ -234,6 +237,21 @@ async fn try_open(
     let comparison = comparison::store_new(&tx, &mut done.loaded, call.reading, call.early, system.now()).await?;
     record_created(&tx, caller, key, done.loaded.request.id.0, system.now()).await?;
     Ok(Ok(SubmittedRequest { request: commit_for_requester(tx, call, done, comparison).await?, created: true }))
+}
+
+/// Makes a later attempt the job of an open request.
+async fn continue_with_job(
+    tx: &Tx,
+    loaded: &mut LoadedRequest,
+    job: &VerifiedJob,
+    now: Timestamp,
+) -> Result<(), Error> {
+    if !loaded.request.state_at(now).is_open() {
+        return Ok(());
+    }
+    loaded.hints.polled_at = Some(now);
+    watch::set_polled_at(tx, loaded.request.id, now).await?;
+    request_jobs::remember(tx, loaded, job, None).await
 }
 
 /// Commits, and builds the requester's view. That also names their break-glass session if it doesn't cover their token.
@@ -448,7 +466,7 @@ pub(crate) async fn open_in_transaction(
         (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now()), summary)
     };
     let outcome = outcome.map_err(|refusal| people.add_advice(system, refusal))?;
-    let outcome = outcome.with_origin(new.job.and_then(|job| job.origin));
+    let outcome = outcome.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, id, &new.bound).await?;
@@ -460,6 +478,13 @@ pub(crate) async fn open_in_transaction(
     }
     if let Some(member) = people.co_requester {
         co_requesters::insert(tx, caller.organization, id, member).await?;
+    }
+    if let Some(job) = new.job.as_ref().filter(|job| job.id.is_some()) {
+        let starter = job.starter.iter().find_map(|name| facts.roster.find_by_identity(name));
+        request_jobs::remember(tx, &recorded, job, starter.map(|member| member.id)).await?;
+        if request_jobs::is_ready(&recorded.request) {
+            request_jobs::begin_round(tx, &recorded, system.now()).await?;
+        }
     }
     supersede(tx, &recorded, &facts, system.now()).await?;
     execute::run_if_approved(tx, system, RequestWithFacts::new(tx, recorded, facts, system.now()).await?).await

@@ -1,6 +1,7 @@
 //! Reads a request with its context. Pages, REST and the command all get it from here, so they agree.
 
 use super::comparison::{keep_visible, update_if_due};
+use super::job::load_job_view;
 use super::show::require_read_or_open_scope;
 use super::view::ViewContext;
 use crate::blocking::blocking_if_many_members;
@@ -98,6 +99,7 @@ pub(in crate::requests) async fn load_stored_context(
     context.comparison = visible.remove(&request.id);
     context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
     context.origin = current.loaded.hints.origin()?;
+    context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.
     let can_see_base =

@@ -7,6 +7,7 @@ pub(super) mod brief;
 pub(super) mod bypass;
 pub(super) mod comparison;
 pub(super) mod context;
+mod job;
 pub(super) mod large_payload;
 pub(super) mod overview;
 pub(super) mod secrets;

@@ -46,7 +46,7 @@ pub struct RequestOverview {
     pub can_reveal_earlier_secrets: bool,
     /// Whether the request is ready for the job that opened it.
     pub awaits_job: bool,
-    /// Whether that job seems to have ended.
+    /// Whether that job seems to have ended, and a person should re-run it.
     pub is_job_missing: bool,
     /// The room for showing the payloads. Keep it until they're dropped.
     pub memory: Reservation,
@@ -91,11 +91,13 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         let detail = detail_parts.build(view_parts, &current);
         context.progress = progress(request, &detail.request, member, facts);
         let ready_since = ready_for_job_since(&detail);
+        // In an emergency, people shouldn't have to wait for the re-run to fail.
+        let is_left_to_rerun = context.job.as_ref().is_some_and(|job| job.automatic_rerun) && request.session.is_none();
         RequestOverview {
             askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },
             can_reveal_secrets: request.can_reveal_secrets(member, &facts.roster),
             awaits_job: ready_since.is_some(),
-            is_job_missing: ready_since.is_some_and(|since| now - since >= MAX_CLAIM_DELAY),
+            is_job_missing: !is_left_to_rerun && ready_since.is_some_and(|since| now - since >= MAX_CLAIM_DELAY),
             detail,
             context,
             base_payload,

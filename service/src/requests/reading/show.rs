@@ -90,6 +90,7 @@ pub(in crate::requests) async fn read_for_poll(
     let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
     let parts = ViewContext::load(&tx, system, caller, &current).await?;
     drop(tx);
+    super::job::record_poll(system, caller, &current.loaded).await;
     let context = RequestContext::new(&current.loaded.request, parts.now);
     Ok(RequestWithContext::new(parts.build_view_async(current).await?, context))
 }

@@ -3,7 +3,8 @@
 use super::copy::{Table, all_tables};
 use crate::store::Tx;
 use crate::store::entities::{
-    StoredSecret, audit_keys, cluster_gates, executions, executors, factors, slack_connections, webhooks,
+    StoredSecret, audit_keys, cluster_gates, code_host_tokens, executions, executors, factors, slack_connections,
+    webhooks,
 };
 use crate::store::outgoing::signing::SigningSecrets;
 use crate::{Error, secret};
@@ -84,6 +85,7 @@ pub(crate) struct LostSecrets {
     pub executors: Vec<OrganizationId>,
     pub gates: Vec<OrganizationId>,
     pub slack_apps: Vec<OrganizationId>,
+    pub code_host_tokens: Vec<OrganizationId>,
     pub authenticator_apps: usize,
     pub has_audit_key: bool,
 }
@@ -136,6 +138,12 @@ pub(crate) async fn reset_unreadable(tx: &Tx) -> Result<LostSecrets, Error> {
         if is_lost(&row.bot_token) || is_lost(&row.secret) {
             lost.slack_apps.push(OrganizationId(row.organization_id));
             crate::store::outgoing::slack::delete_all(tx, OrganizationId(row.organization_id)).await?;
+        }
+    }
+    for row in code_host_tokens::Entity::find().all(&**tx).await? {
+        if is_lost(&row.token) {
+            lost.code_host_tokens.push(OrganizationId(row.organization_id));
+            row.into_active_model().delete(&**tx).await?;
         }
     }
     for row in factors::Entity::find().all(&**tx).await?.into_iter().filter(|row| is_lost(&row.key)) {

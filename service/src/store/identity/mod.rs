@@ -5,6 +5,7 @@
 
 pub mod account_links;
 pub mod code_host_ids;
+pub(crate) mod code_host_tokens;
 pub mod factors;
 pub mod invitations;
 pub mod known_browsers;

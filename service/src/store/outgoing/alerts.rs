@@ -8,12 +8,12 @@ use crate::store::organization::facts;
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error};
 use alerts::Column as C;
-use governance::Timestamp;
 use governance::break_glass::Session;
 use governance::event::{Alert, BYPASS_BURST, Event, EventKind, affected_members, alert_recipients};
 use governance::evidence::Evidence;
 use governance::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId};
 use governance::wire::notifications::AlertView;
+use governance::{Permission, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Set};
 use std::collections::BTreeMap;
@@ -42,7 +42,8 @@ pub(in crate::store) async fn raise(
         let can_alert = has_audience
             || concerns.is_some()
             || !happening.parties().is_empty()
-            || one.evidence.has_arranged_approval();
+            || one.evidence.has_arranged_approval()
+            || one.evidence.has_refused_token();
         if can_alert && !continues_burst(tx, organization, one.event).await? {
             appended.push(one);
         }
@@ -69,6 +70,11 @@ pub(in crate::store) async fn raise(
                 break_glass::bypassed_requesters(tx, [session]).await?.remove(&session).unwrap_or_default();
             involved.push(break_glass::read(tx, organization, session).await?.session.holder);
             members.retain(|member| !Session::involves(*member, &involved, &roster));
+        }
+        if evidence.has_refused_token() {
+            let needed = [Permission::MembersManage, Permission::TokensManage];
+            let can_replace = |id: &MemberId| needed.iter().all(|permission| roster.has_permission(*id, *permission));
+            members.extend(roster.members().map(|member| member.id).filter(can_replace));
         }
         members.extend(affected_members(event, &roster));
         mailed.extend(members.iter().map(|member| (*member, id, event.at)));

@@ -3,7 +3,9 @@
 use super::lease;
 use crate::Error;
 use crate::store::Tx;
-use crate::store::entities::{account_mails, claims, deliveries, executions, mails, slack_messages, webhooks};
+use crate::store::entities::{
+    account_mails, claims, deliveries, executions, mails, request_jobs, slack_messages, webhooks,
+};
 use governance::Timestamp;
 use governance::execution::ExecutionState;
 use sea_orm::sea_query::{Expr, ExprTrait, Func, Order};
@@ -39,6 +41,10 @@ pub(crate) async fn oldest_account_mail(tx: &Tx, now: Timestamp) -> Result<Optio
 
 pub(crate) async fn oldest_slack_message(tx: &Tx, now: Timestamp) -> Result<Option<Timestamp>, Error> {
     oldest(tx, slack_messages::Entity::find(), now).await
+}
+
+pub(crate) async fn oldest_rerun(tx: &Tx, now: Timestamp) -> Result<Option<Timestamp>, Error> {
+    oldest(tx, request_jobs::Entity::find(), now).await
 }
 
 async fn earliest<E: EntityTrait>(tx: &Tx, rows: Select<E>) -> Result<Option<Timestamp>, Error> {

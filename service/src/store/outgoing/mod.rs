@@ -14,6 +14,7 @@ pub mod mails;
 pub mod message_settings;
 pub mod notifications;
 pub(super) mod reactions;
+pub(crate) mod request_jobs;
 pub mod signing;
 pub mod slack;
 pub mod webhooks;

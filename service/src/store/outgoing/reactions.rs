@@ -11,10 +11,11 @@
 //! | an alert, a notification, an event of a request | direct messages in Slack, and their updates | [`outbox::SlackMessages`](crate::outbox::SlackMessages) |
 //! | a release succeeds | the target's open releases get a new base, and older ones are overtaken | [`upkeep`](crate::requests::upkeep) |
 //! | an event of a request | its execution starts, ends or is withdrawn | [`outbox::Executions`](crate::outbox::Executions) |
+//! | a job's request becomes ready | the job is re-run if it has ended | [`outbox::Reruns`](crate::outbox::Reruns) |
 
 use super::alerts::AppendedEvent;
 use super::notifications::{self, OutcomeActors};
-use super::{alerts, deliveries, executions, slack};
+use super::{alerts, deliveries, executions, request_jobs, slack};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::requests::{LoadedRequest, overtaking, waits};
@@ -63,6 +64,9 @@ pub(in crate::store) async fn on_request_outcome(
         && (outcome.request.is_release() || outcome.request.overtaken_key().is_some())
     {
         overtaking::after_success(tx, before, &outcome.request, *at).await?;
+    }
+    if let Some(before) = before {
+        request_jobs::sync_with_request(tx, before, outcome).await?;
     }
     let own_facts = before.map_or_else(|| facts.clone(), |before| before.add_own_facts(facts.clone()));
     notifications::notify(tx, organization, previous, outcome, event_ids, acting, &own_facts).await?;

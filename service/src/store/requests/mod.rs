@@ -360,6 +360,7 @@ pub async fn insert(
         awaited_session_id: Set(awaited_session.map(|id| id.0)),
         outage_record_id: Set(None),
         leg: Set(None),
+        polled_at: Set(None),
         run: Set(outcome.origin().and_then(|origin| origin.run_url.clone())),
     };
     tx.write_later(requests::Entity::insert(row)).await?;

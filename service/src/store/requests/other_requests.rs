@@ -7,14 +7,15 @@ use super::read_many;
 use super::search::likely;
 use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
 use crate::store::entities::requests::{Column as C, Entity};
-use crate::store::entities::{change_summaries, events};
+use crate::store::entities::{change_summaries, claims, events};
 use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::change_summary::ReleaseOutline;
 use governance::comparison::Comparison;
 use governance::event::EventKind;
 use governance::evidence::ApprovalBasis;
-use governance::request::Request;
+use governance::ids::OrganizationId;
+use governance::request::{RELEASE_ACTIONS, Request};
 use governance::{Action, Directory, StateName, Timestamp, payload};
 use sea_orm::sea_query::{Expr, SubQueryStatement};
 use sea_orm::{
@@ -59,6 +60,25 @@ pub(crate) async fn unfinished_before(
     let mut found = read_many(tx, reader, ids.clone(), now).await?;
     found.sort_by_key(|other| ids.iter().position(|id| *id == other.id.0));
     Ok(found)
+}
+
+/// Whether a release that was claimed after `since` is running in the request's environment.
+pub(crate) async fn has_running_release(
+    tx: &Tx,
+    organization: OrganizationId,
+    request: &Request,
+    since: Timestamp,
+) -> Result<bool, Error> {
+    let Some(environment) = request.target.environment else { return Ok(false) };
+    let running = Entity::find()
+        .select_only()
+        .column(C::Id)
+        .filter(C::OrganizationId.eq(organization.0))
+        .filter(C::State.eq(StateName::Executing.word()))
+        .filter(C::EnvironmentId.eq(environment.0))
+        .filter(likely(C::Action.is_in(RELEASE_ACTIONS.iter().map(Action::key))));
+    let their_claims = claims::Entity::find().filter(claims::Column::RequestId.in_subquery(running.into_query()));
+    Ok(their_claims.filter(claims::Column::ClaimedAt.gt(since)).one(&**tx).await?.is_some())
 }
 
 fn with_related_action(request: &Request) -> Select<Entity> {

@@ -48,6 +48,8 @@ pub struct RelatedRowHints {
     pub(super) ruled_out: Dangers,
     /// The last time that someone let the request run without waiting for its turn.
     pub(crate) skipped_turn_at: Option<Timestamp>,
+    /// A recent poll by the token that opened the request.
+    pub(crate) polled_at: Option<Timestamp>,
     /// The payload's summary as JSON. Most callers don't need it parsed.
     pub(in crate::store) summary: Option<String>,
     /// Whether the request deploys, promotes or rolls back, with a payload that describes a state.
@@ -145,6 +147,7 @@ pub(in crate::store) fn parse_one(
         outage_record: row.outage_record_id.map(RequestId),
         ruled_out: ruled_out.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         skipped_turn_at: row.skipped_turn_at,
+        polled_at: row.polled_at,
     };
     let related = group_by_request(found)?.remove(&row.id).unwrap_or_default();
     Ok((row, related, hints))

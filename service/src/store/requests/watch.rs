@@ -43,6 +43,12 @@ pub(crate) async fn changed_requests(
     overtaking::changed_by(tx, query.into_tuple().all(&**tx).await?).await
 }
 
+/// Records a sign that the job which opened the request is waiting for it.
+pub(crate) async fn set_polled_at(tx: &Tx, id: RequestId, at: Timestamp) -> Result<(), Error> {
+    let update = requests::Entity::update_many().col_expr(requests::Column::PolledAt, at.into());
+    Ok(tx.write_later(update.filter(requests::Column::Id.eq(id.0))).await?)
+}
+
 /// The parts of a request that end a long poll.
 pub(crate) struct RequestStatus {
     pub state: State,

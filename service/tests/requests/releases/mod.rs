@@ -9,6 +9,7 @@ mod legs;
 mod matrix;
 mod origin;
 mod overtaking;
+mod reruns;
 mod stacks;
 mod starters;
 

@@ -5,6 +5,7 @@ use crate::store::database::json;
 use crate::store::entities::{events, notifications, requests};
 use crate::store::organization::{actions, facts};
 use crate::store::outgoing::alerts;
+use crate::store::outgoing::request_jobs::{self, RequestJob};
 use crate::store::requests::superseding;
 use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
@@ -214,7 +215,7 @@ pub struct NotificationMessage {
     pub outcome_phrase: Option<&'static str>,
     /// The event's text, as plain text.
     pub quote: Option<String>,
-    /// The run at its code host, if no job is waiting for the approved request.
+    /// The job or its run at the code host, if no job is waiting for the approved request.
     pub rerun_url: Option<String>,
 }
 
@@ -237,10 +238,21 @@ pub async fn build_views_with_outcomes(
         let request = requests::Model::from_query_result(&found, "")?;
         requests.insert(request.id, (request, superseding::superseding_request_from_row(&found)?));
     }
+    let approved_jobs = requests.values().map(|(request, _)| request);
+    let approved_jobs = approved_jobs.filter(|request| request.run.is_some() && is_ready(request, system.now()));
+    let jobs = request_jobs::find_many(tx, approved_jobs.map(|request| request.id).collect()).await?;
     let view = |row: notifications::Model| {
         let request = requests.get(&row.request_id);
         let (request, newest) = request.ok_or_else(|| Error::internal("a notification's request is missing"))?;
-        build_view(row, request, newest.map(|(_, number)| number), &notified_events, system, caller)
+        build_view(
+            row,
+            request,
+            jobs.get(&request.id),
+            newest.map(|(_, number)| number),
+            &notified_events,
+            system,
+            caller,
+        )
     };
     rows.into_iter().map(view).collect()
 }
@@ -248,6 +260,7 @@ pub async fn build_views_with_outcomes(
 fn build_view(
     row: notifications::Model,
     request: &requests::Model,
+    job: Option<&RequestJob>,
     superseded_by: Option<u64>,
     notified_events: &NotificationEvents,
     system: &System,
@@ -256,8 +269,12 @@ fn build_view(
     let is_requester = request.requester_id == caller.member.0;
     let has_started_job =
         is_requester || notified_events.roster.co_requester(RequestId(request.id)) == Some(caller.member);
-    let needs_rerun = has_started_job && is_job_missing(&row, request, system.now());
-    let rerun_url = if needs_rerun { request.run.clone() } else { None };
+    let has_rerun_failed = job.is_some_and(|job| job.rerun.failure.is_some());
+    // In an emergency, people shouldn't have to wait for the re-run to fail.
+    let is_left_to_rerun = job.is_some_and(|job| job.rerun.next_at.is_some()) && request.session_id.is_none();
+    let is_missing = has_started_job && !is_left_to_rerun && is_job_missing(&row, request, system.now());
+    let needs_rerun = row.kind == NotificationKind::Decided.key() && (is_missing || has_rerun_failed);
+    let rerun_url = if needs_rerun { job.map(|job| job.link().url).or_else(|| request.run.clone()) } else { None };
     let request = request_summary(system, request)?;
     let kind: NotificationKind =
         row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
@@ -285,13 +302,16 @@ fn build_view(
     Ok(NotificationMessage { view, outcome_phrase, quote, rerun_url })
 }
 
-/// Whether the notification says that a job's request can run, and no job has claimed it since.
+/// Whether a job's request can run, and no job has claimed it since the notification.
 fn is_job_missing(row: &notifications::Model, request: &requests::Model, now: Timestamp) -> bool {
     let is_for_job = request.opened_by_id.is_some() && request.admission.is_none();
+    is_for_job && is_ready(request, now) && now - row.at >= MAX_CLAIM_DELAY
+}
+
+fn is_ready(request: &requests::Model, now: Timestamp) -> bool {
     let is_approved = request.state == StateName::Approved.word() && request.deadline > Some(now);
     let is_outdated = request.overtaken_by_id.is_some() || request.outage_record_id.is_some();
-    let is_ready = is_approved && request.wait_state.is_none() && !is_outdated;
-    row.kind == NotificationKind::Decided.key() && is_for_job && is_ready && now - row.at >= MAX_CLAIM_DELAY
+    is_approved && request.wait_state.is_none() && !is_outdated
 }
 
 fn request_summary(system: &System, request: &requests::Model) -> Result<NotifiedRequest, Error> {

@@ -1,0 +1,77 @@
+//! A run as its code host lists it, and the job in it that can be re-run.
+
+use super::RerunFailure;
+use crate::people::CodeHost;
+
+/// A workflow run at GitHub, or a pipeline at GitLab.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HostRun {
+    pub is_finished: bool,
+    /// The number of the newest attempt, at GitHub.
+    pub attempt: Option<u64>,
+    /// The jobs of all attempts.
+    pub jobs: Vec<HostJob>,
+}
+
+/// One attempt of a job.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HostJob {
+    /// The ID that re-runs the job.
+    pub id: u64,
+    /// The ID that the job's ID token has.
+    pub claimed_id: u64,
+    pub name: String,
+    /// Higher for a later attempt.
+    pub attempt: u64,
+    pub status: JobStatus,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum JobStatus {
+    Unfinished,
+    Failed,
+    Succeeded,
+    /// Cancelled or skipped.
+    Stopped,
+}
+
+impl HostJob {
+    pub fn new(id: u64, name: String, attempt: u64, status: JobStatus) -> Self {
+        Self { id, claimed_id: id, name, attempt, status }
+    }
+}
+
+impl HostRun {
+    /// Returns the newest attempt of a job if it has failed, or `None` while it's too early to tell.
+    pub fn job_to_rerun(&self, host: CodeHost, claimed_id: u64) -> Result<Option<&HostJob>, RerunFailure> {
+        // GitHub re-runs nothing in a run that is still going.
+        if host == CodeHost::GitHub && !self.is_finished {
+            return Ok(None);
+        }
+        let newest = self.newest_attempt(claimed_id).ok_or(RerunFailure::NotFound)?;
+        match newest.status {
+            JobStatus::Failed => Ok(Some(newest)),
+            JobStatus::Unfinished => Ok(None),
+            // A job with `--wait-only` leaves the claim to a later one.
+            JobStatus::Succeeded if !self.is_finished => Ok(None),
+            JobStatus::Succeeded => Err(RerunFailure::Succeeded),
+            JobStatus::Stopped => Err(RerunFailure::Cancelled),
+        }
+    }
+
+    /// Only its name ties a job to its later attempts. Finds none if several of those share it.
+    fn newest_attempt(&self, claimed_id: u64) -> Option<&HostJob> {
+        let own = self.jobs.iter().find(|job| job.claimed_id == claimed_id)?;
+        let namesakes = || self.jobs.iter().filter(|job| job.name == own.name);
+        let last_attempt = namesakes().map(|job| job.attempt).max()?;
+        if own.attempt == last_attempt {
+            return Some(own);
+        }
+        let mut newest = namesakes().filter(|job| job.attempt == last_attempt);
+        let first = newest.next();
+        if newest.next().is_some() { None } else { first }
+    }
+}

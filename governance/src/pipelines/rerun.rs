@@ -1,0 +1,143 @@
+//! The progress of re-running a request's job (docs/rules.md, "Re-running a job").
+//!
+//! A round begins when the request can run, and ends with a claim, a wait or a failure. It has one accepted post at most.
+
+use crate::Timestamp;
+use crate::people::CodeHost;
+use crate::refusal::Violation;
+use chrono::TimeDelta;
+use serde::{Deserialize, Serialize};
+
+const MAX_RERUNS: usize = 3;
+
+/// The pause between two looks at a request or its job.
+const LOOK_INTERVAL: TimeDelta = TimeDelta::seconds(30);
+
+/// People are asked to re-run the job if a round has no claim after this long.
+const MAX_ROUND_DURATION: TimeDelta = TimeDelta::minutes(30);
+
+/// A job that is re-run at the end of a round still gets this long to claim.
+const MIN_START_DURATION: TimeDelta = TimeDelta::minutes(5);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Rerun {
+    /// The time of the next look. `None` unless the request is approved and has no wait.
+    pub next_at: Option<Timestamp>,
+    /// The start of the round.
+    pub ready_at: Option<Timestamp>,
+    /// The time at which the host accepted this round's post.
+    pub started_at: Option<Timestamp>,
+    /// The reason why the round was given up.
+    pub failure: Option<String>,
+    /// The posts of all rounds that the host didn't refuse, one for each attempt of the job.
+    pub posts: Vec<RerunPost>,
+}
+
+/// A call that asks the host to re-run the job.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RerunPost {
+    /// The attempt of the job that had failed.
+    pub job: u64,
+    /// The token's account, which the host names as the new job's starter.
+    pub account_id: u64,
+    pub account_name: String,
+    /// The attempt of the run that the post starts, at GitHub.
+    pub attempt: Option<u64>,
+}
+
+impl RerunPost {
+    pub const fn new(job: u64, account_id: u64, account_name: String, attempt: Option<u64>) -> Self {
+        Self { job, account_id, account_name, attempt }
+    }
+}
+
+/// A job's page at its code host.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct JobLink {
+    pub host: CodeHost,
+    pub url: String,
+}
+
+impl JobLink {
+    pub const fn new(host: CodeHost, url: String) -> Self {
+        Self { host, url }
+    }
+}
+
+/// The reason why people must re-run a job themselves.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RerunFailure {
+    /// The host's answer, or the reason why there was none.
+    #[non_exhaustive]
+    Host(String),
+    /// The reason why a claim would be refused.
+    #[non_exhaustive]
+    Blocked(String),
+    NoToken,
+    NotFound,
+    Succeeded,
+    Cancelled,
+    Busy,
+    NoClaim,
+    TooOften,
+}
+
+impl RerunFailure {
+    pub const fn host(answer: String) -> Self {
+        Self::Host(answer)
+    }
+
+    pub fn blocked(violation: &Violation) -> Self {
+        Self::Blocked(violation.message.trim_end_matches('.').to_owned())
+    }
+
+    /// Returns a sentence without a full stop.
+    pub fn describe(&self, host: CodeHost) -> String {
+        let host = host.title();
+        let minutes = MAX_ROUND_DURATION.num_minutes();
+        match self {
+            Self::Host(answer) => t!(reruns.host, host, answer),
+            Self::Blocked(reason) => reason.clone(),
+            Self::NoToken => t!(reruns.no_token, host),
+            Self::NotFound => t!(reruns.not_found, host),
+            Self::Succeeded => t!(reruns.succeeded, host),
+            Self::Cancelled => t!(reruns.cancelled, host),
+            Self::Busy => t!(reruns.busy, host, minutes),
+            Self::NoClaim => t!(reruns.no_claim, host),
+            Self::TooOften => t!(reruns.too_often, max = MAX_RERUNS),
+        }
+    }
+}
+
+impl Rerun {
+    pub fn has_posts_left(&self) -> bool {
+        self.posts.len() < MAX_RERUNS
+    }
+
+    pub fn has_post_for(&self, job: u64) -> bool {
+        self.posts.iter().any(|post| post.job == job)
+    }
+
+    /// Ends the round while something holds the request that ends without an event of its own.
+    pub fn hold(&mut self, now: Timestamp) {
+        self.ready_at = None;
+        self.started_at = None;
+        self.next_at = Some(now + LOOK_INTERVAL);
+    }
+
+    /// Plans the next look, unless the round is over. It then fails with `reason`.
+    pub fn look_again(&mut self, now: Timestamp, reason: RerunFailure) -> Result<(), RerunFailure> {
+        let usual_end = *self.ready_at.get_or_insert(now) + MAX_ROUND_DURATION;
+        let end = self.started_at.map_or(usual_end, |started_at| usual_end.max(started_at + MIN_START_DURATION));
+        if now >= end {
+            return Err(reason);
+        }
+        self.next_at = Some(now + LOOK_INTERVAL);
+        Ok(())
+    }
+}

@@ -1,0 +1,20 @@
+//! Records that Countersign re-runs a request's job, or gives that up. Neither changes the request.
+
+use super::{Outcome, Request};
+use crate::Timestamp;
+use crate::event::{Actor, Happening};
+use crate::pipelines::JobLink;
+use crate::refusal::Violation;
+
+impl Request {
+    /// Records that Countersign asks the code host to re-run the job.
+    pub fn rerun_job(self, job: JobLink, now: Timestamp) -> Outcome {
+        Outcome::new(self, Actor::System, now, Happening::RequestResumed).with_job(job)
+    }
+
+    /// Records that people must re-run the job, which notifies them.
+    pub fn give_up_on_job(self, job: JobLink, reason: &str, now: Timestamp) -> Outcome {
+        let refused = Happening::ClaimRefused { violations: vec![Violation::rerun_failed(reason)], executor: None };
+        Outcome::new(self, Actor::System, now, refused).with_job(job)
+    }
+}

@@ -1,0 +1,161 @@
+//! The outbox that re-runs the job of a request that can run, if the job has failed.
+//!
+//! Each attempt reads the run before it posts, and commits the post before it's sent. So after a crash or a lost answer,
+//! the next attempt sees the job that the post has started, and that job's starter is known.
+
+mod calls;
+mod round;
+
+use super::{Limits, Outbox};
+use crate::reruns::{HostError, HostErrorKind, record_token_change};
+use crate::store::Tx;
+use crate::store::identity::code_host_tokens::{self, CodeHostToken};
+use crate::store::outgoing::request_jobs::{self, RequestJob};
+use crate::{Error, System};
+use chrono::TimeDelta;
+use governance::Timestamp;
+use governance::event::Actor;
+use governance::evidence::TokenChange;
+use governance::ids::{OrganizationId, RequestId};
+use governance::pipelines::RerunFailure;
+use round::{Readiness, Round};
+use secrecy::ExposeSecret;
+use std::time::Duration;
+
+const MAX_JOBS_PER_POLL: u64 = 50;
+
+/// Longer than the three calls of an attempt can take.
+const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
+
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Reruns;
+
+/// A leased look at a job.
+#[derive(Clone, Debug)]
+pub struct OutgoingRerun {
+    job: RequestJob,
+    token: CodeHostToken,
+}
+
+/// The result of [`OutgoingRerun::attempt`].
+#[derive(Clone, Debug)]
+pub struct RerunAttempt {
+    result: AttemptResult,
+    /// The job of a post that was committed, and has started nothing.
+    refused_job: Option<u64>,
+}
+
+#[derive(Clone, Debug)]
+enum AttemptResult {
+    Started,
+    /// The reason counts only if the round is over.
+    LookAgain(RerunFailure),
+    GiveUp(RerunFailure),
+    TokenRefused(String),
+    /// The request has changed since the lease, or the database failed.
+    Abandoned,
+}
+
+impl From<HostError> for AttemptResult {
+    fn from(HostError { kind, answer }: HostError) -> Self {
+        match kind {
+            HostErrorKind::TokenRefused => Self::TokenRefused(answer),
+            HostErrorKind::Refused => Self::GiveUp(RerunFailure::host(answer)),
+            HostErrorKind::Unavailable => Self::LookAgain(RerunFailure::host(answer)),
+        }
+    }
+}
+
+impl Outbox for Reruns {
+    const NAME: &'static str = "re-runs";
+    const LIMITS: Limits = Limits {
+        poll_interval: Duration::from_secs(2),
+        // A re-run makes its run busy at GitHub, so the legs of a matrix take turns.
+        max_per_receiver: 1,
+        max_shared: 32,
+        max_active: 8,
+        max_in_flight: 32,
+    };
+
+    /// The link to a run.
+    type Receiver = String;
+    type Due = (OrganizationId, RequestId);
+    type Message = OutgoingRerun;
+    type Attempt = RerunAttempt;
+
+    async fn due(self, system: &System, busy: &[String]) -> Result<Vec<(String, Self::Due)>, Error> {
+        let due = request_jobs::due(&system.store.read().await?, system.now(), busy, MAX_JOBS_PER_POLL).await?;
+        Ok(due
+            .into_iter()
+            .map(|(run, organization, id)| (run, (OrganizationId(organization), RequestId(id))))
+            .collect())
+    }
+
+    async fn lease(self, system: &System, (organization, id): Self::Due) -> Result<Vec<OutgoingRerun>, Error> {
+        let mut round = Round::load(system, organization, id).await?;
+        let now = round.now;
+        if round.job.rerun.next_at.is_none_or(|at| at > now) {
+            return Ok(Vec::new());
+        }
+        let mut leased = Vec::new();
+        let mut result = Ok(());
+        match round.readiness().await? {
+            Readiness::Over => round.job.rerun.next_at = None,
+            Readiness::Held => round.job.rerun.hold(now),
+            Readiness::Blocked(failure) => result = Err(failure),
+            Readiness::Ready if round.job.rerun.started_at.is_some() => {
+                result = round.job.rerun.look_again(now, RerunFailure::NoClaim);
+            }
+            Readiness::Ready => match round.find_token().await? {
+                None => result = Err(RerunFailure::NoToken),
+                Some(token) => {
+                    round.job.attempts += 1;
+                    round.job.rerun.ready_at.get_or_insert(now);
+                    round.job.rerun.next_at = Some(now + LEASE_DURATION);
+                    leased.push(OutgoingRerun { job: round.job.clone(), token });
+                }
+            },
+        }
+        round.commit(result).await?;
+        Ok(leased)
+    }
+
+    async fn postpone(self, tx: &Tx, (_, id): Self::Due, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+        request_jobs::postpone(tx, id, now, until).await
+    }
+
+    async fn settle(self, system: &System, outgoing: &OutgoingRerun, attempt: &RerunAttempt) -> Result<(), Error> {
+        let mut round = Round::load(system, outgoing.job.organization, outgoing.job.request).await?;
+        let now = round.now;
+        round.job.rerun.posts.retain(|post| Some(post.job) != attempt.refused_job);
+        if round.job.attempts != outgoing.job.attempts {
+            return round.commit(Ok(())).await;
+        }
+        let result = match attempt.result.clone() {
+            AttemptResult::Started => {
+                round.job.rerun.started_at = Some(now);
+                round.job.rerun.look_again(now, RerunFailure::NoClaim)
+            }
+            AttemptResult::LookAgain(reason) => round.job.rerun.look_again(now, reason),
+            AttemptResult::GiveUp(reason) => Err(reason),
+            AttemptResult::TokenRefused(answer) => {
+                mark_refused(&round, &outgoing.token, &answer).await?;
+                Err(RerunFailure::host(answer))
+            }
+            // The lease runs out.
+            AttemptResult::Abandoned => Ok(()),
+        };
+        round.commit(result).await
+    }
+}
+
+/// Stops using the token and alerts its admins, unless that has happened or they have replaced it.
+async fn mark_refused(round: &Round, used: &CodeHostToken, answer: &str) -> Result<(), Error> {
+    let is_used = |token: &CodeHostToken| token.secret.expose_secret() == used.secret.expose_secret();
+    let Some(mut token) = round.find_token().await?.filter(is_used) else { return Ok(()) };
+    token.refusal = Some(answer.to_owned());
+    code_host_tokens::save(&round.tx, &token).await?;
+    let change = t!(reruns.refused, url = token.host.api_url(&token.issuer), answer);
+    record_token_change(&round.tx, token.organization, Actor::System, TokenChange::Refused, change, round.now).await
+}

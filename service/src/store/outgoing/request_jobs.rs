@@ -1,0 +1,210 @@
+//! Stores the job that last opened or continued a request. The row is also the outbox of its re-runs, and is due only
+//! while the request is approved and has no wait. Lock the organization before you change a row.
+
+use super::lease;
+use crate::store::Tx;
+use crate::store::database::json;
+use crate::store::entities::code_host_tokens::Column as TokenColumn;
+use crate::store::entities::request_jobs::{ActiveModel, Column as C, Entity, Model};
+use crate::store::identity::code_host_tokens;
+use crate::store::requests::LoadedRequest;
+use crate::{Error, OrInternal};
+use governance::ids::{MemberId, OrganizationId, RequestId};
+use governance::pipelines::{JobLink, MAX_CLAIM_DELAY, Origin, Rerun, VerifiedJob};
+use governance::request::{Outcome, Request};
+use governance::{StateName, Timestamp};
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+    Select, Set,
+};
+use std::collections::BTreeMap;
+use uuid::Uuid;
+
+#[derive(Clone, Debug)]
+pub(crate) struct RequestJob {
+    pub request: RequestId,
+    pub organization: OrganizationId,
+    pub issuer: String,
+    pub origin: Origin,
+    /// The job's ID, as its ID token has it.
+    pub id: u64,
+    /// The member whom the ID token of the request's first job named.
+    pub starter: Option<MemberId>,
+    pub is_from_listed_bot: bool,
+    /// Identifies a lease. A change of the request counts, too, so that it ends the lease.
+    pub attempts: i32,
+    pub rerun: Rerun,
+}
+
+impl RequestJob {
+    pub fn link(&self) -> JobLink {
+        JobLink::new(self.origin.host, self.origin.job_url(self.id))
+    }
+}
+
+fn from_row(row: Model) -> Result<RequestJob, Error> {
+    let mut rerun = Rerun::default();
+    rerun.next_at = row.next_at;
+    rerun.ready_at = row.ready_at;
+    rerun.started_at = row.started_at;
+    rerun.failure = row.failure;
+    rerun.posts = json::deserialize(&row.posts)?;
+    Ok(RequestJob {
+        request: RequestId(row.id),
+        organization: OrganizationId(row.organization_id),
+        issuer: row.issuer,
+        origin: json::deserialize(&row.origin)?,
+        id: row.job_id.unsigned_abs(),
+        starter: row.starter_id.map(MemberId),
+        is_from_listed_bot: row.is_from_listed_bot,
+        attempts: row.attempts,
+        rerun,
+    })
+}
+
+/// Whether a job could claim the request, as far as its row tells.
+pub(crate) fn is_ready(request: &Request) -> bool {
+    request.state.name() == StateName::Approved && request.wait.is_none() && request.takes_turns()
+}
+
+/// Stores the job of a request, unless its ID token lacks the job or the run. A later job keeps the first one's starter.
+///
+/// A job is stored only for its first request. If it has deployed to staging and then waits for production, a re-run
+/// would deploy to staging again.
+pub(crate) async fn remember(
+    tx: &Tx,
+    loaded: &LoadedRequest,
+    job: &VerifiedJob,
+    starter: Option<MemberId>,
+) -> Result<(), Error> {
+    let Some(job_id) = job.id.and_then(|id| i64::try_from(id).ok()) else { return Ok(()) };
+    let Some(origin @ Origin { run_url: Some(run), .. }) = &job.origin else { return Ok(()) };
+    let of_run = Entity::find().filter(C::OrganizationId.eq(loaded.organization.0)).filter(C::Run.eq(run));
+    if of_run.filter(C::JobId.eq(job_id)).one(&**tx).await?.is_some() {
+        return Ok(());
+    }
+    let row = ActiveModel {
+        id: Set(loaded.request.id.0),
+        organization_id: Set(loaded.organization.0),
+        issuer: Set(job.issuer.clone()),
+        run: Set(run.clone()),
+        origin: Set(json::serialize(origin)?),
+        job_id: Set(job_id),
+        starter_id: Set(starter.map(|id| id.0)),
+        is_from_listed_bot: Set(job.is_from_listed_bot),
+        attempts: Set(0),
+        next_at: Set(None),
+        ready_at: Set(None),
+        started_at: Set(None),
+        failure: Set(None),
+        posts: Set("[]".to_owned()),
+    };
+    let replace_job = OnConflict::column(C::Id).update_columns([C::Issuer, C::Run, C::Origin, C::JobId]).to_owned();
+    Ok(tx.write_later(Entity::insert(row).on_conflict(replace_job)).await?)
+}
+
+/// Begins a round when an outcome makes the request ready, and ends it when the request no longer is.
+pub(in crate::store) async fn sync_with_request(
+    tx: &Tx,
+    before: &LoadedRequest,
+    outcome: &Outcome,
+) -> Result<(), Error> {
+    let is_now_ready = is_ready(&outcome.request);
+    if before.hints.origin.is_none() || is_now_ready == is_ready(&before.request) {
+        return Ok(());
+    }
+    match outcome.events().last() {
+        Some(event) if is_now_ready => begin_round(tx, before, event.at).await,
+        _ => end_round(tx, before.request.id).await,
+    }
+}
+
+/// Gives a waiting job the time to claim first. Does nothing without a usable token.
+pub(crate) async fn begin_round(tx: &Tx, loaded: &LoadedRequest, now: Timestamp) -> Result<(), Error> {
+    let issuers = code_host_tokens::select_usable(loaded.organization).select_only().column(TokenColumn::Issuer);
+    let update = Entity::update_many()
+        .col_expr(C::NextAt, Expr::value(now + MAX_CLAIM_DELAY))
+        .filter(C::Id.eq(loaded.request.id.0))
+        .filter(C::Issuer.in_subquery(issuers.into_query()));
+    Ok(tx.write_later(update).await?)
+}
+
+async fn end_round(tx: &Tx, request: RequestId) -> Result<(), Error> {
+    let no_time = || Expr::value(None::<Timestamp>);
+    let update = Entity::update_many()
+        .col_expr(C::NextAt, no_time())
+        .col_expr(C::ReadyAt, no_time())
+        .col_expr(C::StartedAt, no_time())
+        .col_expr(C::Failure, Expr::value(None::<String>))
+        .col_expr(C::Attempts, sea_orm::ExprTrait::add(Expr::col(C::Attempts), 1))
+        .filter(C::Id.eq(request.0));
+    Ok(tx.write_later(update).await?)
+}
+
+/// Stores the lease and the progress of the re-run.
+pub(crate) async fn update(tx: &Tx, job: &RequestJob) -> Result<(), Error> {
+    let row = ActiveModel {
+        attempts: Set(job.attempts),
+        next_at: Set(job.rerun.next_at),
+        ready_at: Set(job.rerun.ready_at),
+        started_at: Set(job.rerun.started_at),
+        failure: Set(job.rerun.failure.clone()),
+        posts: Set(json::serialize(&job.rerun.posts)?),
+        ..Default::default()
+    };
+    Entity::update_many().set(row).filter(C::Id.eq(job.request.0)).exec(&**tx).await?;
+    Ok(())
+}
+
+async fn load(tx: &Tx, query: Select<Entity>) -> Result<Vec<RequestJob>, Error> {
+    query.all(&**tx).await?.into_iter().map(from_row).collect()
+}
+
+pub(crate) async fn find(tx: &Tx, request: RequestId) -> Result<Option<RequestJob>, Error> {
+    Ok(load(tx, Entity::find_by_id(request.0)).await?.pop())
+}
+
+/// Also returns whether the job's issuer has a usable token.
+pub(crate) async fn find_with_token(tx: &Tx, loaded: &LoadedRequest) -> Result<Option<(RequestJob, bool)>, Error> {
+    let issuers = code_host_tokens::select_usable(loaded.organization).select_only().column(TokenColumn::Issuer);
+    let query =
+        Entity::find_by_id(loaded.request.id.0).expr_as(C::Issuer.in_subquery(issuers.into_query()), "has_token");
+    let Some(row) = tx.query_all(&query.into_query()).await?.pop() else { return Ok(None) };
+    Ok(Some((from_row(Model::from_query_result(&row, "")?)?, row.try_get_by("has_token").or_internal()?)))
+}
+
+pub(in crate::store) async fn find_many(tx: &Tx, requests: Vec<Uuid>) -> Result<BTreeMap<Uuid, RequestJob>, Error> {
+    if requests.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let jobs = load(tx, Entity::find().filter(C::Id.is_in(requests))).await?;
+    Ok(jobs.into_iter().map(|job| (job.request.0, job)).collect())
+}
+
+/// Returns the jobs of a run that Countersign has re-run.
+pub(crate) async fn rerun_in(
+    tx: &Tx,
+    organization: OrganizationId,
+    issuer: &str,
+    run: &str,
+) -> Result<Vec<RequestJob>, Error> {
+    let query = Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::Run.eq(run));
+    load(tx, query.filter(C::Issuer.eq(issuer)).filter(C::Posts.ne("[]"))).await
+}
+
+/// Returns the run, the organization and the request of each due row outside the `busy` runs, the oldest first.
+pub(crate) async fn due(
+    tx: &Tx,
+    now: Timestamp,
+    busy: &[String],
+    limit: u64,
+) -> Result<Vec<(String, Uuid, Uuid)>, Error> {
+    let rows = Entity::find().select_only().columns([C::Run, C::OrganizationId, C::Id]);
+    let due = rows.filter(lease::is_due(now)).filter(C::Run.is_not_in(busy));
+    Ok(due.order_by_asc(C::NextAt).limit(limit).into_tuple().all(&**tx).await?)
+}
+
+pub(crate) async fn postpone(tx: &Tx, request: RequestId, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+    lease::postpone::<Entity>(tx, C::Id.eq(request.0), now, until).await
+}

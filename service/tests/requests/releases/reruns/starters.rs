@@ -1,0 +1,88 @@
+//! The starter of the jobs that follow a re-run.
+
+use super::super::jobs::release;
+use super::Scene;
+use crate::organization::resource_access::{approve, body};
+use governance::CodeHost;
+use governance::pipelines::{HostJob, JobStatus};
+use governance::wire::requests::RequestView;
+use serde_json::{Value, json};
+use service::Error;
+use service::reruns::HostError;
+
+async fn open_next(scene: &Scene, claims: Value) -> Result<RequestView, Error> {
+    scene.job(7, claims).await.submit(release("2.0")).await
+}
+
+async fn assert_unknown(scene: &Scene, claims: Value) {
+    let error = format!("{:?}", open_next(scene, claims).await.unwrap_err());
+    assert!(error.contains("unknown-trigger"), "{error}");
+}
+
+#[tokio::test]
+async fn tokens_account_stands_for_the_starter_only_where_countersign_started_it() {
+    for host in CodeHost::ALL {
+        let scene = Scene::new(host).await;
+        scene.approved_after_timeout().await;
+        assert_unknown(&scene, scene.by_robot(2)).await;
+        scene.after(15).await;
+
+        let next = open_next(&scene, scene.by_robot(2)).await.unwrap();
+        assert_eq!(next.requester.name, "Cy");
+        assert!(approve(scene.system(), &scene.releases.cast.cy, next.id).await.is_err());
+
+        let mut in_other_run = scene.by_robot(2);
+        in_other_run["run_id"] = json!(2);
+        in_other_run["pipeline_id"] = json!(2);
+        assert_unknown(&scene, in_other_run).await;
+    }
+}
+
+#[tokio::test]
+async fn other_attempts_and_other_people_count_as_before_at_github() {
+    let scene = Scene::new(CodeHost::GitHub).await;
+    scene.approved_after_timeout().await;
+    scene.after(15).await;
+    assert_unknown(&scene, scene.by_robot(3)).await;
+    let by_bo = open_next(&scene, json!({ "run_attempt": "2", "rerun_by": "github:hubot" })).await.unwrap();
+    assert_eq!(scene.releases.context(&by_bo).await.co_requester.unwrap().name, "Bo");
+}
+
+#[tokio::test]
+async fn refused_post_vouches_for_no_job() {
+    for host in CodeHost::ALL {
+        let scene = Scene::new(host).await;
+        scene.approved_after_timeout().await;
+        scene.fake.state().post_error = Some((HostError::refused("403 No access"), false));
+        scene.after(15).await;
+        assert_unknown(&scene, scene.by_robot(2)).await;
+    }
+}
+
+#[tokio::test]
+async fn starter_stays_unknown_at_gitlab_if_two_peoples_jobs_were_rerun() {
+    let scene = Scene::new(CodeHost::GitLab).await;
+    scene.approved_after_timeout().await;
+    scene.fake.state().jobs.push(HostJob::new(2, "manual".into(), 1, JobStatus::Failed));
+    let by_bo = scene.job(2, json!({ "user_email": "bo@example.com" })).await;
+    scene.approve(&by_bo.submit(release("1.0")).await.unwrap()).await;
+    scene.after(15).await;
+    assert_eq!(scene.posts(), [1, 2]);
+    assert_unknown(&scene, scene.by_robot(2)).await;
+}
+
+#[tokio::test]
+async fn retry_of_a_bots_job_continues_its_request_at_gitlab_although_only_a_newer_trust_lists_the_bot() {
+    let scene = Scene::new(CodeHost::GitLab).await;
+    let account = scene.job(50, json!({})).await.caller.member;
+    let trust = body(json!({ "host": "gitlab", "repository": "acme/shop", "bots": ["renovate"] }));
+    service::service_accounts::add_trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
+    scene.fake.state().jobs.push(HostJob::new(1, "deploy".into(), 1, JobStatus::Failed));
+    let by_bot = scene.job(1, json!({ "user_login": "renovate", "user_email": "renovate@example.com" })).await;
+    let request = by_bot.submit_with_key(release("1.0"), Some("1")).await.unwrap();
+    scene.approve(&request).await;
+    scene.after(15).await;
+    let retry = scene.job(101, scene.by_robot(2)).await;
+    assert_eq!(retry.submit_with_key(release("1.0"), Some("1")).await.unwrap().id, request.id);
+    assert_eq!(open_next(&scene, scene.by_robot(2)).await.unwrap().requester.name, "Deployments");
+}

@@ -117,6 +117,8 @@ struct RunContext<'a> {
     progress: ProgressWriter<'a>,
     /// The latest known state of the request.
     request: Option<RequestWithContext>,
+    /// Whether the server re-runs this job. Only the answer to opening the request says so.
+    has_automatic_rerun: bool,
     /// The printed failures, for the job's summary.
     failure: Vec<u8>,
     /// Whether the last failure was an outage that outlasted `--patience`.
@@ -155,6 +157,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         interrupts,
         progress,
         request: None,
+        has_automatic_rerun: false,
         failure: Vec::new(),
         is_server_down: false,
     };
@@ -166,9 +169,10 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     });
     let request = run.request.take();
     let failure = std::mem::take(&mut run.failure);
+    let hint = if run.has_automatic_rerun { t!(run.rerun_hint) } else { t!(run.ci_retry_hint) };
     drop(run);
     if args.ci.is_some() {
-        step_summary::append(request.as_deref(), status, &String::from_utf8_lossy(&failure));
+        step_summary::append(request.as_deref(), status, &String::from_utf8_lossy(&failure), hint);
     }
     if let (OutputFormat::Json, Some(request)) = (args.output, request) {
         // Keep COMMAND's exit status even if stdout was closed.

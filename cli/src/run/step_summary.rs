@@ -9,10 +9,10 @@ use governance::wire::requests::{RequestView, ReviewView};
 use std::fs::OpenOptions;
 use std::io::Write;
 
-/// A summary only informs, so a failure to write it is ignored.
-pub(super) fn append(request: Option<&RequestView>, status: u8, failure: &str) {
+/// A summary only informs, so a failure to write it is ignored. `hint` says how an open request goes on.
+pub(super) fn append(request: Option<&RequestView>, status: u8, failure: &str, hint: &str) {
     let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") else { return };
-    let text = request.map_or_else(|| describe_refusal(failure), |request| describe(request, status));
+    let text = request.map_or_else(|| describe_refusal(failure), |request| describe(request, status, hint));
     if let Ok(mut file) = OpenOptions::new().append(true).create(true).open(path) {
         let _ = writeln!(file, "{text}");
     }
@@ -23,7 +23,7 @@ fn describe_refusal(failure: &str) -> String {
     format!("{}\n\n{}", t!(run.summary_not_opened), lines.join("\n\n"))
 }
 
-fn describe(request: &RequestView, status: u8) -> String {
+fn describe(request: &RequestView, status: u8, hint: &str) -> String {
     let approvals = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
     let names = Vec::from_iter(approvals.map(ReviewView::reviewer_label)).join(", ");
     let approvers = if names.is_empty() { t!(run.summary_no_one).to_owned() } else { escape(&names) };
@@ -38,7 +38,7 @@ fn describe(request: &RequestView, status: u8) -> String {
         result
     );
     let is_waiting = status == exit::PENDING && request.state.is_open();
-    if is_waiting { format!("{summary}\n{}.", t!(run.ci_retry_hint)) } else { summary }
+    if is_waiting { format!("{summary}\n{hint}.") } else { summary }
 }
 
 /// Keeps other people's words from being read as Markdown or HTML.

@@ -4,6 +4,7 @@
 //! check to one of these modules, and no block to the page.
 
 mod approvals;
+mod job;
 mod others;
 mod timing;
 mod warnings;
@@ -153,7 +154,7 @@ impl CheckFacts {
 
 #[component]
 pub fn Checks(facts: CheckFacts) -> impl IntoView {
-    let sources = [approvals::checks, timing::checks, warnings::checks, others::checks];
+    let sources = [approvals::checks, timing::checks, job::checks, warnings::checks, others::checks];
     let mut checks: Vec<Check> = sources.iter().flat_map(|source| source(&facts)).collect();
     fold_passed(&mut checks);
     checks.sort_by_key(|check| check.state);

@@ -35,7 +35,8 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         checks.push(Check::new(format!("warning-{index}"), CheckState::Warning, reveal_hidden(warning).0));
     }
     checks.extend(facts.session.map(session));
-    if let Some(since) = facts.silent_since {
+    // A known job has a check of its own.
+    if let (Some(since), None) = (facts.silent_since, &context.job) {
         let remark = view! { {rich!(request.silent_remark, when = facts.moment.ago(since))} };
         let check = Check::new("silent", CheckState::Warning, t!(request.silent_title));
         checks.push(check.with_remark(remark).with_details(view! { <p>{t!(request.silent_text)}</p> }));

@@ -152,7 +152,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
     // A member who started the run in person also reports its result. If a token claimed it, the pipeline reports.
     let was_started_in_person = claim.is_some_and(|event| event.actor.is_some() && event.token.is_none());
     let can_report = request.admission.is_none() && (is_requester || data.can_manage_requests);
-    let run_url = overview.context.origin.as_ref().and_then(|origin| origin.run_url.clone());
+    let run_url = overview.context.job.as_ref().and_then(|job| job.url.clone());
     let card = view! {
         <OutcomeCard
             request=request.clone()

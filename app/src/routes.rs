@@ -29,9 +29,9 @@ use crate::pages::settings::{
     ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, CredentialsPage,
     DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, MemberPage, MembersPage,
     NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage,
-    NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, RecipePage, ServiceAccountPage,
-    ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage,
-    WebhooksPage,
+    NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, RecipePage, RerunsPage,
+    ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
+    TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -119,6 +119,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/service-accounts") view=ServiceAccountsPage/>
                 <Route path=path!("/settings/service-accounts/new") view=NewServiceAccountPage/>
                 <Route path=path!("/settings/service-accounts/ids") view=CodeHostIdsPage/>
+                <Route path=path!("/settings/service-accounts/reruns") view=RerunsPage/>
                 <Route path=path!("/settings/service-accounts/:id") view=ServiceAccountPage/>
                 <Route path=path!("/settings/service-accounts/:id/credentials") view=CredentialsPage/>
                 <Route path=path!("/settings/service-accounts/:id/pipelines/:pipeline") view=RecipePage/>

@@ -136,6 +136,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       ...(await createWebhookPaths(page)),
       ...(await createServiceAccountPaths(page)),
       "/settings/service-accounts/ids",
+      "/settings/service-accounts/reruns",
     ];
   },
   documentation: async (page) => {

@@ -61,6 +61,11 @@ impl Recipe {
         }
         Self { path, text }
     }
+
+    /// Frees the runner early, for a server that re-runs the job.
+    pub fn with_short_wait(self) -> Self {
+        Self { text: self.text.replace("--timeout 2h", "--timeout 5m"), ..self }
+    }
 }
 
 /// Whether only this machine reaches the server, so that a download needs no HTTPS.

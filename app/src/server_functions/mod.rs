@@ -44,6 +44,8 @@ pub mod projects;
 #[cfg(feature = "ssr")]
 pub mod requests;
 #[cfg(feature = "ssr")]
+pub mod reruns;
+#[cfg(feature = "ssr")]
 pub mod restores;
 #[cfg(feature = "ssr")]
 pub mod schedules;

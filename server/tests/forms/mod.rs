@@ -45,6 +45,7 @@ mod production;
 mod project_teams;
 mod refused_input;
 mod releases;
+mod reruns;
 mod restores;
 mod reviews;
 mod running;

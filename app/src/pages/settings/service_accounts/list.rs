@@ -1,13 +1,15 @@
 //! `/settings/service-accounts`: the list of service accounts with their scopes.
 
-use governance::wire::service_accounts::ServiceAccountView;
+use governance::wire::service_accounts::{CodeHostTokenView, ServiceAccountView};
 use leptos::prelude::*;
-use service::service_accounts;
+use service::{reruns, service_accounts};
 use words::view;
 
 use super::require_account_manager;
+use super::reruns::refusal_notice;
 use crate::components::settings::{DeactivatedBadge, LinkChips, SettingsFrame, SettingsSection, format_scopes};
 use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
+use crate::server_functions::reruns::PAGE_URL as RERUNS_URL;
 use crate::session::{Viewer, system};
 use crate::{AppError, page};
 
@@ -17,13 +19,14 @@ pub fn ServiceAccountsPage() -> impl IntoView {
         async {
             let viewer = require_account_manager().await?;
             let accounts = service_accounts::list(&system()?, &viewer.caller).await?;
-            Ok::<_, AppError>((viewer, accounts))
+            let issuers = reruns::list_tokens(&system()?, &viewer.caller).await?;
+            Ok::<_, AppError>((viewer, accounts, issuers))
         },
-        |(viewer, accounts)| render(viewer, accounts),
+        |(viewer, accounts, issuers)| render(viewer, accounts, issuers),
     )
 }
 
-fn render(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
+fn render(viewer: Viewer, accounts: Vec<ServiceAccountView>, issuers: Vec<CodeHostTokenView>) -> impl IntoView {
     let new = || {
         view! {
             <LinkButton href="/settings/service-accounts/new" variant=Variant::Primary icon=Glyph::Plus>
@@ -32,7 +35,9 @@ fn render(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
         }
     };
     let ids = view! { <LinkButton href="/settings/service-accounts/ids">{t!(service_accounts.ids_title)}</LinkButton> };
-    let actions = (!accounts.is_empty()).then(|| (ids, new()));
+    let reruns = (!issuers.is_empty()).then(|| view! { <LinkButton href=RERUNS_URL>{t!(reruns.title)}</LinkButton> });
+    let refusal = refusal_notice(&issuers);
+    let actions = (!accounts.is_empty()).then(|| (reruns, ids, new()));
     let list = if accounts.is_empty() {
         view! {
             <EmptyState
@@ -63,6 +68,7 @@ fn render(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
             description=SettingsSection::ServiceAccounts.description()
             actions=actions.map(IntoAny::into_any)
         >
+            {refusal}
             <Card flush=true>{list}</Card>
         </SettingsFrame>
     }

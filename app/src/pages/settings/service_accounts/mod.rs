@@ -6,6 +6,7 @@ mod ids;
 mod list;
 mod new;
 mod recipe;
+mod reruns;
 mod show;
 
 pub use credentials::CredentialsPage;
@@ -13,6 +14,7 @@ pub use ids::CodeHostIdsPage;
 pub use list::ServiceAccountsPage;
 pub use new::NewServiceAccountPage;
 pub use recipe::RecipePage;
+pub use reruns::RerunsPage;
 pub use show::ServiceAccountPage;
 
 use governance::Permission;

@@ -12,7 +12,7 @@ use service::accounts::code_hosts;
 use service::directory::environments;
 use service::page::PageRequest;
 use service::requests::{self, RequestListFilter};
-use service::service_accounts;
+use service::{reruns, service_accounts};
 use words::view;
 
 use super::require_account_manager;
@@ -20,6 +20,7 @@ use crate::components::requests::row::RequestRow;
 use crate::components::settings::{AccountAccess, EnvironmentAccess, SettingsFrame, SettingsSection};
 use crate::kit::{Button, Card, Choice, Code, CodeBlock, CopyButton, Crumb, Field, Notice, Select, Tone};
 use crate::recipes::{DownloadFolder, Recipe, RecipeKind, is_local};
+use crate::server_functions::reruns::PAGE_URL as RERUNS_URL;
 use crate::session::{Viewer, system};
 use crate::{AppError, page};
 
@@ -43,6 +44,8 @@ struct RecipePageData {
     /// Whether the account has no grant there.
     is_refused: bool,
     has_download: bool,
+    /// Whether Countersign re-runs the pipeline's jobs.
+    has_reruns: bool,
     /// Whether Countersign couldn't tell that the viewer started a job.
     lacks_name: bool,
     /// The number of the pipeline's newest request, and that request if the viewer can read it.
@@ -75,7 +78,9 @@ async fn load() -> Result<RecipePageData, AppError> {
     }
     let target = chosen.or_else(|| likely_target(&environments, &pipeline, &access)).cloned();
     let kind = KINDS.iter().find(|(_, word, _)| page::query("kind").as_deref() == Some(word));
+    let issuers = reruns::list_tokens(&system, caller).await?;
     Ok(RecipePageData {
+        has_reruns: issuers.iter().any(|one| one.issuer == pipeline.issuer && one.is_usable()),
         kind: kind.map_or(RecipeKind::Release, |(kind, ..)| *kind),
         is_refused: target.as_ref().map(access.by_environment()) == Some(EnvironmentAccess::Refused),
         target,
@@ -113,9 +118,17 @@ fn likely_target<'a>(
 
 fn render(data: RecipePageData) -> impl IntoView {
     let missing = missing_steps(&data);
-    let RecipePageData { kind, viewer, token, pipeline, server_url, environments, target, newest, .. } = data;
+    let RecipePageData { kind, viewer, token, pipeline, server_url, environments, target, newest, has_reruns, .. } =
+        data;
     let (project, environment) = target.as_ref().map_or(("api", "production"), |one| (&one.project.name, &one.name));
-    let Recipe { path, text } = Recipe::new(kind, &pipeline, &server_url, project, environment);
+    let recipe = Recipe::new(kind, &pipeline, &server_url, project, environment);
+    let Recipe { path, text } = if has_reruns { recipe.with_short_wait() } else { recipe };
+    let wait = if has_reruns {
+        t!(reruns.recipe_on).into_any()
+    } else {
+        let link = view! { <a class="link" href=RERUNS_URL>{t!(reruns.turn_on)}</a> };
+        view! { {rich!(reruns.recipe_off, link)} }.into_any()
+    };
     let chooser = recipe_form(kind, &environments, target.as_ref());
     let file = view! { <Code>{path}</Code> };
     let instructions = match kind {
@@ -135,7 +148,7 @@ fn render(data: RecipePageData) -> impl IntoView {
             <Card title=t!(recipe.file_title)>
                 <div class="grid grid-cols-1 gap-3">
                     {chooser}
-                    <p>{instructions}</p>
+                    <p>{instructions} " " {wait}</p>
                     <CodeBlock label=path text=text.clone() />
                     <div class="actions">
                         <CopyButton text label=t!(recipe.copy).to_owned() />

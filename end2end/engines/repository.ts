@@ -34,6 +34,16 @@ export interface PullRequest {
   secrets: Record<string, string>;
 }
 
+/** One job that a code host starts by itself. */
+export interface HostedJob {
+  id: number;
+  /** Its key in the recipe. */
+  key: string;
+  region?: string;
+  attempt: number;
+  starter: { id: number; name: string };
+}
+
 export class Repository {
   private runs = 0;
 
@@ -73,30 +83,47 @@ export class Repository {
   }
 
   /** Starts the run's next attempt. At GitLab, `job` chooses one of a matrix, because each needs its own ID token. */
-  async start(run: Run, person: Person = "ana", job = "deploy", pullRequest?: PullRequest): Promise<RunningScript> {
+  start(run: Run, person: Person = "ana", job = "deploy", pullRequest?: PullRequest): Promise<RunningScript> {
     run.attempts += 1;
+    const command = (home: string) => (this.host === "github" ? this.actCommand(run, person, home, pullRequest) : this.gitlabCommand(run, person, job, pullRequest));
+    return this.launch(run, `attempt-${run.attempts}`, command);
+  }
+
+  /** Starts one job, whose ID token has its ID. */
+  startJob(run: Run, { id, key, region, attempt, starter }: HostedJob): Promise<RunningScript> {
+    return this.launch(run, `job-${id}`, async (home) => {
+      if (this.host === "gitlab") {
+        const claims = { job_id: String(id), user_id: String(starter.id), user_login: starter.name };
+        return this.gitlabCommand(run, starter.name, region ? `${key}: [${region}]` : key, undefined, claims);
+      }
+      const command = await this.actCommand({ ...run, attempts: attempt }, starter.name, home, undefined, { check_run_id: String(id) });
+      return [...command, "--job", key, ...(region ? ["--matrix", `region:${region}`] : [])];
+    });
+  }
+
+  private async launch(run: Run, name: string, command: (home: string) => string[] | Promise<string[]>): Promise<RunningScript> {
     const home = mkdtempSync(join(this.site.folder, "attempt-"));
     const cwd = join(home, "api");
     cpSync(run.folder, cwd, { recursive: true });
-    const [program, ...args] = this.host === "github" ? await this.actCommand(run, person, home, pullRequest) : this.gitlabCommand(run, person, job, pullRequest);
+    const [program, ...args] = await command(home);
     const env = { PATH: `${PATH}:${this.site.folder}/bin`, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
     // In a namespace of its own, the engine takes its jobs with it when it's killed, as a lost runner does.
     const child = spawn("unshare", ["--pid", "--kill-child", program!, ...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
     let output = "";
-    const log = test.info().outputPath(`run-${run.id}-attempt-${run.attempts}.log`);
+    const log = test.info().outputPath(`run-${run.id}-${name}.log`);
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => writeFileSync(log, (output += text)));
     const ended = new Promise<ScriptResult>((resolve) => child.once("close", (status) => resolve({ status, output })));
     return { output: () => output, signal: (signal) => child.kill(signal), ended };
   }
 
-  private async actCommand(run: Run, person: Person, home: string, pullRequest?: PullRequest): Promise<string[]> {
+  private async actCommand(run: Run, person: string, home: string, pullRequest?: PullRequest, jobClaims = {}): Promise<string[]> {
     const claims = { repository: "acme/api", ref: "refs/heads/main", sha: run.commit, actor: run.bot ?? "ana", run_id: run.id, run_attempt: String(run.attempts) };
     const variables = {
       GITHUB_RUN_ID: run.id,
       GITHUB_RUN_ATTEMPT: run.attempts,
       GITHUB_TRIGGERING_ACTOR: run.bot ?? person,
       GITHUB_REPOSITORY: "acme/api",
-      ACTIONS_ID_TOKEN_REQUEST_URL: this.site.issuer.tokenUrl(claims),
+      ACTIONS_ID_TOKEN_REQUEST_URL: this.site.issuer.tokenUrl({ ...claims, ...jobClaims }),
       ACTIONS_ID_TOKEN_REQUEST_TOKEN: "x",
     };
     const probe = createServer();
@@ -114,9 +141,9 @@ export class Repository {
     ];
   }
 
-  private gitlabCommand(run: Run, person: Person, job: string, pullRequest?: PullRequest): string[] {
+  private gitlabCommand(run: Run, person: string, job: string, pullRequest?: PullRequest, jobClaims = {}): string[] {
     const claims = { aud: this.site.url, project_path: "acme/api", ref: "main", sha: run.commit, pipeline_id: run.id, user_email: `${run.bot ?? person}@acme.example`, user_login: run.bot };
-    const variables = { GITLAB_CI: true, CI_PIPELINE_ID: run.id, COUNTERSIGN_ID_TOKEN: this.site.issuer.idToken(claims) };
+    const variables = { GITLAB_CI: true, CI_PIPELINE_ID: run.id, COUNTERSIGN_ID_TOKEN: this.site.issuer.idToken({ ...claims, ...jobClaims }) };
     const ofMergeRequest = pullRequest && { CI_PIPELINE_SOURCE: "merge_request_event", ...pullRequest.secrets };
     const options = Object.entries({ ...variables, ...ofMergeRequest }).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
     return ["gitlab-ci-local", job, "--needs", "--shell-isolation", "--force-shell-executor", "--evaluate-rule-changes=false", ...options];

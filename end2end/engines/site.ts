@@ -9,7 +9,7 @@ import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { createApiProject, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { Rest } from "../support/rest";
-import { BOOTSTRAPPED, OWNER, OWNER_TOKEN, startServer } from "../support/server";
+import { BOOTSTRAPPED, OWNER, OWNER_TOKEN, startServer, type Server } from "../support/server";
 import { listen, startIssuer, type Issuer } from "../support/ci-issuer";
 
 export type Host = "github" | "gitlab";
@@ -20,10 +20,11 @@ export interface Site {
   url: string;
   /** The file with the certificate of the authority behind `url`. */
   authority: string;
+  server: Server;
   rest: Rest;
   issuer: Issuer;
-  /** Trusts a pipeline, and returns the recipe that its page shows. */
-  recipe: (host: Host, options?: { kind?: "terraform"; bots?: string[] }) => Promise<string>;
+  /** Trusts a pipeline, saves any token for re-runs, and returns the recipe that its page shows. */
+  recipe: (host: Host, options?: { kind?: "terraform"; bots?: string[]; hostToken?: string }) => Promise<string>;
   /** Waits until this many requests are pending, and returns their IDs, the newest first. */
   pending: (count?: number) => Promise<string[]>;
   /** Returns the HTTP status of the review. */
@@ -46,9 +47,10 @@ export const test = base.extend<{ site: Site }>({
       folder,
       url,
       authority: join(folder, "ca.pem"),
+      server,
       rest,
       issuer,
-      recipe: (host, { kind, bots } = {}) => readRecipe(rest, url, { host, issuer: issuer.url, repository: "acme/api", branch: "main", bots }, kind),
+      recipe: (host, { kind, bots, hostToken } = {}) => readRecipe(rest, url, { host, issuer: issuer.url, repository: "acme/api", branch: "main", bots }, kind, hostToken),
       pending: async (count = 1) => {
         await expect.poll(listPending).toHaveLength(count);
         return listPending();
@@ -78,9 +80,10 @@ async function addMember(rest: Rest, url: string, name: Person): Promise<APIRequ
   return session;
 }
 
-async function readRecipe(rest: Rest, url: string, trust: object, kind = "release"): Promise<string> {
+async function readRecipe(rest: Rest, url: string, trust: object, kind = "release", hostToken?: string): Promise<string> {
   const account = await rest.post("/service-accounts", { name: "Deployments", scopes: ["requests.open", "requests.read", "requests.claim"] });
   const trusted = await rest.post(`/service-accounts/${account.id}/pipelines`, trust);
+  if (hostToken) await rest.callOk("PUT", "/code-host-tokens", { issuer: trusted.pipeline.issuer, secret: hostToken });
   const owner = await newSession(url);
   await expect(await owner.post("/api/v1/session", { data: OWNER })).toBeOK();
   const page = await (await owner.get(`/settings/service-accounts/${account.id}/pipelines/${trusted.id}?kind=${kind}`)).text();

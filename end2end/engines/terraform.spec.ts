@@ -71,7 +71,7 @@ for (const host of ["github", "gitlab"] as const) {
       expect(stack.appliedSize()).toBe("20");
 
       await expectExit(await stack.start(run), 0, "No changes");
-      expect((await site.rest.get("/requests?action=terraform.apply")).items).toHaveLength(2);
+      expect((await site.rest.get("/requests")).items.filter(({ action }: { action: string }) => action === "terraform.apply")).toHaveLength(2);
     });
 
     test("a plan that is swapped while it waits isn't applied, with or without its text", async ({ site }) => {
@@ -83,7 +83,7 @@ for (const host of ["github", "gitlab"] as const) {
         writeFileSync(join(cwd, "main.tf"), stack.configuration("9000"));
         execFileSync("sh", ["-c", swap], { cwd, env: { PATH: `${PATH}:${site.folder}/bin`, HOME: cwd } });
         await site.review("cy", id);
-        await expectExit(job, 1, /differ|changed/);
+        await expectExit(job, 1, /differ|payload-mismatch/);
         expect(stack.appliedSize()).toBeUndefined();
       }
     });

@@ -1,7 +1,7 @@
 // Issues ID tokens, as GitHub and GitLab do for their jobs.
 import { generateKeyPairSync, randomUUID, sign } from "node:crypto";
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo, Server } from "node:net";
 
 export interface Issuer {
@@ -9,6 +9,8 @@ export interface Issuer {
   idToken: (claims: object) => string;
   /** Returns the URL at which a job at GitHub gets ID tokens with these claims. */
   tokenUrl: (claims: object) => string;
+  /** Answers the calls under /api, where a self-hosted edition has its REST API. */
+  serveApi: (listener: RequestListener) => void;
 }
 
 /** Listens on a free port of 127.0.0.1, and returns it. The server doesn't keep the process alive. */
@@ -31,9 +33,11 @@ export async function startIssuer(): Promise<Issuer> {
     const claims: object = JSON.parse(Buffer.from(searchParams.get("claims") ?? "", "base64url").toString());
     return { value: idToken({ ...claims, aud: searchParams.get("audience") }) };
   };
+  let api: RequestListener | undefined;
   const server = createServer((request, response) => {
+    if (api && request.url?.startsWith("/api/")) return api(request, response);
     response.setHeader("content-type", "application/json").end(JSON.stringify(answer(new URL(request.url ?? "", url))));
   });
   const url: string = `http://127.0.0.1:${await listen(server)}`;
-  return { url, idToken, tokenUrl: (claims) => `${url}/token?claims=${encode(claims)}` };
+  return { url, idToken, tokenUrl: (claims) => `${url}/token?claims=${encode(claims)}`, serveApi: (listener) => (api = listener) };
 }

@@ -75,6 +75,9 @@ pub enum RerunFailure {
     /// The host's answer, or the reason why there was none.
     #[non_exhaustive]
     Host(String),
+    /// The answer of a host that knows the token, and won't do this.
+    #[non_exhaustive]
+    Refused(String),
     /// The reason why a claim would be refused.
     #[non_exhaustive]
     Blocked(String),
@@ -92,6 +95,10 @@ impl RerunFailure {
         Self::Host(answer)
     }
 
+    pub const fn refused(answer: String) -> Self {
+        Self::Refused(answer)
+    }
+
     pub fn blocked(violation: &Violation) -> Self {
         Self::Blocked(violation.message.trim_end_matches('.').to_owned())
     }
@@ -102,6 +109,7 @@ impl RerunFailure {
         let minutes = MAX_ROUND_DURATION.num_minutes();
         match self {
             Self::Host(answer) => t!(reruns.host, host, answer),
+            Self::Refused(answer) => t!(reruns.refused, host, answer),
             Self::Blocked(reason) => reason.clone(),
             Self::NoToken => t!(reruns.no_token, host),
             Self::NotFound => t!(reruns.not_found, host),

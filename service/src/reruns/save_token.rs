@@ -5,6 +5,7 @@ use crate::service_accounts::authorize;
 use crate::store::Tx;
 use crate::store::identity::code_host_tokens::{self, CodeHostToken};
 use crate::store::organization::facts;
+use crate::store::outgoing::request_jobs;
 use crate::{Caller, Error, System};
 use governance::evidence::TokenChange;
 use governance::wire::service_accounts::CodeHostTokenView;
@@ -13,7 +14,8 @@ use secrecy::{ExposeSecret, SecretString};
 
 const MAX_SECRET_BYTES: usize = 1_000;
 
-/// Asks the code host for the token's account, and saves the token in place of an earlier one.
+/// Asks the code host for the token's account, and saves the token in place of an earlier one. Re-runs that have
+/// failed are tried again.
 ///
 /// Fails with [`Error::Invalid`] on `issuer` if no pipeline trusts it, and on `secret` if the host doesn't confirm the
 /// token, or if its account is a member's.
@@ -46,6 +48,7 @@ pub async fn save_token(
         refusal: None,
     };
     code_host_tokens::save(&tx, &token).await?;
+    request_jobs::retry_failed(&tx, caller.organization, &token.issuer, token.saved_at).await?;
     record_token_change(&tx, caller.organization, caller.actor(), TokenChange::Saved, change, token.saved_at).await?;
     let saved = find_issuer(&tx, caller, &token.issuer).await?;
     tx.commit().await?;

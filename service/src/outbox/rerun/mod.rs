@@ -61,7 +61,7 @@ impl From<HostError> for AttemptResult {
     fn from(HostError { kind, answer }: HostError) -> Self {
         match kind {
             HostErrorKind::TokenRefused => Self::TokenRefused(answer),
-            HostErrorKind::Refused => Self::GiveUp(RerunFailure::host(answer)),
+            HostErrorKind::Refused => Self::GiveUp(RerunFailure::refused(answer)),
             HostErrorKind::Unavailable => Self::LookAgain(RerunFailure::host(answer)),
         }
     }

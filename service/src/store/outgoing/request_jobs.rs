@@ -16,7 +16,7 @@ use governance::{StateName, Timestamp};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
-    Select, Set,
+    Select, Set, UpdateMany,
 };
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -131,15 +131,28 @@ pub(crate) async fn begin_round(tx: &Tx, loaded: &LoadedRequest, now: Timestamp)
 }
 
 async fn end_round(tx: &Tx, request: RequestId) -> Result<(), Error> {
-    let no_time = || Expr::value(None::<Timestamp>);
-    let update = Entity::update_many()
-        .col_expr(C::NextAt, no_time())
-        .col_expr(C::ReadyAt, no_time())
-        .col_expr(C::StartedAt, no_time())
+    Ok(tx.write_later(reset_round(None).filter(C::Id.eq(request.0))).await?)
+}
+
+/// Begins a new round for the issuer's requests that are still ready, and whose round has failed.
+pub(crate) async fn retry_failed(
+    tx: &Tx,
+    organization: OrganizationId,
+    issuer: &str,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let failed = reset_round(Some(now)).filter(C::Failure.is_not_null());
+    failed.filter(C::OrganizationId.eq(organization.0)).filter(C::Issuer.eq(issuer)).exec(&**tx).await?;
+    Ok(())
+}
+
+fn reset_round(next_at: Option<Timestamp>) -> UpdateMany<Entity> {
+    Entity::update_many()
+        .col_expr(C::NextAt, Expr::value(next_at))
+        .col_expr(C::ReadyAt, Expr::value(None::<Timestamp>))
+        .col_expr(C::StartedAt, Expr::value(None::<Timestamp>))
         .col_expr(C::Failure, Expr::value(None::<String>))
         .col_expr(C::Attempts, sea_orm::ExprTrait::add(Expr::col(C::Attempts), 1))
-        .filter(C::Id.eq(request.0));
-    Ok(tx.write_later(update).await?)
 }
 
 /// Stores the lease and the progress of the re-run.

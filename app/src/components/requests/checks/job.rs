@@ -25,7 +25,7 @@ fn job(facts: &CheckFacts) -> Option<Check> {
     let check = |state, title: &'static str| Check::new("job", state, title);
     let can_run = request.state == StateName::Approved && request.blocked_by.is_empty();
     if let Some(failure) = &job.rerun_failure {
-        return Some(check(CheckState::Blocked, t!(checks.rerun_failed)).with_remark(to_sentence(failure)));
+        return Some(check(CheckState::Warning, t!(checks.rerun_failed)).with_remark(to_sentence(failure)));
     }
     if job.rerun_started {
         return Some(check(CheckState::Waiting, t!(checks.rerun_started)).with_remark(link(t!(checks.open_job))));

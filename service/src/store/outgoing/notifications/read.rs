@@ -292,7 +292,11 @@ fn build_view(
         id: NotificationId(row.id),
         kind,
         at: row.at,
-        sentence: if needs_rerun { t!(requests.rerun_job, sentence) } else { sentence },
+        sentence: match (needs_rerun, has_rerun_failed) {
+            (true, true) => t!(requests.rerun_failed, sentence),
+            (true, false) => t!(requests.rerun_job, sentence),
+            (false, _) => sentence,
+        },
         text: notice.text().map(str::to_owned),
         actor: notified_events.actor(row.event_id),
         request,

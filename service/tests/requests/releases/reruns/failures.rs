@@ -63,7 +63,7 @@ async fn job_whose_later_attempt_shares_its_name_is_left_alone() {
     let request = scene.approved_after_timeout().await;
     scene.fake.state().jobs.extend([101, 102].map(|id| HostJob::new(id, "deploy 1".into(), 2, JobStatus::Failed)));
     scene.after(15).await;
-    assert!(scene.job_view(&request).await.rerun_failure.unwrap().contains("couldn't find"));
+    assert!(scene.job_view(&request).await.rerun_failure.unwrap().contains("wasn't found"));
     assert!(scene.posts().is_empty());
 }
 

@@ -84,8 +84,12 @@ async fn expired_token_alerts_its_admins_once_and_is_off_until_replaced() {
     scene.fake.state().error = None;
     scene.save_token("robot").await.unwrap();
     assert!(scene.job_view(&next).await.automatic_rerun);
-    (1..=3).for_each(|job| scene.fake.state().end(job, JobStatus::Failed));
-    scene.approve(&next).await;
-    scene.after(15).await;
-    assert_eq!(scene.posts(), [3]);
+    for job in 1..=3 {
+        scene.fake.state().end(job, JobStatus::Failed);
+    }
+    scene.after(1).await;
+    assert_eq!(scene.posts().len(), 1, "the new token tries the failed re-runs again, one leg at a time");
+    for request in &legs {
+        assert_eq!(scene.job_view(request).await.rerun_failure, None);
+    }
 }

@@ -26,7 +26,9 @@ export class Description {
 
   /** Returns the ways in which a call or its answer differs from the description. */
   check(method: string, url: URL, path: string, status: number, body: unknown): string[] {
-    const matches = (template: string) => new RegExp(`^${template.replace(/\{\w+\}/g, "[^/]+")}$`).test(path);
+    const segments = path.split("/");
+    const fits = (part: string, index: number) => part.startsWith("{") || part === segments[index];
+    const matches = (template: string) => template.split("/").length === segments.length && template.split("/").every(fits);
     const template = Object.keys(this.document.paths).find((one) => matches(one) && this.document.paths[one][method.toLowerCase()]);
     if (!template) return [`no operation ${method} ${path}`];
     const operation = this.document.paths[template][method.toLowerCase()];

@@ -103,14 +103,15 @@ impl RerunFailure {
         Self::Blocked(violation.message.trim_end_matches('.').to_owned())
     }
 
-    /// Returns a sentence without a full stop.
+    /// Returns the reason and the next step, without a full stop.
     pub fn describe(&self, host: CodeHost) -> String {
         let host = host.title();
         let minutes = MAX_ROUND_DURATION.num_minutes();
-        match self {
+        let reason = match self {
             Self::Host(answer) => t!(reruns.host, host, answer),
             Self::Refused(answer) => t!(reruns.refused, host, answer),
-            Self::Blocked(reason) => reason.clone(),
+            // A re-run would be refused, too.
+            Self::Blocked(reason) => return reason.clone(),
             Self::NoToken => t!(reruns.no_token, host),
             Self::NotFound => t!(reruns.not_found, host),
             Self::Succeeded => t!(reruns.succeeded, host),
@@ -118,7 +119,8 @@ impl RerunFailure {
             Self::Busy => t!(reruns.busy, host, minutes),
             Self::NoClaim => t!(reruns.no_claim, host),
             Self::TooOften => t!(reruns.too_often, max = MAX_RERUNS),
-        }
+        };
+        t!(reruns.with_advice, reason)
     }
 }
 

@@ -292,11 +292,8 @@ fn build_view(
         id: NotificationId(row.id),
         kind,
         at: row.at,
-        sentence: match (needs_rerun, has_rerun_failed) {
-            (true, true) => t!(requests.rerun_failed, sentence),
-            (true, false) => t!(requests.rerun_job, sentence),
-            (false, _) => sentence,
-        },
+        // The event of a failed re-run has its own advice.
+        sentence: if needs_rerun && !has_rerun_failed { t!(requests.rerun_job, sentence) } else { sentence },
         text: notice.text().map(str::to_owned),
         actor: notified_events.actor(row.event_id),
         request,

@@ -117,5 +117,6 @@ async fn request_that_can_no_longer_run_starts_no_job_and_people_hear_why() {
     bindings::bind(scene.system(), owner, &binding, "", None).await.unwrap();
     scene.after(15).await;
     assert_eq!(scene.fake.state().reads, 0);
-    assert!(scene.newest_notification(&scene.releases.cast.cy).await.contains("Added later"));
+    let sentence = scene.newest_notification(&scene.releases.cast.cy).await;
+    assert!(sentence.contains("Added later") && !sentence.contains("Re-run"), "{sentence}");
 }

@@ -111,15 +111,20 @@ pub(super) fn unknown_user(system: &System, cluster: ClusterId, user: &str) -> A
 
 /// Says who rejected a request and why, and when the change can be requested again.
 pub(super) fn rejected(system: &System, request: &Request, facts: &Facts, wait: TimeDelta) -> Answer {
+    let verdict = rejection(request, facts);
+    with_link(system, request.id, &t!(cluster_gate.request_again, verdict, wait = length_in_words(wait)))
+}
+
+/// Says who rejected the request, and why.
+pub(super) fn rejection(request: &Request, facts: &Facts) -> String {
     let review = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
     let (number, name) = (request.number, review.map_or("", |review| facts.roster.member_name(review.by)));
     let comment =
         one_line(&to_plain_text(Some(EventKind::RequestReviewed), review.map_or("", |review| &review.comment)), 500);
-    let verdict = match comment.is_empty() {
+    match comment.is_empty() {
         true => t!(cluster_gate.rejected, name, number),
         false => t!(cluster_gate.rejected_because, name, number, comment),
-    };
-    with_link(system, request.id, &t!(cluster_gate.request_again, verdict, wait = length_in_words(wait)))
+    }
 }
 
 /// Says where a change differs from the approved request with this number.

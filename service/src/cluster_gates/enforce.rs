@@ -256,6 +256,9 @@ impl Enforcement<'_> {
         if let Some(LoadedRequest { request, .. }) = in_state(StateName::Pending) {
             return Ok(denials::pending(self.system, request, self.facts));
         }
+        if let Some(denial) = syncs::find_rejection(self).await? {
+            return Ok(denial);
+        }
         if let Some(LoadedRequest { request, .. }) = in_state(StateName::Rejected) {
             let wait = request.state_since(self.now) + REJECTION_PAUSE - self.now;
             if wait > TimeDelta::zero() {

@@ -1,6 +1,6 @@
-//! Keeps one open request for each Application of Argo CD.
+//! Keeps one open request for each Application of Argo CD, or the rejection of its last one.
 
-use super::enforce::Enforcement;
+use super::enforce::{Enforcement, REJECTION_PAUSE};
 use super::{denials, draft};
 use crate::Error;
 use crate::store::cluster_gates::changes::{self, ListedChange};
@@ -33,6 +33,35 @@ pub(super) async fn find_waiting(step: &Enforcement<'_>) -> Result<Vec<(Permit, 
         Some(application) => changes::find_waiting_syncs(step.tx, step.blank.cluster, &application).await,
         None => Ok(Vec::new()),
     }
+}
+
+/// Denies an automatic sync whose revisions were rejected. The controller would otherwise ask again every few minutes.
+pub(super) async fn find_rejection(step: &Enforcement<'_>) -> Result<Option<Answer>, Error> {
+    if !matches!(&step.asked.change.tool, Some(Tool::ArgoCd(sync)) if sync.is_automatic) {
+        return Ok(None);
+    }
+    let limit = ReadLimit::for_member(step.blank.member, &step.facts.roster);
+    for (permit, listed) in find_waiting(step).await? {
+        if permit.stage != Stage::Requested || listed.revision != revision(&step.asked.change) {
+            continue;
+        }
+        let request = requests::read(step.tx, Reader::system(permit.organization), permit.id, step.now).await?;
+        if request.state.name() != StateName::Rejected {
+            continue;
+        }
+        if limit.is_some_and(|limit| !limit.allows(&request)) {
+            return Ok(Some(Answer::Deny { message: t!(cluster_gate.private_sync_rejected).to_owned() }));
+        }
+        let message = t!(cluster_gate.sync_stays_rejected, verdict = denials::rejection(&request, step.facts));
+        return Ok(Some(denials::with_link(step.system, request.id, &message)));
+    }
+    Ok(None)
+}
+
+/// Whether the permit must stay for [`find_rejection`], until the Application's next request.
+pub(super) async fn holds_rejection(tx: &Tx, request: &Request) -> Result<bool, Error> {
+    let is_rejected = request.state.name() == StateName::Rejected;
+    Ok(is_rejected && changes::list(tx, request.id).await?.iter().any(|change| change.revision.is_some()))
 }
 
 /// Denies with the link of someone else's open request for the same revisions. Replacing that would lose its approvals,
@@ -79,7 +108,7 @@ pub(super) async fn discard_drafts(step: &Enforcement<'_>, waiting: &[(Permit, L
     Ok(())
 }
 
-/// Cancels the earlier requests of the Application that the request of `draft` syncs.
+/// Cancels the earlier requests of the Application that the request of `draft` syncs, and forgets earlier rejections.
 pub(super) async fn replace_older(
     tx: &Tx,
     draft: &Permit,
@@ -94,6 +123,10 @@ pub(super) async fn replace_older(
             let older = requests::load_for_update(tx, Reader::system(permit.organization), permit.id, now).await?;
             if let Some(outcome) = older.request.clone().cancel_for(newer, now) {
                 requests::record(tx, &older, &outcome, facts).await?;
+            }
+            let is_rejected = older.request.state.name() == StateName::Rejected;
+            if is_rejected && now >= older.request.state_since(now) + REJECTION_PAUSE {
+                permits::delete(tx, permit.id).await?;
             }
         }
     }

@@ -3,7 +3,7 @@
 
 use super::draft::{self, RECHECK_INTERVAL};
 use super::enforce::REJECTION_PAUSE;
-use super::permit;
+use super::{permit, syncs};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::cluster_gates::users;
 use crate::store::organization::facts;
@@ -14,6 +14,8 @@ use std::time::Duration;
 
 /// The time that a draft waits for its reason.
 const DRAFT_TTL: TimeDelta = TimeDelta::days(1);
+/// Only a newer request ends the rejection of a sync, so its permit rarely needs a look.
+const REJECTION_RECHECK_INTERVAL: TimeDelta = TimeDelta::days(30);
 const SEEN_USER_TTL: TimeDelta = TimeDelta::days(30);
 
 /// Opens the requests of quiet drafts, and ends permits. A failure with one is logged, and doesn't affect the others.
@@ -61,7 +63,9 @@ async fn advance(system: &System, due: &Permit) -> Result<(), Error> {
         }
         (Stage::Requested, _) => {
             let request = requests::read(&tx, Reader::system(due.organization), due.id, now).await?;
-            if request.state_at(now).is_final() && now >= request.state_since(now) + REJECTION_PAUSE {
+            if syncs::holds_rejection(&tx, &request).await? {
+                permits::update(&tx, &Permit { due_at: now + REJECTION_RECHECK_INTERVAL, ..due.clone() }).await?;
+            } else if request.state_at(now).is_final() && now >= request.state_since(now) + REJECTION_PAUSE {
                 permits::delete(&tx, due.id).await?;
             } else {
                 permits::update(&tx, &Permit { due_at: now + RECHECK_INTERVAL, ..due.clone() }).await?;

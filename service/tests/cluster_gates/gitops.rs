@@ -238,3 +238,24 @@ async fn private_target_hides_its_draft_and_the_request_for_a_commit() {
         assert_eq!(service::cluster_gates::can_reveal_draft_secrets(system, member, draft).await.unwrap(), can_reveal);
     }
 }
+
+#[tokio::test]
+async fn rejected_commit_asks_again_only_through_a_person_or_another_commit() {
+    let automatic = real("auto-retry");
+    let revision = automatic["request"]["object"]["operation"]["sync"]["revision"].to_string();
+    let next_commit = automatic.to_string().replace(&revision, &json!("e".repeat(40)).to_string());
+    let by_hand =
+        edited("argocd-real-auto-retry", |request| request["userInfo"] = json!({ "username": "ana@example.com" }));
+    for next in [serde_json::from_str(&next_commit).unwrap(), by_hand] {
+        let gate = gate_for("shop").await;
+        let rejected = gate.ask(&automatic).await;
+        gate.decide(&gate.cast.bo, rejected.id, Verdict::Reject).await.unwrap();
+        for seconds in [1, 600, 40 * 86_400] {
+            gate.wait(seconds).await;
+            assert_eq!(gate.send(&automatic).await.expect_denied("push another commit").link(), rejected.id);
+        }
+        let newer = gate.ask(&next).await;
+        service::requests::cancel(gate.system(), &gate.cast.di, newer.id, "Not now").await.unwrap();
+        assert_eq!(gate.ask(&automatic).await.state, StateName::Pending);
+    }
+}

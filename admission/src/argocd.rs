@@ -334,6 +334,19 @@ pub(crate) fn extraneous_objects(change: &Change) -> impl Iterator<Item = &Value
     objects.filter(|one| one["requiresPruning"] == true && one["hook"] != true)
 }
 
+/// Returns the objects that a sync deletes, as far as Argo CD has compared its revisions.
+pub(crate) fn pruned_objects(change: &Change) -> Vec<&Value> {
+    let sync = &change.new["operation"]["sync"];
+    if sync["prune"] != true || !was_compared(change) {
+        return Vec::new();
+    }
+    // A sync without a list covers all objects.
+    let chosen = items(sync, &["resources"]);
+    let is_same = |one: &Value, other: &Value| one["kind"] == other["kind"] && one["name"] == other["name"];
+    let is_chosen = |object: &&Value| chosen.is_empty() || chosen.iter().any(|one| is_same(one, object));
+    extraneous_objects(change).filter(is_chosen).collect()
+}
+
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.
 fn repeats<'a>(sync: &'a Value, spec: &'a Value) -> impl Fn(&Value) -> bool + 'a {
     let (synced, sources) = (revisions(sync), sources(sync, spec));

@@ -6,9 +6,9 @@ use crate::json::text;
 use crate::manifest::label;
 use crate::release::{Release, ReleaseHistory};
 use crate::review::Operation;
-use crate::sync_notes::sync_notes;
+use crate::sync_notes::{MAX_LISTED_OBJECTS, object_name, sync_notes};
 use crate::{argocd, helm};
-use governance::change_summary::ChangeSummary;
+use governance::change_summary::{ChangeSummary, SummaryLine};
 use governance::danger::{Danger, Doubt};
 use governance::difference::read_changes;
 use governance::gate::CLUSTER_ACTIONS;
@@ -55,6 +55,9 @@ pub struct Proposal {
     /// Sentences for approvers about what the documents don't show.
     #[serde(default)]
     notes: Vec<String>,
+    /// The names of the objects that a sync deletes.
+    #[serde(default)]
+    pruned: Vec<String>,
 }
 
 impl Change {
@@ -238,7 +241,11 @@ impl Proposal {
             Some(Tool::Helm(release)) => release.notes(&title, history, change.has_tolerances),
             _ => Vec::new(),
         };
-        Self { actions, targets, titles: vec![title], documents, is_opaque, edits_nothing, deletes, notes }
+        let pruned = match change.tool {
+            Some(Tool::ArgoCd(_)) => argocd::pruned_objects(change).into_iter().map(object_name).collect(),
+            _ => Vec::new(),
+        };
+        Self { actions, targets, titles: vec![title], documents, is_opaque, edits_nothing, deletes, notes, pruned }
     }
 
     /// Joins the changes of one command. Returns `None` if there are none.
@@ -251,6 +258,7 @@ impl Proposal {
             all.targets.extend(next.targets);
             all.titles.extend(next.titles);
             all.notes.extend(next.notes);
+            all.pruned.extend(next.pruned);
             all.documents.after.push_str(&next.documents.after);
             all.documents.before = all.documents.before.zip(next.documents.before).map(|(all, next)| all + &next);
             all.is_opaque |= next.is_opaque;
@@ -292,7 +300,17 @@ impl Proposal {
                 if others.is_empty() { first.clone() } else { t!(titles.and_more, first, count = others.len()) };
             (summary.counts, summary.lines, summary.more) = Default::default();
         }
-        if self.deletes {
+        // The payload shows only the operation, so the lines link to its start.
+        let removal = |name: &String| SummaryLine {
+            text: t!(titles.prunes, name),
+            dangers: Danger::Destroy.into(),
+            line: "A1".to_owned(),
+            count: 1,
+        };
+        summary.lines.splice(..0, self.pruned.iter().take(MAX_LISTED_OBJECTS).map(removal));
+        summary.more += self.pruned.len().saturating_sub(MAX_LISTED_OBJECTS);
+        summary.counts.destroy += self.pruned.len();
+        if self.deletes || !self.pruned.is_empty() {
             summary.dangers |= Danger::Destroy.into();
         }
         if self.is_opaque {

@@ -1,7 +1,8 @@
 //! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
 
 use crate::argocd::{
-    Uncompared, extraneous_objects, is_hash, last_hooks, one_or_many, revisions, sources, uncompared_parts,
+    Uncompared, extraneous_objects, is_hash, last_hooks, one_or_many, pruned_objects, revisions, sources,
+    uncompared_parts,
 };
 use crate::change::{Change, Sync};
 use crate::json::{items, text};
@@ -10,7 +11,7 @@ use serde_json::Value;
 use url::Url;
 
 const MAX_SOURCES: usize = 10;
-const MAX_LISTED_OBJECTS: usize = 20;
+pub(crate) const MAX_LISTED_OBJECTS: usize = 20;
 
 pub(crate) fn sync_notes(change: &Change, Sync { was_compared, is_automatic, .. }: &Sync) -> Vec<String> {
     let sync = &change.new["operation"]["sync"];
@@ -43,15 +44,27 @@ fn describe_healing(change: &Change, parts: &[Uncompared]) -> String {
 }
 
 fn describe_objects(change: &Change) -> String {
+    let pruned = pruned_objects(change);
     let all = items(&change.old, &["status", "resources"]).iter().filter(|object| object["status"] == "OutOfSync");
-    list(all).map_or_else(|| t!(titles.in_sync).to_owned(), |objects| t!(titles.out_of_sync, objects))
+    // The summary has a line for each of the first pruned objects.
+    let has_line = |object: &Value| pruned.iter().take(MAX_LISTED_OBJECTS).any(|one| *one == object);
+    match list(all.filter(|object| !has_line(object))) {
+        Some(objects) => t!(titles.out_of_sync, objects),
+        None if pruned.is_empty() => t!(titles.in_sync).to_owned(),
+        None => t!(titles.only_prunes).to_owned(),
+    }
+}
+
+/// Names an object of an Application's status: "Deployment shop/checkout".
+pub(crate) fn object_name(object: &Value) -> String {
+    let path = [text(object, &["namespace"]), text(object, &["name"])].join("/");
+    one_line(&format!("{} {}", text(object, &["kind"]), path.trim_start_matches('/')), 200)
 }
 
 /// Names the objects of an Application's status. Returns `None` if there are none.
 fn list<'a>(mut objects: impl Iterator<Item = &'a Value>) -> Option<String> {
     let name = |object: &Value| {
-        let path = [text(object, &["namespace"]), text(object, &["name"])].join("/");
-        let name = one_line(&format!("{} {}", text(object, &["kind"]), path.trim_start_matches('/')), 200);
+        let name = object_name(object);
         if object["requiresPruning"] == true { t!(titles.removed_object, name) } else { name }
     };
     let first = Vec::from_iter(objects.by_ref().take(MAX_LISTED_OBJECTS).map(name)).join(", ");

@@ -259,3 +259,30 @@ async fn rejected_commit_asks_again_only_through_a_person_or_another_commit() {
         assert_eq!(gate.ask(&automatic).await.state, StateName::Pending);
     }
 }
+
+#[tokio::test]
+async fn pruned_object_is_a_danger_with_a_line_of_its_own() {
+    let claim = json!({
+        "kind": "PersistentVolumeClaim", "namespace": "shop", "name": "data", "status": "OutOfSync", "requiresPruning": true,
+    });
+    let only_deployment = json!([{ "kind": "Deployment", "name": "checkout" }]);
+    for (name, prune, chosen, is_removed) in [
+        ("sync", true, json!([]), true),
+        ("auto-retry", true, json!([]), true),
+        ("sync", false, json!([]), false),
+        ("sync", true, only_deployment, false),
+    ] {
+        let sync = edited(&format!("argocd-real-{name}"), |request| {
+            request["object"]["operation"]["sync"]["prune"] = prune.into();
+            request["object"]["operation"]["sync"]["resources"] = chosen;
+            for object in ["object", "oldObject"] {
+                request[object]["status"]["resources"].as_array_mut().unwrap().push(claim.clone());
+            }
+        });
+        let summary = gate_for("shop").await.ask(&sync).await.payload.summary.unwrap();
+        let has_line = summary.to_text(5).contains(&"[destroy] Remove PersistentVolumeClaim shop/data".to_owned());
+        assert_eq!(has_line, is_removed, "{summary:?}");
+        assert_eq!(summary.dangers.is_empty(), !is_removed);
+        assert_eq!(summary.notes[1].contains("shop/data"), !is_removed);
+    }
+}

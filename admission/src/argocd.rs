@@ -1,11 +1,14 @@
 //! Argo CD's Applications. A sync starts when `operation` is set, and ends when the controller removes it.
 
 use crate::change::{Change, Classified, Obstacle, Sync, Tool, object_key};
+use crate::classify::Context;
 use crate::create::describe_new_object;
+use crate::generated::mask_confirmation;
 use crate::json::{digest, get, get_mut, items, remove, remove_if_empty, set, text};
 use crate::removals::DEFINITION_KIND;
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
+use crate::sync_history::SyncHistory;
 use crate::update;
 use governance::resources::GateSettings;
 use governance::{Action, Digest};
@@ -15,7 +18,7 @@ const OPERATION_STATE: &[&str] = &["status", "operationState"];
 const REFRESH_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/refresh", "argocd.argoproj.io/hydrate"];
 const NOTIFIED_ANNOTATION: &str = "notified.notifications.argoproj.io";
 const AUTOMATED: &[&str] = &["spec", "syncPolicy", "automated"];
-const LAST_SYNCED: &[&str] = &["status", "operationState", "syncResult", "resources"];
+pub(crate) const LAST_SYNCED: &[&str] = &["status", "operationState", "syncResult", "resources"];
 const STARTED_AT: &[&str] = &["status", "operationState", "startedAt"];
 pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 /// The login that `argocd cluster add` creates in another cluster.
@@ -67,12 +70,8 @@ impl ArgoCdAccounts {
 }
 
 /// Returns `None` unless the review creates or updates an Application.
-pub(crate) fn classify(
-    review: &Review,
-    change: &Change,
-    accounts: &ArgoCdAccounts,
-    key: &SecretKey,
-) -> Option<Classified> {
+pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -> Option<Classified> {
+    let Context { argocd: accounts, secret_key: key, .. } = context;
     if !change.is_application() || !matches!(review.operation, Operation::Create | Operation::Update) {
         return None;
     }
@@ -111,6 +110,9 @@ pub(crate) fn classify(
             remove_if_empty(application, &AUTOMATED[..2]);
         }
     }
+    if context.has_sync_tolerances {
+        mask_confirmation(&mut change, context.now);
+    }
     let rest = describe_write(review, change);
     let change = Change { old: whole_old, new: whole_new, ..rest };
     if has_tolerances && !starts && review.user() == accounts.set_controller && waits_for_sync(&change) {
@@ -121,7 +123,8 @@ pub(crate) fn classify(
         return Some(change.finish());
     }
     let started_by = operation["initiatedBy"]["username"].as_str().filter(|_| review.user() == accounts.server);
-    Some(describe_sync(change, operation.clone(), started_by, is_controller))
+    let action = SyncHistory::new(&change).action(context.has_sync_tolerances);
+    Some(describe_sync(change, operation.clone(), started_by, is_controller).with_action(action))
 }
 
 /// Returns `None` unless Argo CD makes an object a hook. It lists no hook before it has run, so the sync
@@ -198,7 +201,7 @@ pub(crate) fn starts_sync(change: &Change) -> bool {
     !change.new["operation"].is_null() && change.new["operation"] != change.old["operation"]
 }
 
-fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&str>, is_automatic: bool) -> Classified {
+fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&str>, is_automatic: bool) -> Change {
     let spec = change.new["spec"].clone();
     change.obstacle = if !operation["sync"]["manifests"].is_null() {
         Some(Obstacle::LocalManifests)
@@ -212,11 +215,7 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
         && items(&change.old, &["status", "conditions"]).iter().any(|condition| condition["type"] == "SyncError");
     let is_premature = is_automatic && !was_compared && !was_denied;
     change.tool = Some(Tool::ArgoCd(Sync { started_by, revision, was_compared, is_automatic, is_premature }));
-    // Nothing marks a rollback, but it returns to an earlier entry of the history.
     let history = items(&change.old, &["status", "history"]);
-    let position = history.iter().rposition(repeats(&operation["sync"], &spec));
-    let action =
-        if position.is_some_and(|at| at + 1 < history.len()) { Action::ClusterRollback } else { Action::ClusterSync };
     // The last sync makes an approval good for one more. A dry run has a start, too, but no entry in the history.
     let (path, last): (&[&str], _) = match change.has_tolerances {
         true => (&["status", "lastDeployedAt"], history.last().map_or(&Value::Null, |entry| &entry["deployedAt"])),
@@ -226,7 +225,7 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
     remove(&mut operation, &["initiatedBy"]);
     set(&mut change.after, &["operation"], operation);
     set(&mut change.after, &["spec"], spec);
-    change.with_action(action)
+    change
 }
 
 /// Returns the namespaces that a change of an Application reaches besides its destination's, which is only a default. An
@@ -264,7 +263,7 @@ fn has_result(comparison: &Value) -> bool {
 }
 
 /// Whether the status lists the objects of exactly the revisions and sources that the sync applies.
-fn was_compared(change: &Change) -> bool {
+pub(crate) fn was_compared(change: &Change) -> bool {
     let (compared, sync, spec) = (&change.old["status"]["sync"], &change.new["operation"]["sync"], &change.new["spec"]);
     has_result(compared)
         && is_pinned(sync, spec)
@@ -348,7 +347,7 @@ pub(crate) fn pruned_objects(change: &Change) -> Vec<&Value> {
 }
 
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.
-fn repeats<'a>(sync: &'a Value, spec: &'a Value) -> impl Fn(&Value) -> bool + 'a {
+pub(crate) fn repeats<'a>(sync: &'a Value, spec: &'a Value) -> impl Fn(&Value) -> bool + 'a {
     let (synced, sources) = (revisions(sync), sources(sync, spec));
     move |entry| synced == revisions(entry) && sources == one_or_many(entry, "source", "sources")
 }

@@ -10,7 +10,7 @@ use crate::review::{Operation, Review};
 use crate::routine::is_routine;
 use crate::secrets::SecretKey;
 use crate::{helm, update};
-use governance::Action;
+use governance::{Action, Timestamp};
 use serde_json::{Value, json};
 
 /// What affects how a gate reads reviews.
@@ -21,6 +21,8 @@ pub struct Context<'a> {
     pub allowance: &'a Allowance,
     pub has_tolerances: bool,
     pub has_release_tolerances: bool,
+    pub has_sync_tolerances: bool,
+    pub now: Timestamp,
 }
 
 pub fn classify(review: &Review, context: Context<'_>) -> Classified {
@@ -33,8 +35,8 @@ pub fn classify(review: &Review, context: Context<'_>) -> Classified {
     if let Some(hook) = argocd::classify_hook(review, &change, context.argocd) {
         return hook;
     }
-    if let Some(classified) = helm::classify(review, &change, key, context.allowance)
-        .or_else(|| argocd::classify(review, &change, context.argocd, key))
+    if let Some(classified) =
+        helm::classify(review, &change, key, context.allowance).or_else(|| argocd::classify(review, &change, context))
     {
         let ends_nothing = review.dry_run && matches!(classified, Classified::Finished { .. });
         return if ends_nothing { Classified::Exempt } else { classified };

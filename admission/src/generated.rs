@@ -3,11 +3,16 @@
 
 use crate::change::Change;
 use crate::json::{MASK, get, get_mut, items, items_mut, mask, text};
-use chrono::DateTime;
+use chrono::{DateTime, TimeDelta};
+use governance::Timestamp;
 use serde_json::{Map, Value};
 use std::collections::HashSet;
 
 pub(crate) const TOKEN_VOLUME_PREFIX: &str = "kube-api-access-";
+
+const DELETION_CONFIRMED_AT: &[&str] = &["metadata", "annotations", "argocd.argoproj.io/deletion-approved"];
+/// The time by which a client's clock can be ahead.
+const MAX_CLOCK_SKEW: TimeDelta = TimeDelta::minutes(5);
 
 const SUFFIX_ALPHABET: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 const SUFFIX_LENGTH: usize = 5;
@@ -62,6 +67,15 @@ fn mask_tool_values(change: &Change, new: &mut Value) {
                 container["name"] = masked.into();
             }
         }
+    }
+}
+
+/// Masks the time of `argocd app confirm-deletion`. It confirms each sync that starts before it, so a future one stays.
+pub(crate) fn mask_confirmation(application: &mut Change, now: Timestamp) {
+    let is_new = get(&application.new, DELETION_CONFIRMED_AT) != get(&application.old, DELETION_CONFIRMED_AT);
+    let time = DateTime::parse_from_rfc3339(text(&application.new, DELETION_CONFIRMED_AT));
+    if is_new && time.is_ok_and(|time| time <= now + MAX_CLOCK_SKEW) {
+        mask(get_mut(&mut application.new, DELETION_CONFIRMED_AT));
     }
 }
 

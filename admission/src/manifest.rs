@@ -89,6 +89,11 @@ impl Manifest {
         parsed_bytes(&serde_json::to_vec(&self.0).unwrap_or_default())
     }
 
+    /// Returns the number of objects.
+    pub const fn count(&self) -> usize {
+        self.0.len()
+    }
+
     pub(crate) fn objects(&self) -> &[Value] {
         &self.0
     }

@@ -116,7 +116,7 @@ impl Change {
 
 /// Returns the targets at an Application's destination and in the `further` namespaces of its cluster. If those are
 /// unknown, or the cluster has no gate that maps them and would stop a hook elsewhere, that's every environment there.
-fn find_destination(
+pub(crate) fn find_destination(
     destination: &Value,
     further: Option<&[&str]>,
     own: ClusterId,
@@ -135,6 +135,16 @@ fn find_destination(
     })
 }
 
+/// Returns an object's namespace, or an empty one for an object of the whole cluster.
+pub(crate) fn namespace_of<'a>(object: &'a Value, default: &'a str) -> &'a str {
+    match (text(object, &["kind"]), text(object, &["metadata", "namespace"])) {
+        ("Namespace", _) => text(object, &["metadata", "name"]),
+        (kind, _) if kind.starts_with("Cluster") || CLUSTER_WIDE_KINDS.contains(&kind) => "",
+        (_, "") => default,
+        (_, namespace) => namespace,
+    }
+}
+
 impl Release {
     /// Returns the targets of the release's record, and of the objects that it applies or deletes.
     pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> BTreeSet<Target> {
@@ -151,14 +161,8 @@ impl Release {
         self.objects.objects().iter().chain(self.hooks.objects())
     }
 
-    /// Returns an object's namespace, or an empty one for an object of the whole cluster.
     pub(crate) fn namespace_of<'a>(&'a self, object: &'a Value) -> &'a str {
-        match (text(object, &["kind"]), text(object, &["metadata", "namespace"])) {
-            ("Namespace", _) => text(object, &["metadata", "name"]),
-            (kind, _) if kind.starts_with("Cluster") || CLUSTER_WIDE_KINDS.contains(&kind) => "",
-            (_, "") => &self.namespace,
-            (_, namespace) => namespace,
-        }
+        namespace_of(object, &self.namespace)
     }
 
     fn notes(&self, title: &str, history: &ReleaseHistory, has_tolerances: bool) -> Vec<String> {

@@ -6,6 +6,7 @@ use crate::argocd::{
 };
 use crate::change::{Change, Sync};
 use crate::json::{items, text};
+use crate::sync_history::SyncHistory;
 use governance::visible::one_line;
 use serde_json::Value;
 use url::Url;
@@ -28,7 +29,12 @@ pub(crate) fn sync_notes(change: &Change, Sync { was_compared, is_automatic, .. 
     let hooks = list(last_hooks(change)).map(|objects| t!(titles.last_hooks, objects));
     let objects = if *was_compared { describe_objects(change) } else { t!(titles.not_compared).to_owned() };
     let healing = uncompared_parts(change).filter(|_| *is_automatic).map(|parts| describe_healing(change, &parts));
-    pairs.enumerate().map(describe).chain([healing.unwrap_or(objects)]).chain(hooks).collect()
+    let mut notes = Vec::from_iter(pairs.enumerate().map(describe).chain([healing.unwrap_or(objects)]).chain(hooks));
+    if SyncHistory::new(change).was_rolled_back() {
+        // Messages and the command show only the first note.
+        notes[0] = t!(titles.was_rolled_back, note = notes[0]);
+    }
+    notes
 }
 
 fn describe_healing(change: &Change, parts: &[Uncompared]) -> String {

@@ -46,6 +46,10 @@ fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Value {
     review
 }
 
+fn now() -> governance::Timestamp {
+    "2027-01-01T12:00:00Z".parse().unwrap()
+}
+
 fn classify(review: &Value) -> Classified {
     classify_with(review, true)
 }
@@ -60,6 +64,8 @@ fn classify_with(review: &Value, has_tolerances: bool) -> Classified {
             allowance: &Allowance::new(MAX_BYTES),
             has_tolerances,
             has_release_tolerances: has_tolerances,
+            has_sync_tolerances: has_tolerances,
+            now: now(),
         },
     )
 }

@@ -55,7 +55,15 @@ fn falls_short(review: &Value, bytes: usize) -> bool {
     let review = Review::parse(review.to_string().as_bytes()).unwrap();
     admission::classify(
         &review,
-        Context { secret_key: &KEY, argocd, allowance, has_tolerances: true, has_release_tolerances: true },
+        Context {
+            secret_key: &KEY,
+            argocd,
+            allowance,
+            has_tolerances: true,
+            has_release_tolerances: true,
+            has_sync_tolerances: true,
+            now: super::now(),
+        },
     );
     allowance.fell_short()
 }

@@ -49,6 +49,8 @@ fn hash_depends_on_the_key() {
         secret_key: &SecretKey::new([8; 32]),
         has_tolerances: true,
         has_release_tolerances: true,
+        has_sync_tolerances: true,
+        now: super::now(),
         argocd: &ArgoCdAccounts::for_gate(&Default::default()),
         allowance: &Allowance::new(MAX_BYTES),
     };

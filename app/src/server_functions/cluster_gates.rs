@@ -6,7 +6,7 @@ use governance::FieldErrors;
 use governance::ids::{ClusterId, RequestId};
 use governance::resources::GateMode;
 use governance::visible::one_line;
-use governance::wire::cluster_gates::ClusterGateBody;
+use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateInput};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use service::cluster_gates;
@@ -50,6 +50,9 @@ pub async fn update_gate(
     #[server(rename = "argocdNamespace")]
     argocd_namespace: String,
     #[server(default)]
+    #[server(rename = "syncAccounts")]
+    sync_accounts: String,
+    #[server(default)]
     #[server(rename = "freePaths")]
     free_paths: String,
     #[server(default)]
@@ -88,11 +91,10 @@ pub async fn update_gate(
         free_paths: list(&free_paths),
         require_token: Some(require_token),
     };
-    let body = errors.or(body).map_err(service::Error::Invalid)?;
-    let saved = match tolerances {
-        true => cluster_gates::change_with_tolerances(&system, &caller, id, &body, &reason).await,
-        false => cluster_gates::change(&system, &caller, id, &body, &reason).await,
-    };
+    let mut input = ClusterGateInput::from(errors.or(body).map_err(service::Error::Invalid)?);
+    input.sync_accounts = list(&sync_accounts);
+    input.adds_tolerances = tolerances;
+    let saved = cluster_gates::update(&system, &caller, id, input, &reason).await;
     // An error about a mapped user quotes the text, and belongs to the row in which that was typed.
     let gated = saved.map_err(|mut error| {
         if let service::Error::Invalid(errors) = &mut error {

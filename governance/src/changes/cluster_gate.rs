@@ -7,10 +7,12 @@ use crate::Timestamp;
 use crate::analysis::Change;
 use crate::event::Happening;
 use crate::facts::Facts;
-use crate::ids::ClusterId;
+use crate::ids::{ClusterId, MemberId};
 use crate::payload::Digest;
 use crate::policy::describe::FieldChange;
-use crate::resources::{Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, RELEASE_TOLERANCES, Target};
+use crate::resources::{
+    Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, RELEASE_TOLERANCES, SYNC_TOLERANCES, Target,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PolicyWorkingCopy<'_> {
@@ -80,7 +82,12 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
     };
     let tolerances = GATE_TOLERANCES.iter().filter(|_| settings.has_tolerances());
     let tolerances = tolerances.chain(RELEASE_TOLERANCES.iter().filter(|_| settings.has_release_tolerances()));
-    let groups: [Vec<(String, (String, String))>; 11] = [
+    let tolerances = tolerances.chain(SYNC_TOLERANCES.iter().filter(|_| settings.has_sync_tolerances()));
+    let sync_account = |id: MemberId| {
+        let label = t!(cluster_gate.sync_account, name = facts.roster.member_name(id));
+        (label, (id.to_string(), t!(cluster_gate.yes).to_owned()))
+    };
+    let groups: [Vec<(String, (String, String))>; 12] = [
         one(t!(cluster_gate.mode), mode.word()),
         Vec::from_iter(namespaces.iter().map(|(name, id)| {
             (t!(cluster_gate.namespace, name), (id.to_string(), Place::Environment(*id).name(&facts.directory)))
@@ -93,6 +100,7 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
         each(trusted_groups, |name| t!(cluster_gate.trusted_group, name)),
         each(exempt_namespaces, |name| t!(cluster_gate.exempt_namespace, name)),
         one(t!(cluster_gate.argocd_namespace), argocd_namespace),
+        Vec::from_iter(settings.sync_accounts().into_iter().map(sync_account)),
         each(&settings.entered_paths(), |name| t!(cluster_gate.free_path, name)),
         one(t!(cluster_gate.require_token), if *require_token { t!(cluster_gate.yes) } else { "" }),
         Vec::from_iter(tolerances.map(|label| plain((*label).to_owned(), t!(cluster_gate.yes)))),
@@ -139,6 +147,7 @@ pub(crate) enum Loosening {
     TrustedGroup(String),
     ExemptNamespace(String),
     FreePath(String),
+    SyncAccount(MemberId),
     Tolerances,
     ArgoCdNamespace,
     RequireToken,
@@ -162,5 +171,6 @@ pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSe
     let exempt = after.exempt_namespaces.difference(&before.exempt_namespaces);
     found.extend(exempt.cloned().map(Loosening::ExemptNamespace));
     found.extend(after.entered_paths().difference(&before.free_paths).cloned().map(Loosening::FreePath));
+    found.extend(after.sync_accounts().difference(&before.sync_accounts()).copied().map(Loosening::SyncAccount));
     found
 }

@@ -63,6 +63,7 @@ pub use wait::Wait;
 use crate::Timestamp;
 use crate::action::{Action, Definition};
 use crate::actor::Actor;
+use crate::change_summary::ChangeSummary;
 use crate::danger::{Assessment, Dangers};
 use crate::evaluation::evaluate::eligible_approvals;
 use crate::evaluation::{ApproverSuggestion, PolicyVerdict, suggest_approvers};
@@ -192,6 +193,18 @@ impl Request {
     /// Returns the subject of the request's events, such as "#42 release.deploy to api / production".
     pub fn subject(&self) -> String {
         format!("#{} {}", self.number, self.action.describe_with_target(&self.logged_target()))
+    }
+
+    /// Returns the start of the request's title. A rollback in Argo CD often counts for its whole cluster, so that one
+    /// names the Application: "Roll back shop on".
+    pub fn verb(&self, summary: Option<&ChangeSummary>) -> String {
+        let application = summary.and_then(|summary| summary.headline.strip_prefix(t!(cluster_gate.rollback_headline)));
+        match application {
+            Some(path) if self.admission.is_some() && self.action == Action::ClusterRollback => {
+                t!(cluster_gate.rollback_verb, name = path.split_once('/').map_or(path, |(_, name)| name))
+            }
+            _ => self.definition.verb.to_string(),
+        }
     }
 
     /// Returns the time at which the request entered the state that it has at `now`.

@@ -40,7 +40,10 @@ const PROVIDER_USERS: [&str; 18] = [
 const TOLERANCES_ENTRY: &str = "(tolerances 1)";
 /// The same for [`RELEASE_TOLERANCES`], which came later. Each set has its entry, so that an upgrade loosens no gate.
 const RELEASE_TOLERANCES_ENTRY: &str = "(tolerances 2)";
-const TOLERANCE_ENTRIES: [&str; 2] = [TOLERANCES_ENTRY, RELEASE_TOLERANCES_ENTRY];
+const SYNC_TOLERANCES_ENTRY: &str = "(tolerances 3)";
+const TOLERANCE_ENTRIES: [&str; 3] = [TOLERANCES_ENTRY, RELEASE_TOLERANCES_ENTRY, SYNC_TOLERANCES_ENTRY];
+/// Starts an entry of `free_paths` that holds the ID of one of [`GateSettings::sync_accounts`]. No path has a space.
+const SYNC_ACCOUNT_PREFIX: &str = "(syncs) ";
 
 /// The tolerances in words, as approvers of a gate's change read them.
 pub const GATE_TOLERANCES: &[&str] = &[
@@ -56,6 +59,9 @@ pub const GATE_TOLERANCES: &[&str] = &[
 
 /// The further tolerances that let a Helm release finish with one approval.
 pub const RELEASE_TOLERANCES: &[&str] = &[t!(cluster_gate.tolerates_runs), t!(cluster_gate.tolerates_defaults)];
+
+/// The further tolerances for Argo CD.
+pub const SYNC_TOLERANCES: &[&str] = &[t!(cluster_gate.tolerates_confirmation), t!(cluster_gate.tolerates_return)];
 
 /// The effect of a cluster's gate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -139,6 +145,22 @@ impl GateSettings {
         self.free_paths.contains(RELEASE_TOLERANCES_ENTRY)
     }
 
+    /// Whether [`SYNC_TOLERANCES`] hold, too.
+    pub fn has_sync_tolerances(&self) -> bool {
+        self.free_paths.contains(SYNC_TOLERANCES_ENTRY)
+    }
+
+    /// Returns the service accounts whose approved releases cover a sync in Argo CD. The gate trusts each to send what
+    /// the commit renders.
+    pub fn sync_accounts(&self) -> BTreeSet<MemberId> {
+        self.free_paths.iter().filter_map(|entry| entry.strip_prefix(SYNC_ACCOUNT_PREFIX)?.parse().ok()).collect()
+    }
+
+    pub(crate) fn set_sync_accounts(&mut self, accounts: &BTreeSet<MemberId>) {
+        self.free_paths.retain(|entry| !entry.starts_with(SYNC_ACCOUNT_PREFIX));
+        self.free_paths.extend(accounts.iter().map(|id| format!("{SYNC_ACCOUNT_PREFIX}{id}")));
+    }
+
     /// Turns on all tolerances.
     #[must_use]
     pub fn with_tolerances(mut self) -> Self {
@@ -148,7 +170,7 @@ impl GateSettings {
 
     /// Returns the entries of `free_paths` that turn tolerances on.
     pub(crate) fn tolerance_entries(&self) -> BTreeSet<String> {
-        &self.free_paths - &self.entered_paths()
+        self.free_paths.iter().filter(|entry| TOLERANCE_ENTRIES.contains(&entry.as_str())).cloned().collect()
     }
 
     /// Whether the cluster sends the gate the hooks of Argo CD, whichever cluster that runs in.
@@ -158,7 +180,9 @@ impl GateSettings {
 
     /// Returns the free paths that an admin has entered.
     pub(crate) fn entered_paths(&self) -> BTreeSet<String> {
-        self.free_paths.iter().filter(|path| !TOLERANCE_ENTRIES.contains(&path.as_str())).cloned().collect()
+        let is_path =
+            |entry: &&String| !TOLERANCE_ENTRIES.contains(&entry.as_str()) && !entry.starts_with(SYNC_ACCOUNT_PREFIX);
+        self.free_paths.iter().filter(is_path).cloned().collect()
     }
 
     fn provider_users(&self) -> &'static [&'static str] {

@@ -13,6 +13,10 @@ use crate::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
+mod input;
+
+pub use input::{ClusterGateDetails, ClusterGateInput};
+
 /// The limit on each list and map of a gate's settings.
 pub const MAX_GATE_ENTRIES: usize = 1000;
 /// The limit on the name of a Kubernetes user or group, in characters.
@@ -98,7 +102,8 @@ impl ClusterGateBody {
         let mut settings = facts.directory.gate(cluster).cloned().unwrap_or_default();
         let errors = &mut FieldErrors::default();
         let is_turned_on = settings.mode == GateMode::Off && self.mode.is_some_and(|mode| mode != GateMode::Off);
-        let tolerances = settings.tolerance_entries();
+        // The tolerances and the accounts that can sync are stored among the paths.
+        let other_entries = &settings.free_paths - &settings.entered_paths();
         settings.mode = self.mode.unwrap_or(settings.mode);
         settings.require_token = self.require_token.unwrap_or(settings.require_token);
         if let Some(pairs) = &self.namespaces {
@@ -138,7 +143,7 @@ impl ClusterGateBody {
         for name in settings.namespaces.keys().filter(|name| settings.exempt_namespaces.contains(*name)) {
             errors.add("namespaces", t!(cluster_gate.namespace_is_exempt, name));
         }
-        settings.free_paths.extend(tolerances);
+        settings.free_paths.extend(other_entries);
         std::mem::take(errors).or(if is_turned_on { settings.with_tolerances() } else { settings })
     }
 }

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView, ConnectionBody, ConnectionView};
+use governance::wire::cluster_gates::{ClusterGateDetails, ClusterGateInput, ConnectionBody, ConnectionView};
 use governance::wire::policies::Gated;
 use serde::Deserialize;
 use service::directory::slugs;
@@ -36,14 +36,14 @@ struct GateReason {
 ///
 /// The gate is the admission webhook that Kubernetes asks about each change.
 #[utoipa::path(get, path = "/clusters/{id}/gate", tag = "Clusters",
-    responses((status = 200, description = "The gate", body = ClusterGateView)))]
+    responses((status = 200, description = "The gate", body = ClusterGateDetails)))]
 async fn show_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
-) -> Result<Json<ClusterGateView>, Problem> {
+) -> Result<Json<ClusterGateDetails>, Problem> {
     let id = slugs::cluster_id(&system, &caller, &name).await?;
-    Ok(Json(cluster_gates::show(&system, &caller, id).await?))
+    Ok(Json(cluster_gates::show_details(&system, &caller, id).await?))
 }
 
 /// Change a cluster's gate
@@ -58,10 +58,10 @@ async fn change_gate(
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
     Query(GateReason { reason }): Query<GateReason>,
-    Json(body): Json<ClusterGateBody>,
+    Json(body): Json<ClusterGateInput>,
 ) -> Result<Response, Problem> {
     let id = slugs::cluster_id(&system, &caller, &name).await?;
-    Ok(gated_response(cluster_gates::change(&system, &caller, id, &body, &reason.unwrap_or_default()).await?))
+    Ok(gated_response(cluster_gates::update(&system, &caller, id, body, &reason.unwrap_or_default()).await?))
 }
 
 /// Connect a cluster

@@ -6,7 +6,7 @@ use governance::Facts;
 use governance::ids::ClusterId;
 use governance::policy::Change;
 use governance::resources::GateSettings;
-use governance::wire::cluster_gates::ClusterGateBody;
+use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateInput};
 use governance::wire::policies::Gated;
 
 /// Changes the settings that `body` names. Needs `policies.manage`.
@@ -31,6 +31,18 @@ pub async fn change_with_tolerances(
     reason: &str,
 ) -> Result<Gated, Error> {
     edit(system, caller, id, reason, |_, facts| Ok(body.apply_to(id, facts)?.with_tolerances())).await
+}
+
+/// Like [`change`], with the settings that came later.
+#[operation]
+pub async fn update(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    input: ClusterGateInput,
+    reason: &str,
+) -> Result<Gated, Error> {
+    edit(system, caller, id, reason, |_, facts| Ok(input.apply_to(id, facts)?)).await
 }
 
 /// Adds a trusted Kubernetes user.

@@ -5,7 +5,7 @@ use super::denials::{self, Hint};
 use super::manifests::{self, ListedRelease};
 use super::review::{allow, ask_policies};
 use super::runs::{self, RunVerdict};
-use super::{GateCaller, access, draft, permit, syncs, way_back};
+use super::{GateCaller, access, draft, permit, run_syncs, syncs, way_back};
 use crate::memory::Reservation;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{Permit, Stage};
@@ -14,7 +14,7 @@ use crate::store::organization::facts;
 use crate::store::requests::{self, LoadedRequest};
 use crate::store::{Reader, Tx};
 use crate::{Error, System};
-use admission::{Answer, Change, Passed, Proposal, ReleaseHistory, Usage};
+use admission::{Answer, Change, Passed, Proposal, ReleaseHistory, TOOL_PERMIT_TTL, Usage};
 use chrono::TimeDelta;
 use governance::change_summary::ChangeSummary;
 use governance::event::Actor;
@@ -82,6 +82,13 @@ pub(super) async fn enforce(system: &System, gate: &GateCaller, asked: &Protecte
     Ok(answer)
 }
 
+/// Whether a freeze by hand holds that the permit's request didn't bypass. A schedule that closes lets a running
+/// command finish.
+pub(super) fn is_frozen(decision: &GateDecision, is_break_glass: bool) -> bool {
+    let bypassed = decision.bypass.iter().flat_map(|bypass| &bypass.freezes);
+    !is_break_glass && bypassed.chain(&decision.violations).any(|violation| violation.schedule.is_none())
+}
+
 impl Enforcement<'_> {
     async fn decide(&self, accesses: &[Permit]) -> Result<Answer, Error> {
         let mut listed = Vec::new();
@@ -111,6 +118,7 @@ impl Enforcement<'_> {
         releases: &[ListedRelease],
         accesses: &[Permit],
     ) -> Result<Answer, Error> {
+        let RunVerdict::Denied { hint: sync_hint } = run_syncs::try_runs(self).await? else { return Ok(allow()) };
         let RunVerdict::Denied { hint: run_hint } = runs::try_runs(self).await? else { return Ok(allow()) };
         let mut requested = Vec::new();
         for (permit, change) in listed.iter().filter(|(permit, _)| permit.stage == Stage::Requested) {
@@ -128,7 +136,7 @@ impl Enforcement<'_> {
             return Ok(allow());
         };
 
-        let hint = manifests::release_hint(self, releases).await?.or(run_hint).or(access_hint);
+        let hint = manifests::release_hint(self, releases).await?.or(sync_hint).or(run_hint).or(access_hint);
         if let Some(denial) = self.refuse_request(hint.as_ref().map(Hint::text)) {
             // A release that needs no approval only goes without its permit.
             return Ok(if self.decision.gate == Gate::Allowed { allow() } else { denial });
@@ -155,11 +163,14 @@ impl Enforcement<'_> {
         self.deny_with_request(requested, releases, hint).await
     }
 
-    /// Whether a freeze by hand holds that the permit's request didn't bypass. A schedule that closes lets a running
-    /// command finish.
     pub(super) fn is_frozen_for(&self, is_break_glass: bool) -> bool {
-        let bypassed = self.decision.bypass.iter().flat_map(|bypass| &bypass.freezes);
-        !is_break_glass && bypassed.chain(&self.decision.violations).any(|violation| violation.schedule.is_none())
+        is_frozen(&self.decision, is_break_glass)
+    }
+
+    /// Returns the earliest claim whose request can still cover a change.
+    pub(super) fn earliest_run(&self) -> Timestamp {
+        let since = self.now - TOOL_PERMIT_TTL;
+        self.facts.directory.restore().map_or(since, |restore| since.max(restore.at))
     }
 
     pub(super) fn is_live(&self, permit: &Permit) -> bool {

@@ -29,7 +29,14 @@ pub(super) async fn decide_sync_hook(
         for (permit, _) in changes::find_unreported(&tx, cluster, application).await? {
             let request = requests::read(&tx, Reader::system(permit.organization), permit.id, now).await?;
             let is_running = now < permit.due_at && request.state_at(now) == StateName::Executing;
-            if is_running && targets.iter().all(|target| request.has_target(target)) {
+            // A pipeline's request names only its environment. Its sync was checked for further targets.
+            let is_covered = match permit.stage {
+                Stage::Run => {
+                    changes::proposal(&tx, permit.id).await?.is_some_and(|sync| targets.is_subset(&sync.targets))
+                }
+                _ => targets.iter().all(|target| request.has_target(target)),
+            };
+            if is_running && is_covered {
                 return Ok(allow());
             }
         }

@@ -8,6 +8,7 @@
 //! |---|---|
 //! | find the gate, and whether anything protects the change | `authenticate`, `review` |
 //! | let a protected change pass, or deny it | `enforce`, with `permit` for listed changes and `manifests` for the others |
+//! | pass what a running request's payload has | `runs`, and `run_syncs` for Argo CD |
 //! | pass what an approval includes | `way_back` after a failed Helm release, `hooks`, and `access` |
 //! | turn denied changes into a request | `draft`, `syncs`, `upkeep`, `submit_draft` |
 //! | end a permit | `permit`, `finish`, `upkeep` |
@@ -32,6 +33,7 @@ mod permit;
 mod read;
 mod review;
 mod rotate_key;
+mod run_syncs;
 mod runs;
 mod show;
 mod show_draft;
@@ -44,14 +46,14 @@ mod way_back;
 pub use access_targets::{AccessTarget, access_targets};
 pub use admission::{MAX_REVIEW_BYTES, PATH};
 pub use authenticate::{GateCaller, authenticate};
-pub use change::{change, change_with_tolerances, map_user, trust_user};
+pub use change::{change, change_with_tolerances, map_user, trust_user, update};
 pub use connect::{configuration, connect};
 pub use discard_draft::discard_draft;
 pub use draft_secrets::can_reveal_draft_secrets;
 pub use passed::passed;
 pub use review::review;
 pub use rotate_key::rotate_key;
-pub use show::show;
+pub use show::{show, show_details};
 pub use show_draft::{DraftView, show_draft};
 pub use states::{GateState, states};
 pub use submit_draft::submit_draft;

@@ -38,6 +38,8 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
         let (body, secret_key, facts) = (body.clone(), gate.secret_key()?, gate.facts.clone());
         let (cluster, has_tolerances) = (gate.cluster(), gate.settings.has_tolerances());
         let has_release_tolerances = gate.settings.has_release_tolerances();
+        let has_sync_tolerances = gate.settings.has_sync_tolerances();
+        let now = system.now();
         let argocd = ArgoCdAccounts::for_gate(&gate.settings);
         let read = move || {
             let (review, allowance) = (Review::parse(&body).map_err(invalid)?, Allowance::new(bytes));
@@ -50,6 +52,8 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
                     allowance: &allowance,
                     has_tolerances,
                     has_release_tolerances,
+                    has_sync_tolerances,
+                    now,
                 },
             );
             Ok::<_, Error>((review, classified, allowance.fell_short()))

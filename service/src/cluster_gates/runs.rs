@@ -1,16 +1,16 @@
 //! Lets a change pass under a request that its member is running with `countersign run`, if the payload has its objects.
 
 use super::denials::Hint;
-use super::enforce::Enforcement;
+use super::enforce::{Enforcement, is_frozen};
 use super::manifests::{self, missing_policy, use_object};
 use super::review::ask_policies;
 use crate::Error;
 use crate::store::Reader;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
-use crate::store::requests::{self, LoadedRequest};
+use crate::store::requests;
 use admission::{Coverage, Difference, Manifest, Release, Reuse, RunCoverage, TOOL_PERMIT_TTL, Terms};
-use governance::comparison::Recipient;
+use governance::comparison::{Comparison, Recipient};
 use governance::event::Actor;
 use governance::gate::GateDecision;
 use governance::ids::RequestId;
@@ -31,27 +31,29 @@ pub(super) enum RunVerdict {
 }
 
 impl RunVerdict {
-    const UNRELATED: Self = Self::Denied { hint: None };
+    pub const UNRELATED: Self = Self::Denied { hint: None };
 
-    const fn denied(hint: String) -> Self {
+    pub const fn denied(hint: String) -> Self {
         Self::Denied { hint: Some(Hint::Reason(hint)) }
     }
 }
 
 /// A running request whose payload is a manifest.
-struct Run<'a> {
-    step: &'a Enforcement<'a>,
-    id: RequestId,
-    claimed_at: Timestamp,
-    manifest: &'a Manifest,
+pub(super) struct Run<'a> {
+    pub step: &'a Enforcement<'a>,
+    pub id: RequestId,
+    pub claimed_at: Timestamp,
+    pub manifest: &'a Manifest,
 }
 
 /// Each object of a payload passes once, alone or in a Helm release.
 pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error> {
-    let (mapped, since) = (step.gate.settings.namespaces.values().copied(), step.now - TOOL_PERMIT_TTL);
-    let since = step.facts.directory.restore().map_or(since, |restore| since.max(restore.at));
+    let clusters = BTreeSet::from([step.blank.cluster]);
+    let mapped = step.gate.settings.namespaces.values().copied().collect();
     let mut hint = None;
-    for (id, claimed_at) in permits::find_runs(step.tx, &step.blank, mapped.collect(), since, MAX_RUNS).await? {
+    for (id, claimed_at) in
+        permits::find_runs(step.tx, &step.blank, clusters, mapped, step.earliest_run(), MAX_RUNS).await?
+    {
         let Some(manifest) = manifests::load_manifest(step, id).await? else { continue };
         let run = Run { step, id, claimed_at, manifest: &manifest };
         let verdict = match step.asked.change.release() {
@@ -113,7 +115,14 @@ impl Run<'_> {
         };
         // The caller chooses `before`, so the dangers are those that the gate has found itself.
         let terms = Terms { actions: asked.proposal.actions.clone(), assessment: asked.summary.assessment() };
-        let release = match release.under_run(self.manifest, &self.load_before().await?, terms) {
+        // With `same_as`, this cluster can be past the base already. A base that was chosen after the request opened
+        // can have become the base after an approval.
+        let is_settled = |comparison: &Comparison| {
+            comparison.same_as.is_none() && !comparison.is_updated && comparison.base.deployed_at < request.opened_at
+        };
+        let comparison = self.read_comparison().await?;
+        let before = self.load_before(&request, comparison.as_ref().filter(|one| is_settled(one))).await?;
+        let release = match release.under_run(self.manifest, &before, terms) {
             Ok(release) => release,
             Err(object) => return Ok(RunVerdict::denied(t!(cluster_gate.run_removes_unseen, object, number))),
         };
@@ -137,43 +146,40 @@ impl Run<'_> {
         requests::read(self.step.tx, Reader::system(self.step.blank.organization), self.id, self.step.now).await
     }
 
-    /// Returns the objects that the payload replaces, as approvers saw them: `before`, or else the last deployment.
-    async fn load_before(&self) -> Result<Manifest, Error> {
+    pub async fn read_comparison(&self) -> Result<Option<Comparison>, Error> {
+        let Enforcement { tx, blank, now, .. } = self.step;
+        requests::read_loaded(tx, Reader::system(blank.organization), self.id, *now).await?.hints.comparison()
+    }
+
+    /// Returns the objects that the payload replaces, as approvers saw them: `before`, or else the comparison's base.
+    pub async fn load_before(&self, request: &Request, comparison: Option<&Comparison>) -> Result<Manifest, Error> {
         let tx = self.step.tx;
         let mut text = requests::payload(tx, self.id).await?.and_then(|payload| payload.before());
         if text.is_none()
-            && let Some(base) = self.find_seen_base().await?
+            && let Some(comparison) = comparison
+            && self.was_visible(comparison, request).await?
         {
-            text = requests::payload(tx, base).await?.map(|payload| payload.text());
+            text = requests::payload(tx, comparison.base.id).await?.map(|payload| payload.text());
         }
         let Some(text) = text else { return Ok(Manifest::default()) };
         Ok(manifests::parse_manifest(self.step, text).await?.map(|(before, _)| before).unwrap_or_default())
     }
 
-    /// Returns the deployment that the request is compared with, if each approver could see that comparison. One that
-    /// was chosen after the request opened can have become the base after an approval.
-    async fn find_seen_base(&self) -> Result<Option<RequestId>, Error> {
+    /// Whether each approver could see the comparison.
+    async fn was_visible(&self, comparison: &Comparison, request: &Request) -> Result<bool, Error> {
         let Enforcement { tx, blank, facts, now, .. } = self.step;
-        let reader = Reader::system(blank.organization);
-        let LoadedRequest { request, hints, .. } = requests::read_loaded(tx, reader, self.id, *now).await?;
-        let Some(comparison) = hints.comparison()? else { return Ok(None) };
-        // With `same_as`, this cluster can be past the base already.
-        if comparison.same_as.is_some() || comparison.is_updated {
-            return Ok(None);
-        }
-        let base = requests::read(tx, reader, comparison.base.id, *now).await?;
+        let base = requests::read(tx, Reader::system(blank.organization), comparison.base.id, *now).await?;
         // An approver can also have decided from a message in a channel.
         let approvers = request.approvals().map(|approval| Recipient::member(approval.by));
         let mut readers = approvers.chain([Recipient::CHANNEL]);
-        let was_seen = readers.all(|reader| comparison.is_visible_to(reader, &request, &base, &facts.roster));
-        Ok((was_seen && comparison.base.deployed_at < request.opened_at).then_some(base.id))
+        Ok(readers.all(|reader| comparison.is_visible_to(reader, request, &base, &facts.roster)))
     }
 
     /// Returns a verdict if the request doesn't reach the targets, or lacks one of the `needed` policies.
     ///
     /// Outside the request's environment, the manifest must name the namespace, because approvers can't see
     /// `kubectl --namespace`. A break-glass session must cover it.
-    fn refuse(
+    pub fn refuse(
         &self,
         request: &Request,
         targets: &BTreeSet<Target>,
@@ -181,7 +187,7 @@ impl Run<'_> {
         names_namespace: bool,
     ) -> Option<RunVerdict> {
         let (facts, number) = (self.step.facts, request.number);
-        if self.step.is_frozen_for(request.session.is_some()) {
+        if is_frozen(needed, request.session.is_some()) {
             return Some(RunVerdict::UNRELATED);
         }
         let is_reached = |target: &Target| match (target.environment, request.target.environment) {
@@ -201,7 +207,7 @@ impl Run<'_> {
     }
 
     /// Returns the run's permit, which its first change starts.
-    async fn start_permit(&self, request: &Request) -> Result<Permit, Error> {
+    pub async fn start_permit(&self, request: &Request) -> Result<Permit, Error> {
         let Enforcement { tx, blank, .. } = self.step;
         if let Some(permit) = permits::find(tx, blank.organization, self.id).await? {
             return Ok(permit);
@@ -216,9 +222,9 @@ impl Run<'_> {
         Digest::compute(format!("{} {position}", self.step.blank.cluster))
     }
 
-    /// Gives the payload's objects at these positions to a release, so that nothing else can apply them. Returns `false`
+    /// Gives the payload's objects at these positions to a release or a sync, so that nothing else can apply them. Returns `false`
     /// if one was used.
-    async fn spend_objects(&self, positions: &[usize]) -> Result<bool, Error> {
+    pub async fn spend_objects(&self, positions: &[usize]) -> Result<bool, Error> {
         let keys = Vec::from_iter(BTreeSet::from_iter(positions).into_iter().map(|position| self.usage_key(*position)));
         let used =
             BTreeSet::from_iter(changes::list(self.step.tx, self.id).await?.into_iter().map(|change| change.key));

@@ -21,6 +21,7 @@ pub struct GateState {
     pub has_old_split: bool,
     pub has_tolerances: bool,
     pub has_release_tolerances: bool,
+    pub has_sync_tolerances: bool,
 }
 
 /// Returns the state of each gate that was ever turned on. Every member can see them.
@@ -42,6 +43,7 @@ pub async fn states(system: &System, caller: &Caller) -> Result<BTreeMap<Cluster
             has_old_split: outdated == Some(Outdated::Guarded),
             has_tolerances: settings.has_tolerances(),
             has_release_tolerances: settings.has_release_tolerances(),
+            has_sync_tolerances: settings.has_sync_tolerances(),
         };
         Some((id, state))
     };

@@ -30,6 +30,7 @@ pub(crate) async fn load_for_chat(
     // A click approves what the message shows, so it folds no danger.
     let (headings, summary) = changes.describe(request, true);
     let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
+    brief.verb = request.verb(summary.as_ref());
     let shows_all_dangers = describe_changes(&mut brief, request.assessment, summary.as_ref());
     brief.payload = PayloadBrief::with_headings(brief.payload, headings);
     let has_reviewed = |member| request.reviews.iter().any(|review| review.by == member);

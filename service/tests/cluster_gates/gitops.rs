@@ -1,8 +1,9 @@
 //! Syncs, with the reviews that a running Argo CD caused.
 
 use super::{CLUSTER_ACTIONS, GateFixture, capture, edited, open_gate};
-use governance::StateName;
+use chrono::TimeDelta;
 use governance::request::Verdict;
+use governance::{Action, StateName};
 use serde_json::{Value, json};
 
 const CONTROLLER: &str = "system:serviceaccount:argocd:argocd-application-controller";
@@ -284,5 +285,46 @@ async fn pruned_object_is_a_danger_with_a_line_of_its_own() {
         assert_eq!(has_line, is_removed, "{summary:?}");
         assert_eq!(summary.dangers.is_empty(), !is_removed);
         assert_eq!(summary.notes[1].contains("shop/data"), !is_removed);
+    }
+}
+
+#[tokio::test]
+async fn rollback_names_its_application_and_the_return_of_its_commit_is_a_sync() {
+    let rollback = real("rollback");
+    let gate = gate_for("shop").await;
+    let request = gate.ask(&rollback).await;
+    assert_eq!((request.action, request.verb.as_str()), (Action::ClusterRollback, "Roll back shop on"));
+
+    let returning = edited("argocd-real-rollback", |request| {
+        let history = request["oldObject"]["status"]["history"].clone();
+        request["object"]["operation"]["sync"]["revision"] = history[1]["revision"].clone();
+        for side in ["object", "oldObject"] {
+            request[side]["status"]["history"] = json!([history[0], history[1], history[0]]);
+        }
+    });
+    for (is_upgraded, action) in [(false, Action::ClusterSync), (true, Action::ClusterRollback)] {
+        let gate = gate_for("shop").await;
+        gate.keep_free_paths(|path| !is_upgraded || path != "(tolerances 3)").await;
+        let request = gate.ask(&returning).await;
+        assert_eq!(request.action, action);
+        assert!(request.payload.summary.unwrap().notes[0].starts_with("This commit was rolled back. From 6736a840"));
+    }
+}
+
+#[tokio::test]
+async fn approved_confirmation_of_a_deletion_passes_with_a_later_time_but_not_a_future_one() {
+    for is_upgraded in [false, true] {
+        let gate = gate_for("shop").await;
+        gate.keep_free_paths(|path| !is_upgraded || path != "(tolerances 3)").await;
+        let confirmation = |ahead: TimeDelta| {
+            edited("argocd-real-refresh", |request| {
+                let time = (gate.system().now() + ahead).to_rfc3339();
+                request["userInfo"] = json!({ "username": "ana@example.com" });
+                request["object"]["metadata"]["annotations"] = json!({ "argocd.argoproj.io/deletion-approved": time });
+            })
+        };
+        gate.get_approved(&confirmation(TimeDelta::zero())).await;
+        gate.send(&confirmation(TimeDelta::days(1))).await.expect_denied("needs 1 approval");
+        assert_eq!(gate.send(&confirmation(TimeDelta::zero())).await.allowed, !is_upgraded);
     }
 }

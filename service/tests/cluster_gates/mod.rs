@@ -7,6 +7,7 @@ mod helm;
 mod memory;
 mod permits;
 mod removals;
+mod run_syncs;
 mod runs;
 mod settings;
 mod tolerances;

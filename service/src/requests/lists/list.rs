@@ -21,7 +21,7 @@ use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestContext, RequestView, RequestWithContext, Viewer};
-use governance::{Facts, Request, Timestamp};
+use governance::{Action, Facts, Request, Timestamp};
 use std::collections::BTreeMap;
 
 /// The short form of [`list_matching`].
@@ -110,6 +110,7 @@ async fn load_page(
             context.comparison = changes.comparisons.remove(&request.id);
             if extras == Extras::ForRows {
                 view.payload.summary = changes.summaries.remove(&request.id);
+                view.verb = request.verb(view.payload.summary.as_ref());
                 context.policy_change = policy_changes.remove(&request.id);
                 context.progress = progress(request, &view, viewer.member, &facts);
             }
@@ -142,7 +143,7 @@ impl RowChanges {
             match extras {
                 Extras::None => false,
                 Extras::OpenComparisons => can_be_compared && request.state_at(now).is_open(),
-                Extras::ForRows => can_be_compared || has_dangers,
+                Extras::ForRows => can_be_compared || has_dangers || request.action == Action::ClusterRollback,
             }
         };
         let ids: Vec<RequestId> = requests.iter().filter(is_shown).map(|request| request.id).collect();

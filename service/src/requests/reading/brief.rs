@@ -97,6 +97,7 @@ pub(crate) async fn load_brief(
     // Chat shows every danger, also in a channel.
     let (headings, summary) = changes.describe(request, recipient.is_none());
     let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
+    brief.verb = request.verb(summary.as_ref());
     brief.payload = brief.payload.or_else(|| PayloadBrief::from_summary_below(headings, summary.as_ref()));
     Ok(brief)
 }

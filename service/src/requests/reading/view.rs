@@ -90,6 +90,7 @@ impl ViewContext {
         let view = history.apply(RequestView::new(request, media_type, facts, viewer, &base_url, now), request, facts);
         let mut view = view.with_finish(request, viewer.member, &facts.roster).with_violations(request, facts, now);
         view.payload.removed = removed;
+        view.verb = request.verb(summary.as_ref());
         view.payload.summary = summary;
         if let Some(cancellation) = &mut view.cancellation {
             cancellation.comment = cancelled;

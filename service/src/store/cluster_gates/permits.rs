@@ -13,6 +13,7 @@ use sea_orm::{
     QueryOrder, QuerySelect, QueryTrait,
 };
 use serde::Deserialize;
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// The holder of a permit for approved access, which serves every Kubernetes user of its member.
@@ -30,8 +31,8 @@ pub enum Stage {
     Requested,
     /// The gate has claimed the request. It reports the result.
     Claimed,
-    /// A caller has claimed the request, whose payload is a manifest. The permit only records its use and its Helm
-    /// releases, and is deleted.
+    /// A caller has claimed the request, whose payload is a manifest. The permit only records its use, its Helm
+    /// releases and its sync, and is deleted.
     Run,
 }
 
@@ -202,10 +203,11 @@ pub async fn due(tx: &Tx, now: Timestamp) -> Result<Vec<Permit>, Error> {
 }
 
 /// Returns the running requests that the permit's member claimed after `since`, with the time of each claim. They're
-/// for its cluster, or for one of the `mapped` environments that has no cluster. Leaves out the gate's own.
+/// for one of the `clusters`, or for one of the `mapped` environments that has no cluster. Leaves out the gate's own.
 pub async fn find_runs(
     tx: &Tx,
     permit: &Permit,
+    clusters: BTreeSet<ClusterId>,
     mapped: Vec<EnvironmentId>,
     since: Timestamp,
     limit: u64,
@@ -220,7 +222,7 @@ pub async fn find_runs(
         .join(JoinType::InnerJoin, claim.into())
         .filter(R::OrganizationId.eq(permit.organization.0))
         .filter(R::State.eq(StateName::Executing.word()))
-        .filter(R::PlaceClusterId.eq(permit.cluster.0).or(is_mapped))
+        .filter(R::PlaceClusterId.is_in(clusters.into_iter().map(|id| id.0)).or(is_mapped))
         .filter(R::Admission.is_null())
         .filter(claims::Column::ClaimedBy.eq(permit.member.0))
         .filter(claims::Column::ClaimedAt.gt(since))

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use governance::ids::ClusterId;
-use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView};
+use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateDetails, ClusterGateView};
 use leptos::prelude::*;
 use service::cluster_gates::GateState;
 use words::view;
@@ -27,7 +27,7 @@ struct Setting {
     value: String,
 }
 
-fn settings(body: ClusterGateBody) -> [Setting; 8] {
+fn settings(body: ClusterGateBody, sync_accounts: Vec<String>) -> [Setting; 9] {
     let list = |names: Option<Vec<String>>| (true, names.unwrap_or_default().join("\n"));
     let map = |pairs: Option<BTreeMap<String, String>>| {
         list(Some(pairs.into_iter().flatten().map(|(name, value)| format!("{name} = {value}")).collect()))
@@ -86,6 +86,13 @@ fn settings(body: ClusterGateBody) -> [Setting; 8] {
             one(body.argocd_namespace),
         ),
         setting(
+            "syncAccounts",
+            t!(cluster_gate.sync_accounts),
+            t!(cluster_gate.sync_accounts_hint),
+            "",
+            list(Some(sync_accounts)),
+        ),
+        setting(
             "freePaths",
             t!(cluster_gate.free_paths),
             t!(cluster_gate.free_paths_hint),
@@ -96,11 +103,11 @@ fn settings(body: ClusterGateBody) -> [Setting; 8] {
 }
 
 #[component]
-pub fn GateForm(cluster: ClusterId, gate: ClusterGateView, state: GateState, moment: Moment) -> impl IntoView {
+pub fn GateForm(cluster: ClusterId, gate: ClusterGateDetails, state: GateState, moment: Moment) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateGate>());
-    let ClusterGateView { settings: stored, users: seen, .. } = gate;
+    let ClusterGateView { settings: stored, users: seen, .. } = gate.view;
     let checked = form.is_selected("requireToken", "true", stored.require_token.unwrap_or_default());
-    let all = settings(stored);
+    let all = settings(stored, gate.sync_accounts);
     let labels = all.iter().map(|setting| (setting.name, setting.label)).chain([("reason", t!(cluster_gate.reason))]);
     let rows = Vec::from_iter(seen.iter().map(|user| (seen_field(&user.name, "member"), user.name.as_str())));
     let errors = form.problems(&Vec::from_iter(labels.chain(rows.iter().map(|(field, user)| (field.as_str(), *user)))));
@@ -160,11 +167,11 @@ fn field(form: FormHandle, setting: Setting) -> AnyView {
 }
 
 #[component]
-pub fn SettingsFacts(stored: ClusterGateBody) -> impl IntoView {
+pub fn SettingsFacts(gate: ClusterGateDetails) -> impl IntoView {
     let fact = |Setting { label, value, .. }| {
         let text = if value.is_empty() { t!(settings.none).to_owned() } else { value };
         view! { <Fact term=label><span class="whitespace-pre-line break-all">{text}</span></Fact> }
     };
-    let facts: Vec<_> = settings(stored).into_iter().map(fact).collect();
+    let facts: Vec<_> = settings(gate.view.settings, gate.sync_accounts).into_iter().map(fact).collect();
     view! { <Card title=t!(cluster_gate.settings_title)><Facts>{facts}</Facts></Card> }
 }

@@ -2,7 +2,7 @@
 
 use governance::Timestamp;
 use governance::ids::ClusterId;
-use governance::resources::{GATE_TOLERANCES, GateMode, RELEASE_TOLERANCES};
+use governance::resources::{GATE_TOLERANCES, GateMode, RELEASE_TOLERANCES, SYNC_TOLERANCES};
 use leptos::prelude::*;
 use service::cluster_gates::GateState;
 use words::view;
@@ -79,8 +79,9 @@ pub fn GateSummaryCard(
 pub(super) fn ModeFields(form: FormHandle, state: GateState) -> impl IntoView {
     let choice = |mode: GateMode| Choice::new(mode.word(), describe(mode).0).hint(describe(mode).1);
     let (choices, selected) = (GateMode::ALL.map(choice).to_vec(), form.value("mode", state.mode.word()));
-    let tolerances = (state.mode != GateMode::Off && !state.has_release_tolerances).then(|| {
-        let missing = GATE_TOLERANCES.iter().filter(|_| !state.has_tolerances).chain(RELEASE_TOLERANCES);
+    let tolerances = (state.mode != GateMode::Off && !state.has_sync_tolerances).then(|| {
+        let sets = [(state.has_tolerances, GATE_TOLERANCES), (state.has_release_tolerances, RELEASE_TOLERANCES), (false, SYNC_TOLERANCES)];
+        let missing = sets.into_iter().filter(|(is_on, _)| !is_on).flat_map(|(_, texts)| texts);
         let checked = form.is_selected("tolerances", "true", false);
         view! {
             <div class="grid gap-2">

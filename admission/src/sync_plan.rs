@@ -1,0 +1,106 @@
+//! Works out where a sync lands and what it prunes, from a payload that is its commit's rendering.
+//!
+//! Argo CD compares only the newest commit with the cluster. An approved one can be older, so its objects come from the
+//! payload, and the Application's status only says what is in the cluster.
+
+use crate::argocd::{LAST_SYNCED, further_namespaces, was_compared};
+use crate::change::Change;
+use crate::json::{items, text};
+use crate::manifest::Manifest;
+use crate::proposal::{find_destination, namespace_of};
+use crate::removals::DEFINITION_KIND;
+use crate::sync_notes::object_name;
+use governance::ids::ClusterId;
+use governance::{Directory, Target};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The result that Argo CD gives an object with the option `Prune=false`.
+const NEVER_PRUNED: &str = "ignored (no prune)";
+
+/// An object's group, kind, namespace and name.
+type Key<'a> = (&'a str, &'a str, &'a str, &'a str);
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct SyncPlan<'a> {
+    change: &'a Change,
+    payload: &'a Manifest,
+    /// The entries of the Application's status that the sync deletes.
+    pruned: Vec<&'a Value>,
+}
+
+impl<'a> SyncPlan<'a> {
+    pub fn new(change: &'a Change, payload: &'a Manifest) -> Self {
+        let mut pruned = Vec::new();
+        if change.new["operation"]["sync"]["prune"] == true {
+            let kept = keys(payload, default_namespace(change));
+            pruned.extend(prunable_objects(change).filter(|object| !kept.contains(&status_key(object))));
+        }
+        Self { change, payload, pruned }
+    }
+
+    pub const fn prunes(&self) -> bool {
+        !self.pruned.is_empty()
+    }
+
+    /// Returns the name of a pruned object that isn't in `before`, so that approvers didn't see it removed.
+    pub fn find_unseen_removal(&self, before: &Manifest) -> Option<String> {
+        let seen = keys(before, default_namespace(self.change));
+        self.pruned.iter().copied().find(|object| !seen.contains(&status_key(object))).map(object_name)
+    }
+
+    /// Returns `None` if the Application's destination is unknown. `cluster` is the one whose gate was asked.
+    pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> Option<BTreeSet<Target>> {
+        let destination = &self.change.new["spec"]["destination"];
+        find_destination(destination, self.namespaces().as_deref(), cluster, directory)
+    }
+
+    /// Returns `None` if the sync can reach any namespace.
+    fn namespaces(&self) -> Option<Vec<&str>> {
+        // A definition takes its custom resources with it, in every namespace.
+        if self.pruned.iter().any(|object| object["kind"] == DEFINITION_KIND) {
+            return None;
+        }
+        let mut found = if was_compared(self.change) { further_namespaces(self.change)? } else { Vec::new() };
+        let default = default_namespace(self.change);
+        found.extend(self.payload.objects().iter().map(|object| namespace_of(object, default)));
+        let field = |object: &Value| if object["kind"] == "Namespace" { "name" } else { "namespace" };
+        found.extend(self.pruned.iter().map(|object| text(object, &[field(object)])));
+        Some(found)
+    }
+}
+
+fn default_namespace(change: &Change) -> &str {
+    text(&change.new, &["spec", "destination", "namespace"])
+}
+
+/// Returns the Application's objects that are in the cluster, and that a sync deletes if its commit lacks them.
+fn prunable_objects(change: &Change) -> impl Iterator<Item = &Value> {
+    let last_results = BTreeMap::from_iter(items(&change.old, LAST_SYNCED).iter().map(|one| (status_key(one), one)));
+    items(&change.old, &["status", "resources"]).iter().filter(move |object| {
+        let last = last_results.get(&status_key(object));
+        // An object that a later commit adds is listed as out of sync, although no sync has created it.
+        let was_created = last.is_some_and(|result| result["status"] != "Pruned");
+        let is_missing = object["status"] == "OutOfSync" && object["requiresPruning"] != true && !was_created;
+        let is_protected = last.is_some_and(|result| result["message"] == NEVER_PRUNED);
+        object["hook"] != true && !is_missing && !is_protected
+    })
+}
+
+fn status_key(object: &Value) -> Key<'_> {
+    (text(object, &["group"]), text(object, &["kind"]), text(object, &["namespace"]), text(object, &["name"]))
+}
+
+/// A manifest doesn't say which kinds have no namespace, so each object is listed with and without one.
+fn keys<'a>(manifest: &'a Manifest, default_namespace: &'a str) -> BTreeSet<Key<'a>> {
+    let mut found = BTreeSet::new();
+    for object in manifest.objects() {
+        let group = text(object, &["apiVersion"]).split_once('/').map_or("", |(group, _)| group);
+        let own = text(object, &["metadata", "namespace"]);
+        for namespace in [if own.is_empty() { default_namespace } else { own }, ""] {
+            found.insert((group, text(object, &["kind"]), namespace, text(object, &["metadata", "name"])));
+        }
+    }
+    found
+}

@@ -135,7 +135,7 @@ async function loadRecipes(): Promise<[string, string, Record<string, string>][]
   const [oldGithub] = await readYamlDocuments("../../end2end/support/recipes-0.4.0/github-actions.yml");
   const [oldGitlab] = await readYamlDocuments("../../end2end/support/recipes-0.4.0/gitlab-ci.yml");
   const [tekton] = await readYamlDocuments("tekton.yaml");
-  const [argocd] = await readYamlDocuments("argocd-presync.yaml");
+  const [argocd] = await readYamlDocuments("../../end2end/support/recipes-0.5.0/argocd-presync.yaml");
   const jenkins = (await readIntegration("Jenkinsfile")).split("'''");
   const shell = new URL("../../docs/integrations/deploy-gate.sh", import.meta.url).pathname;
   return [
@@ -146,7 +146,7 @@ async function loadRecipes(): Promise<[string, string, Record<string, string>][]
     ["GitLab CI, 0.4.0", chainJobs(oldGitlab.approval.script.join("\n"), oldGitlab.deploy.script.join("\n")), { CI_PIPELINE_URL: "https://ci.example/1", KEY: "gitlab-1" }],
     ["Tekton", tekton.spec.steps[0].script, { PROJECT: "api", ENVIRONMENT: "production", REASON: "Fix checkout", STARTED_BY: "", KEY: "tekton-1" }],
     ["Jenkins", withoutDownload(jenkins[1]!), { JENKINS_URL: "https://ci.example", JOB_NAME: "api", GIT_COMMIT: "abc123" }],
-    ["Argo CD", argocd.spec.template.spec.containers[0].args[0], { JOB: "5f0c9a1e" }],
+    ["Argo CD, 0.5.0", argocd.spec.template.spec.containers[0].args[0], { JOB: "5f0c9a1e" }],
   ];
 }
 

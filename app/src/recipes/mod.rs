@@ -17,6 +17,7 @@ use crate::manual::FILES;
 pub(crate) enum RecipeKind {
     Release,
     Terraform,
+    ArgoCd,
 }
 
 pub(crate) struct Recipe {
@@ -44,6 +45,10 @@ impl Recipe {
             (RecipeKind::Terraform, CodeHost::GitLab) => {
                 ("docs/integrations/terraform-gitlab-ci.yml", ".gitlab-ci.yml")
             }
+            (RecipeKind::ArgoCd, CodeHost::GitHub) => {
+                ("docs/integrations/argocd-github-actions.yml", ".github/workflows/sync.yml")
+            }
+            (RecipeKind::ArgoCd, CodeHost::GitLab) => ("docs/integrations/argocd-gitlab-ci.yml", ".gitlab-ci.yml"),
         };
         let bytes = FILES.iter().find(|file| file.path == source).map(|file| (file.read)()).unwrap_or_default();
         let mut text = String::from_utf8_lossy(&bytes).replace("https://countersign.example.com", server_url);
@@ -52,6 +57,9 @@ impl Recipe {
         }
         let target = format!("--project {} --environment {}", shell_quote(project), shell_quote(environment));
         text = text.replace("--project api --environment production", &target);
+        // An Application and its folder are usually named like the project.
+        text = text.replace("APP: api", &format!("APP: {}", quoted(project)));
+        text = text.replace("[\"api/**", &format!("[\"{project}/**"));
         if let Some(pattern) = &pipeline.environment {
             let name = if pattern.contains('*') { environment } else { pattern };
             text = text.replace("# environment: production", &format!("environment: {}", quoted(name)));
@@ -121,7 +129,7 @@ mod tests {
                 environment: Some("live".into()),
                 allow_outside_events: None,
             };
-            for kind in [RecipeKind::Release, RecipeKind::Terraform] {
+            for kind in [RecipeKind::Release, RecipeKind::Terraform, RecipeKind::ArgoCd] {
                 let text = Recipe::new(kind, &pipeline, "https://approve.acme.test", "shop", "prod eu").text;
                 let lines = Vec::from_iter(
                     text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')),
@@ -131,6 +139,7 @@ mod tests {
                     assert!(lines.iter().any(|line| line.contains(part)), "{part}: {text}");
                 }
                 assert!(lines.len() <= 30 && !text.contains("example.com"), "{text}");
+                assert!(!text.contains("APP: api") && !text.contains("api/**"), "{text}");
             }
         }
     }

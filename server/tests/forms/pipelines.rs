@@ -65,6 +65,26 @@ async fn trusting_a_pipeline_shows_its_recipe_and_then_its_first_request() {
     owner.reload().await;
     owner.main().assert_lacks("Turn on the action");
 
+    acme.create("/clusters", json!({ "slug": "eu-1", "name": "Frankfurt" })).await;
+    acme.rest.patch("/clusters/eu-1/gate", json!({ "mode": "enforce" })).await;
+    owner.select("Runs", "An Argo CD sync");
+    owner.press("Update recipe").await;
+    owner.main().find("pre").assert_contains("app sync $APP --revision $GITHUB_SHA --prune");
+    let recipe_page = format!("/settings/service-accounts/{account}");
+    owner.follow("Open the gate").await;
+    owner.expand("More settings");
+    owner.fill("Service accounts that sync", "no one");
+    owner.press("Save gate").await;
+    owner.field("Service accounts that sync").assert_described("service account is \"no one\"");
+    owner.fill("Service accounts that sync", &account.to_string());
+    owner.press("Save gate").await;
+    assert_eq!(acme.rest.get("/clusters/eu-1/gate").await["syncAccounts"].as_array().unwrap().len(), 1);
+    owner.open(&recipe_page).await;
+    owner.follow("Show recipe").await;
+    owner.select("Runs", "An Argo CD sync");
+    owner.press("Update recipe").await;
+    owner.main().assert_lacks("Open the gate");
+
     let request = open_request(&start_job(&acme).await, deployment()).await;
     owner.reload().await;
     owner.find("#first-request").assert_shows(&format!("#{}", request.number));

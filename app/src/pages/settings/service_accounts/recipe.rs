@@ -1,10 +1,12 @@
 //! `/settings/service-accounts/{id}/pipelines/{pipeline}`: a trusted pipeline's recipe, and its first request.
 
+use crate::components::settings::cluster_gate::gate_path;
 use governance::CodeHost;
-use governance::ids::TokenId;
+use governance::ids::{ClusterId, TokenId};
 use governance::names;
 use governance::pipelines::TrustedPipeline;
 use governance::policy::production::production_names;
+use governance::resources::GateMode;
 use governance::wire::directory::{EnvironmentView, TokenView};
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
@@ -12,7 +14,7 @@ use service::accounts::code_hosts;
 use service::directory::environments;
 use service::page::PageRequest;
 use service::requests::{self, RequestListFilter};
-use service::{reruns, service_accounts};
+use service::{Caller, System, cluster_gates, reruns, service_accounts};
 use words::view;
 
 use super::require_account_manager;
@@ -27,9 +29,10 @@ use crate::{AppError, page};
 const TERRAFORM_ACTION: &str = "terraform.apply";
 
 /// Each kind of recipe, with its value in the query and its label.
-const KINDS: [(RecipeKind, &str, &str); 2] = [
+const KINDS: [(RecipeKind, &str, &str); 3] = [
     (RecipeKind::Release, "release", t!(recipe.kind_release)),
     (RecipeKind::Terraform, "terraform", t!(recipe.kind_terraform)),
+    (RecipeKind::ArgoCd, "argocd", t!(recipe.kind_argocd)),
 ];
 
 struct RecipePageData {
@@ -44,6 +47,8 @@ struct RecipePageData {
     /// Whether the account has no grant there.
     is_refused: bool,
     has_download: bool,
+    /// A cluster whose gate would deny the recipe's sync.
+    closed_gate: Option<ClusterId>,
     /// Whether Countersign re-runs the pipeline's jobs.
     has_reruns: bool,
     /// Whether Countersign couldn't tell that the viewer started a job.
@@ -78,10 +83,16 @@ async fn load() -> Result<RecipePageData, AppError> {
     }
     let target = chosen.or_else(|| likely_target(&environments, &pipeline, &access)).cloned();
     let kind = KINDS.iter().find(|(_, word, _)| page::query("kind").as_deref() == Some(word));
+    let kind = kind.map_or(RecipeKind::Release, |(kind, ..)| *kind);
+    let closed_gate = match kind {
+        RecipeKind::ArgoCd => find_closed_gate(&system, caller, &token.owner.name).await?,
+        _ => None,
+    };
     let issuers = reruns::list_tokens(&system, caller).await?;
     Ok(RecipePageData {
         has_reruns: issuers.iter().any(|one| one.issuer == pipeline.issuer && one.is_usable()),
-        kind: kind.map_or(RecipeKind::Release, |(kind, ..)| *kind),
+        kind,
+        closed_gate,
         is_refused: target.as_ref().map(access.by_environment()) == Some(EnvironmentAccess::Refused),
         target,
         lacks_name: pipeline.host == CodeHost::GitHub && code_hosts::show(&system, caller).await?.github.is_none(),
@@ -93,6 +104,22 @@ async fn load() -> Result<RecipePageData, AppError> {
         has_download,
         newest,
     })
+}
+
+/// Returns a gate that sees Argo CD, unless one lets the account sync. Argo CD can run in another cluster than its target.
+async fn find_closed_gate(system: &System, caller: &Caller, account: &str) -> Result<Option<ClusterId>, AppError> {
+    let mut closed = None;
+    for (cluster, state) in cluster_gates::states(system, caller).await? {
+        let gate = cluster_gates::show_details(system, caller, cluster).await?;
+        if gate.sync_accounts.iter().any(|name| name == account) {
+            return Ok(None);
+        }
+        let sees_argocd = gate.view.settings.argocd_namespace.is_some_and(|name| !name.is_empty());
+        if state.mode != GateMode::Off && sees_argocd {
+            closed.get_or_insert(cluster);
+        }
+    }
+    Ok(closed)
 }
 
 /// Prefers the project that is named like the repository, then one that the account can deploy, then the trusted
@@ -134,6 +161,12 @@ fn render(data: RecipePageData) -> impl IntoView {
     let instructions = match kind {
         RecipeKind::Release => view! { {rich!(recipe.save_as, path = file, render = <Code>"./render.sh"</Code>, deploy = <Code>"./deploy.sh"</Code>)} }.into_any(),
         RecipeKind::Terraform => view! { {rich!(recipe.save_terraform_as, path = file, stack = <Code>"STACK"</Code>)} }.into_any(),
+        RecipeKind::ArgoCd => view! { {rich!(recipe.save_argocd_as, path = file, app = <Code>"APP"</Code>, server = <Code>"ARGOCD_SERVER"</Code>, token = <Code>"ARGOCD_AUTH_TOKEN"</Code>)} }.into_any(),
+    };
+    let manual = if kind == RecipeKind::ArgoCd {
+        ("/docs/kubernetes#argo-cd", t!(recipe.argocd_manual))
+    } else {
+        ("/docs/integrations", t!(recipe.manual))
     };
     let (me, moment) = (viewer.caller.member, viewer.moment);
     let arrival = match newest {
@@ -152,7 +185,7 @@ fn render(data: RecipePageData) -> impl IntoView {
                     <CodeBlock label=path text=text.clone() />
                     <div class="actions">
                         <CopyButton text label=t!(recipe.copy).to_owned() />
-                        <a class="link" href="/docs/integrations">{t!(recipe.manual)}</a>
+                        <a class="link" href=manual.0>{manual.1}</a>
                     </div>
                 </div>
             </Card>
@@ -205,6 +238,10 @@ fn missing_steps(data: &RecipePageData) -> AnyView {
     if data.kind == RecipeKind::Terraform && data.viewer.actions.find(TERRAFORM_ACTION).is_err() {
         let link = link("/settings/actions", t!(recipe.turn_on_action));
         steps.push(view! { {rich!(recipe.no_action, link, action = <Code>{TERRAFORM_ACTION}</Code>)} }.into_any());
+    }
+    if let Some(cluster) = data.closed_gate {
+        let link = view! { <a class="link" href=gate_path(cluster)>{t!(recipe.open_gate)}</a> };
+        steps.push(view! { {rich!(recipe.no_sync, link)} }.into_any());
     }
     if data.is_refused {
         let href = format!("/settings/service-accounts/{}#access", data.token.owner.id);

@@ -1,0 +1,31 @@
+# GitHub Actions: .github/workflows/sync.yml
+name: Sync
+# Name the Application's folder, so that a commit to another one replaces no request.
+on: { push: { branches: [main], paths: ["api/**"] }, workflow_dispatch: {} }
+permissions: { contents: read }
+
+jobs:
+  sync:
+    runs-on: ubuntu-latest
+    # environment: production
+    permissions: { contents: read, id-token: write }
+    env:
+      COUNTERSIGN_URL: https://countersign.example.com
+      ARGOCD_SERVER: ${{ vars.ARGOCD_SERVER }}
+      ARGOCD_AUTH_TOKEN: ${{ secrets.ARGOCD_AUTH_TOKEN }} # zizmor: ignore[secrets-outside-env]
+      ARGOCD_OPTS: --grpc-web
+      APP: api
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with: { persist-credentials: false }
+      - run: |
+          curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
+          curl -fsS --retry 5 -o argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64"
+          chmod +x countersign argocd
+          ./argocd app get "$APP" --refresh
+          render="./argocd app manifests $APP --revision $GITHUB_SHA"
+          $render > release.yaml
+          # The approved command syncs only if the commit still renders what approvers saw.
+          exec ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
+            --timeout 2h --payload release.yaml --bind-command -- \
+            sh -c "$render | cmp - release.yaml && ./argocd app sync $APP --revision $GITHUB_SHA --prune"

@@ -1,0 +1,30 @@
+# GitLab CI: .gitlab-ci.yml
+# The image needs curl and git, as the default one at GitLab.com has.
+sync:
+  stage: deploy
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      # Name the Application's folder, so that a commit to another one replaces no request.
+      changes: ["api/**/*"]
+  # environment: production
+  interruptible: false
+  timeout: 3 hours
+  variables:
+    COUNTERSIGN_URL: https://countersign.example.com
+    ARGOCD_OPTS: --grpc-web
+    APP: api
+  id_tokens:
+    COUNTERSIGN_ID_TOKEN:
+      aud: https://countersign.example.com
+  script:
+    - curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
+    - curl -fsS --retry 5 -o argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64"
+    - chmod +x countersign argocd
+    - ./argocd app get "$APP" --refresh
+    - render="./argocd app manifests $APP --revision $CI_COMMIT_SHA"
+    - $render > release.yaml
+    # The approved command syncs only if the commit still renders what approvers saw.
+    - |
+      ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
+        --timeout 2h --payload release.yaml --bind-command -- \
+        sh -c "$render | cmp - release.yaml && ./argocd app sync $APP --revision $CI_COMMIT_SHA --prune"

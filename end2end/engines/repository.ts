@@ -11,7 +11,7 @@ import type { Host, Person, Site } from "./site";
 const ENGINES = process.env.ENGINES!;
 /** It has no `countersign`. */
 export const PATH = `${ENGINES}/bin:${ENGINES}/node_modules/.bin:/usr/bin:/bin`;
-const RECIPE_PATHS = { github: ".github/workflows/deploy.yml", gitlab: ".gitlab-ci.yml" };
+export const RECIPE_PATHS = { github: ".github/workflows/deploy.yml", gitlab: ".gitlab-ci.yml" };
 
 /** The trials reach no other host, so each action comes from a folder. */
 function folderOfAction(action: string): string {
@@ -51,6 +51,8 @@ export class Repository {
     private readonly site: Site,
     private readonly host: Host,
     private readonly recipe: string,
+    /** The repository's variables, which are also its secrets. */
+    private readonly variables: Record<string, string> = {},
   ) {
     writeFileSync(join(site.folder, "deployed"), "");
     this.setDeployStatus(0);
@@ -106,7 +108,7 @@ export class Repository {
     const cwd = join(home, "api");
     cpSync(run.folder, cwd, { recursive: true });
     const [program, ...args] = await command(home);
-    const env = { PATH: `${PATH}:${this.site.folder}/bin`, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
+    const env = { PATH: `${PATH}:${this.site.folder}/bin`, HOME: home, ACT_DISABLE_VERSION_CHECK: "1", CURL_CA_BUNDLE: this.site.authority, SSL_CERT_FILE: this.site.authority, COUNTERSIGN_CA_FILE: this.site.authority };
     // In a namespace of its own, the engine takes its jobs with it when it's killed, as a lost runner does.
     const child = spawn("unshare", ["--pid", "--kill-child", program!, ...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
     let output = "";
@@ -137,6 +139,7 @@ export class Repository {
       ...["--artifact-server-path", home, "--artifact-server-addr", "127.0.0.1", "--artifact-server-port", String(port)],
       ...actions.flatMap((action) => ["--local-repository", `${action}=${folderOfAction(action)}`]),
       ...Object.entries(variables).flatMap(([name, value]) => ["--env", `${name}=${value}`]),
+      ...Object.entries(this.variables).flatMap(([name, value]) => ["--var", `${name}=${value}`, "--secret", `${name}=${value}`]),
       ...Object.entries(pullRequest?.secrets ?? {}).flatMap(([name, value]) => ["--secret", `${name}=${value}`]),
     ];
   }
@@ -145,7 +148,7 @@ export class Repository {
     const claims = { aud: this.site.url, project_path: "acme/api", ref: "main", sha: run.commit, pipeline_id: run.id, user_email: `${run.bot ?? person}@acme.example`, user_login: run.bot };
     const variables = { GITLAB_CI: true, CI_PIPELINE_ID: run.id, COUNTERSIGN_ID_TOKEN: this.site.issuer.idToken({ ...claims, ...jobClaims }) };
     const ofMergeRequest = pullRequest && { CI_PIPELINE_SOURCE: "merge_request_event", ...pullRequest.secrets };
-    const options = Object.entries({ ...variables, ...ofMergeRequest }).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
+    const options = Object.entries({ ...variables, ...this.variables, ...ofMergeRequest }).flatMap(([name, value]) => ["--variable", `${name}=${value}`]);
     return ["gitlab-ci-local", job, "--needs", "--shell-isolation", "--force-shell-executor", "--evaluate-rule-changes=false", ...options];
   }
 }

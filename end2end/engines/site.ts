@@ -24,7 +24,7 @@ export interface Site {
   rest: Rest;
   issuer: Issuer;
   /** Trusts a pipeline, saves any token for re-runs, and returns the recipe that its page shows. */
-  recipe: (host: Host, options?: { kind?: "terraform"; bots?: string[]; hostToken?: string }) => Promise<string>;
+  recipe: (host: Host, options?: { kind?: "terraform" | "argocd"; bots?: string[]; hostToken?: string }) => Promise<string>;
   /** Waits until this many requests are pending, and returns their IDs, the newest first. */
   pending: (count?: number) => Promise<string[]>;
   /** Returns the HTTP status of the review. */

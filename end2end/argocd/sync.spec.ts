@@ -1,0 +1,156 @@
+// Releases and syncs with a running Argo CD. No pods run.
+import { expect } from "@playwright/test";
+import { lintWorkflow, type Run } from "../engines/repository";
+import { test as base, type Site } from "../engines/site";
+import { succeeds } from "../support/cluster";
+import { expectExit, waitForRequestPath } from "../support/pipeline";
+import { ArgoCd } from "./argocd";
+import { deployment, Shop, volumeClaim } from "./shop";
+
+const test = base.extend<{ shop: Shop }, { argocd: ArgoCd }>({
+  argocd: [
+    async ({}, use) => {
+      const argocd = new ArgoCd();
+      try {
+        await argocd.start();
+        await use(argocd);
+      } finally {
+        argocd.stop();
+      }
+    },
+    { scope: "worker", timeout: 180_000 },
+  ],
+  shop: async ({ site, argocd }, use, { testId }) => {
+    await use(new Shop(site, argocd, `shop-${testId.slice(-6)}`));
+    await succeeds("kubectl delete validatingwebhookconfiguration countersign --ignore-not-found");
+  },
+});
+
+const HOOK = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "migrate", annotations: { "argocd.argoproj.io/hook": "PreSync" } } });
+const FILES = { "api/checkout.json": deployment("1.0.0"), "api/data.json": volumeClaim(), "api/migrate.json": HOOK };
+
+async function open(site: Site, shop: Shop, run: Run) {
+  const job = await shop.start(run);
+  const id = (await waitForRequestPath(job)).split("/").pop()!;
+  return { job, id, request: await site.rest.get(`/requests/${id}`) };
+}
+
+async function release(site: Site, shop: Shop, run: Run) {
+  const { job, id, request } = await open(site, shop, run);
+  await site.review("cy", id);
+  await expectExit(job, 0, "Succeeded");
+  return request;
+}
+
+for (const host of ["github", "gitlab"] as const) {
+  test(`at ${host}, a new image, a pruned claim, a rejection and a rollback each take one decision`, async ({ site, shop }) => {
+    const first = await shop.setUp(host, FILES);
+    await release(site, shop, first);
+
+    const update = await open(site, shop, shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") }));
+    expect(update.request.reason).toContain("Faster checkout");
+    expect(update.request.comparison.summary.headline).toContain("1.0.0 → 1.1.0");
+    expect(await site.review("ana", update.id), "the starter's own approval").toBe(403);
+    shop.commit("Change another service", { "web/web.json": deployment("7") });
+    await shop.passes(`argocd app get ${shop.name} --refresh`);
+    const approvedAt = Date.now();
+    await site.review("cy", update.id);
+    await expect.poll(() => shop.image(), { intervals: [100] }).toBe("shop:1.1.0");
+    console.log(`From the approval to the new image in the cluster: ${(Date.now() - approvedAt) / 1000} s`);
+    await expectExit(update.job, 0, "Succeeded");
+
+    const withoutClaim = shop.commit("Drop the volume", { "api/data.json": null });
+    const pruning = await release(site, shop, withoutClaim);
+    expect(pruning.comparison.summary.lines).toMatchObject([{ dangers: ["destroy"], text: expect.stringContaining("PersistentVolumeClaim data") }]);
+    await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
+
+    const bad = await open(site, shop, shop.commit("Untested", { "api/checkout.json": deployment("6.6.6") }));
+    await site.review("cy", bad.id, "reject");
+    await expectExit(bad.job, 1, "rejected");
+    expect(await shop.image()).toBe("shop:1.1.0");
+
+    await release(site, shop, shop.commit("New cart", { "api/checkout.json": deployment("1.2.0") }));
+    const rollback = await release(site, shop, withoutClaim);
+    expect(rollback.comparison.summary.headline).toContain("1.2.0 → 1.1.0");
+    expect(await shop.image()).toBe("shop:1.1.0");
+
+    const { items } = await site.rest.get("/requests");
+    const releases = items.filter(({ action }: { action: string }) => action !== "environment.policy_update");
+    expect(releases.map(({ state }: { state: string }) => state).reverse()).toEqual(["succeeded", "succeeded", "succeeded", "rejected", "succeeded", "succeeded"]);
+  });
+}
+
+test("actionlint and zizmor accept GitHub's recipe", async ({ shop }) => {
+  lintWorkflow(await shop.setUp("github", FILES));
+});
+
+test("an Application that is edited after the rendering isn't synced", async ({ site, shop }) => {
+  await shop.setUp("github", FILES);
+  const { job, id } = await open(site, shop, shop.commit("Two folders", { "api/checkout.json": deployment("1.1.0"), "other/checkout.json": deployment("6.6.6") }));
+  // An ApplicationSet can make this edit without an approval.
+  const edit = `--type merge --patch '{"spec":{"source":{"path":"other"}}}'`;
+  await succeeds(`kubectl patch application ${shop.name} --namespace argocd ${edit}`);
+  await site.review("cy", id);
+  await expectExit(job, 1, /differ|EOF/);
+  expect(await shop.image()).toBe("shop:1.0.0");
+});
+
+test("a first release that prunes needs the live objects, as its denial says", async ({ site, shop, argocd }) => {
+  await shop.setUp("github", FILES);
+  const { commit } = shop.commit("Drop the volume", { "api/data.json": null });
+  const account = (await site.rest.get("/service-accounts")).items.find(({ name }: { name: string }) => name === "Deployments");
+  const token = (await site.rest.post(`/service-accounts/${account.id}/tokens`, { name: "shell" })).secret;
+  const sync = async (flags: string) => {
+    const running = argocd.run("ci", `export COUNTERSIGN_URL=${site.rest.url} COUNTERSIGN_TOKEN=${token}
+      argocd app manifests ${shop.name} --revision ${commit} > release.yaml
+      argocd app manifests ${shop.name} --source live > live.yaml
+      countersign run --action release.deploy --environment api/production --triggered-by ana@acme.example --payload release.yaml ${flags} \\
+        --bind-command -- argocd app sync ${shop.name} --revision ${commit} --prune`);
+    await site.review("cy", (await site.pending())[0]!);
+    return running;
+  };
+  expect((await sync("")).output).toContain(`prunes PersistentVolumeClaim ${shop.name}/data`);
+  expect(await sync("--before live.yaml")).toMatchObject({ status: 0 });
+  await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
+});
+
+test("by hand, a rollback names its Application, and a confirmed deletion finishes", async ({ site, shop }) => {
+  const approveAndRepeat = async (script: string) => {
+    const request = await shop.requested(script);
+    await site.review("cy", request.id);
+    await shop.passes(script);
+    return request;
+  };
+  await shop.setUp("github", { ...FILES, "api/data.json": volumeClaim({ "argocd.argoproj.io/sync-options": "Prune=confirm" }) });
+  const sync = `argocd app get ${shop.name} --refresh; argocd app sync ${shop.name} --prune`;
+  shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
+  await approveAndRepeat(sync);
+  expect(await approveAndRepeat(`argocd app rollback ${shop.name} 0`)).toMatchObject({ action: "cluster.rollback", verb: `Roll back ${shop.name} on` });
+  const again = await approveAndRepeat(sync);
+  expect(again.action).toBe("cluster.sync");
+  expect(again.payload.summary.notes[0]).toContain("This commit was rolled back.");
+
+  shop.commit("Drop the volume", { "api/data.json": null });
+  expect((await approveAndRepeat(`${sync} --async`)).payload.dangers).toEqual(["destroy"]);
+  await approveAndRepeat(`argocd app confirm-deletion ${shop.name}`);
+  await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
+});
+
+test("an automatic sync marks its prune, and stays rejected", async ({ site, shop }) => {
+  await shop.setUp("github", FILES);
+  const turnOn = `argocd app set ${shop.name} --sync-policy automated --auto-prune`;
+  await site.review("cy", (await shop.requested(turnOn)).id);
+  await shop.passes(turnOn);
+  shop.commit("Drop the volume", { "api/data.json": null });
+  const refresh = async () => {
+    await shop.passes(`argocd app get ${shop.name} --refresh`);
+    return succeeds(`kubectl get application ${shop.name} --namespace argocd --output 'jsonpath={.status.conditions}'`);
+  };
+  await expect.poll(refresh).toContain("/approvals/");
+  const [id] = await site.pending();
+  const request = await site.rest.get(`/requests/${id}`);
+  expect(request.payload.summary.lines[0]).toMatchObject({ dangers: ["destroy"], text: `Remove PersistentVolumeClaim ${shop.name}/data` });
+  await site.review("cy", id!, "reject");
+  await expect.poll(refresh).toContain("push another commit");
+  expect(await shop.read("pvc/data", ".metadata.name")).toBe("data");
+});

@@ -9,10 +9,11 @@ use crate::removals::DEFINITION_KIND;
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::sync_history::SyncHistory;
+use crate::sync_plan::prunable_objects;
 use crate::update;
 use governance::resources::GateSettings;
 use governance::{Action, Digest};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 const OPERATION_STATE: &[&str] = &["status", "operationState"];
 const REFRESH_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/refresh", "argocd.argoproj.io/hydrate"];
@@ -209,7 +210,9 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
         (operation["retry"]["refresh"] == true || !is_pinned(&operation["sync"], &spec))
             .then_some(Obstacle::UnpinnedRevision)
     };
-    let (started_by, revision) = (started_by.map(str::to_owned), Some(digest(revisions(&operation["sync"]).into())));
+    let started_by = started_by.map(str::to_owned);
+    // A chart keeps its version when its values change.
+    let revision = Some(digest(json!([revisions(&operation["sync"]), sources(&operation["sync"], &spec)])));
     let was_compared = was_compared(&change);
     let was_denied = revisions(&change.old["status"]["sync"]) == revisions(&operation["sync"])
         && items(&change.old, &["status", "conditions"]).iter().any(|condition| condition["type"] == "SyncError");
@@ -343,7 +346,7 @@ pub(crate) fn pruned_objects(change: &Change) -> Vec<&Value> {
     let chosen = items(sync, &["resources"]);
     let is_same = |one: &Value, other: &Value| one["kind"] == other["kind"] && one["name"] == other["name"];
     let is_chosen = |object: &&Value| chosen.is_empty() || chosen.iter().any(|one| is_same(one, object));
-    extraneous_objects(change).filter(is_chosen).collect()
+    prunable_objects(change, false).filter(|object| object["requiresPruning"] == true).filter(is_chosen).collect()
 }
 
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.

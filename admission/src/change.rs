@@ -149,7 +149,7 @@ pub enum Tool {
 pub struct Sync {
     /// The person who started it in Argo CD. `None` unless Argo CD's server names one.
     pub started_by: Option<String>,
-    /// A digest of the revisions that it applies.
+    /// A digest of the revisions and sources that it applies.
     pub revision: Option<Digest>,
     /// Whether Argo CD has listed the objects of these revisions.
     pub was_compared: bool,

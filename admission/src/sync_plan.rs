@@ -3,7 +3,7 @@
 //! Argo CD compares only the newest commit with the cluster. An approved one can be older, so its objects come from the
 //! payload, and the Application's status only says what is in the cluster.
 
-use crate::argocd::{LAST_SYNCED, further_namespaces, was_compared};
+use crate::argocd::{LAST_SYNCED, was_compared};
 use crate::change::Change;
 use crate::json::{items, text};
 use crate::manifest::Manifest;
@@ -31,11 +31,13 @@ pub struct SyncPlan<'a> {
 }
 
 impl<'a> SyncPlan<'a> {
-    pub fn new(change: &'a Change, payload: &'a Manifest) -> Self {
+    /// `has_before` says whether the pipeline has sent the objects that are in the cluster.
+    pub fn new(change: &'a Change, payload: &'a Manifest, has_before: bool) -> Self {
         let mut pruned = Vec::new();
         if change.new["operation"]["sync"]["prune"] == true {
             let kept = keys(payload, default_namespace(change));
-            pruned.extend(prunable_objects(change).filter(|object| !kept.contains(&status_key(object))));
+            let listed = prunable_objects(change, has_before || was_last_sync_complete(change));
+            pruned.extend(listed.filter(|object| !kept.contains(&status_key(object))));
         }
         Self { change, payload, pruned }
     }
@@ -62,11 +64,11 @@ impl<'a> SyncPlan<'a> {
         if self.pruned.iter().any(|object| object["kind"] == DEFINITION_KIND) {
             return None;
         }
-        let mut found = if was_compared(self.change) { further_namespaces(self.change)? } else { Vec::new() };
         let default = default_namespace(self.change);
-        found.extend(self.payload.objects().iter().map(|object| namespace_of(object, default)));
+        let mut found = Vec::from_iter(self.payload.objects().iter().map(|object| namespace_of(object, default)));
+        let compared = if was_compared(self.change) { items(&self.change.old, &["status", "resources"]) } else { &[] };
         let field = |object: &Value| if object["kind"] == "Namespace" { "name" } else { "namespace" };
-        found.extend(self.pruned.iter().map(|object| text(object, &[field(object)])));
+        found.extend(self.pruned.iter().copied().chain(compared).map(|object| text(object, &[field(object)])));
         Some(found)
     }
 }
@@ -75,17 +77,29 @@ fn default_namespace(change: &Change) -> &str {
     text(&change.new, &["spec", "destination", "namespace"])
 }
 
-/// Returns the Application's objects that are in the cluster, and that a sync deletes if its commit lacks them.
-fn prunable_objects(change: &Change) -> impl Iterator<Item = &Value> {
+/// Returns the Application's objects that a sync deletes if its commit lacks them.
+///
+/// An object that a later commit adds is listed as out of sync, although no sync has created it. It's left out if
+/// `can_rule_out` says that the last sync would have listed it otherwise.
+pub(crate) fn prunable_objects(change: &Change, can_rule_out: bool) -> impl Iterator<Item = &Value> {
     let last_results = BTreeMap::from_iter(items(&change.old, LAST_SYNCED).iter().map(|one| (status_key(one), one)));
     items(&change.old, &["status", "resources"]).iter().filter(move |object| {
         let last = last_results.get(&status_key(object));
-        // An object that a later commit adds is listed as out of sync, although no sync has created it.
         let was_created = last.is_some_and(|result| result["status"] != "Pruned");
-        let is_missing = object["status"] == "OutOfSync" && object["requiresPruning"] != true && !was_created;
+        let looks_new = object["status"] == "OutOfSync" && object["requiresPruning"] != true && !was_created;
+        let is_missing = object["health"]["status"] == "Missing" || (can_rule_out && looks_new);
         let is_protected = last.is_some_and(|result| result["message"] == NEVER_PRUNED);
         object["hook"] != true && !is_missing && !is_protected
     })
+}
+
+/// Whether the last sync has a result for each of the Application's objects.
+fn was_last_sync_complete(change: &Change) -> bool {
+    let state = &change.old["status"]["operationState"];
+    let sync = &state["operation"]["sync"];
+    state["phase"] == "Succeeded"
+        && items(sync, &["resources"]).is_empty()
+        && !items(sync, &["syncOptions"]).contains(&"ApplyOutOfSyncOnly=true".into())
 }
 
 fn status_key(object: &Value) -> Key<'_> {

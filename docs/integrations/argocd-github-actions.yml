@@ -1,7 +1,9 @@
 # GitHub Actions: .github/workflows/sync.yml
 name: Sync
-# Name the Application's folder, so that a commit to another one replaces no request.
-on: { push: { branches: [main], paths: ["api/**"] }, workflow_dispatch: {} }
+on:
+  # Name the Application's folder, so that a commit to another one replaces no request.
+  push: { branches: [main], paths: ["api/**"] }
+  workflow_dispatch: { inputs: { LIVE: { type: boolean, description: Compare with the live objects } } }
 permissions: { contents: read }
 
 jobs:
@@ -15,6 +17,7 @@ jobs:
       ARGOCD_AUTH_TOKEN: ${{ secrets.ARGOCD_AUTH_TOKEN }} # zizmor: ignore[secrets-outside-env]
       ARGOCD_OPTS: --grpc-web
       APP: api
+      LIVE: ${{ inputs.LIVE && 'true' || '' }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with: { persist-credentials: false }
@@ -25,7 +28,8 @@ jobs:
           ./argocd app get "$APP" --refresh
           render="./argocd app manifests $APP --revision $GITHUB_SHA"
           $render > release.yaml
+          ./argocd app manifests "$APP" --source live > live.yaml
           # The approved command syncs only if the commit still renders what approvers saw.
           exec ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
-            --timeout 2h --payload release.yaml --bind-command -- \
+            --timeout 2h --payload release.yaml ${LIVE:+--before live.yaml} --bind-command -- \
             sh -c "$render | cmp - release.yaml && ./argocd app sync $APP --revision $GITHUB_SHA --prune"

@@ -23,8 +23,10 @@ sync:
     - ./argocd app get "$APP" --refresh
     - render="./argocd app manifests $APP --revision $CI_COMMIT_SHA"
     - $render > release.yaml
+    # To compare with the live objects, start a pipeline with the variable LIVE.
+    - ./argocd app manifests "$APP" --source live > live.yaml
     # The approved command syncs only if the commit still renders what approvers saw.
     - |
       ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
-        --timeout 2h --payload release.yaml --bind-command -- \
+        --timeout 2h --payload release.yaml ${LIVE:+--before live.yaml} --bind-command -- \
         sh -c "$render | cmp - release.yaml && ./argocd app sync $APP --revision $CI_COMMIT_SHA --prune"

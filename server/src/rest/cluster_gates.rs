@@ -3,7 +3,9 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use governance::wire::cluster_gates::{ClusterGateDetails, ClusterGateInput, ConnectionBody, ConnectionView};
+use governance::wire::cluster_gates::{
+    ClusterGateDetails, ClusterGateInput, ClusterGateView, ConnectionBody, ConnectionView,
+};
 use governance::wire::policies::Gated;
 use serde::Deserialize;
 use service::directory::slugs;
@@ -36,7 +38,7 @@ struct GateReason {
 ///
 /// The gate is the admission webhook that Kubernetes asks about each change.
 #[utoipa::path(get, path = "/clusters/{id}/gate", tag = "Clusters",
-    responses((status = 200, description = "The gate", body = ClusterGateDetails)))]
+    responses((status = 200, description = "The gate", body = ClusterGateView)))]
 async fn show_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,

@@ -88,13 +88,18 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
 async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error> {
     let Enforcement { asked, facts, blank, now, .. } = run.step;
     let number = request.number;
-    let plan = SyncPlan::new(&asked.change, run.manifest);
+    let plan = SyncPlan::new(&asked.change, run.manifest, request.assessment.doubt.is_none());
     let Some(targets) = plan.targets(blank.cluster, &facts.directory) else { return Ok(RunVerdict::UNRELATED) };
     let actor = Actor::member(asked.member);
     let ask = |assessment| ask_policies(facts, actor, &asked.proposal.actions, &targets, assessment, *now);
 
     // The Application fixes where its objects go, so it only has to deploy to the request's environment.
     let named = request.target.environment;
+    let is_other = |target: &&Target| named.is_some() && target.environment.is_some() && target.environment != named;
+    if let Some(other) = targets.iter().find(is_other) {
+        let other = facts.directory.name(other);
+        return Ok(RunVerdict::denied(t!(cluster_gate.sync_elsewhere, number, target = request.target_name, other)));
+    }
     let is_own_application = named.is_none() || targets.iter().any(|target| target.environment == named);
     let for_payload = ask(Assessment::certain(request.assessment.dangers));
     if let Some(refusal) = run.refuse(request, &targets, &for_payload, is_own_application) {

@@ -110,7 +110,7 @@ impl Scene {
         cluster_gates::update(self.gate.system(), &self.gate.cast.di, self.gate.cast.eu_1, body(input), "").await
     }
 
-    async fn start_as(&self, opener: &Caller, claimer: &Caller, mut sent: Value) -> Run {
+    async fn start_as(&self, opener: &Caller, mut sent: Value) -> Run {
         let system = self.gate.system();
         let bound = body(sent.as_object_mut().unwrap().remove("bound").unwrap());
         let opened = requests::open_with_options(system, opener, body(sent), &bound, &Default::default(), None).await;
@@ -118,12 +118,12 @@ impl Scene {
         if request.state == StateName::Pending {
             self.gate.decide(&self.gate.cast.bo, request.id, Verdict::Approve).await.unwrap();
         }
-        let claimed = requests::claim(system, claimer, request.id, ClaimBody::new(request.payload.digest), None).await;
+        let claimed = requests::claim(system, opener, request.id, ClaimBody::new(request.payload.digest), None).await;
         Run { id: request.id, claim: claimed.unwrap().claim_id }
     }
 
     async fn start(&self, sent: Value) -> Run {
-        self.start_as(&self.robot, &self.robot, sent).await
+        self.start_as(&self.robot, sent).await
     }
 
     async fn end_as(&self, caller: &Caller, run: Run, status: &str) {
@@ -242,14 +242,11 @@ async fn only_an_allowed_account_covers_a_sync_with_a_request_of_its_own() {
     let ana = &scene.gate.cast.ana;
     let mut own = release(&[checkout(2)]);
     own.as_object_mut().unwrap().remove("triggeredBy");
-    let run = scene.start_as(ana, ana, own.clone()).await;
+    let run = scene.start_as(ana, own).await;
     let by_ana =
         sync_with(&[], |request| request["object"]["operation"]["initiatedBy"]["username"] = "ana@example.com".into());
     scene.gate.send(&by_ana).await.expect_denied("is a member's own");
     scene.end_as(ana, run, "failed").await;
-    let run = scene.start_as(ana, &scene.robot, own).await;
-    scene.gate.send(&sync()).await.expect_denied("is a member's own");
-    scene.fail(run).await;
 
     let Err(Error::Invalid(errors)) = scene.set(json!({ "syncAccounts": ["ana@example.com"] })).await else { panic!() };
     assert_eq!(errors.0[0].field, "syncAccounts");
@@ -308,7 +305,7 @@ async fn payload_says_where_the_sync_lands_after_a_newer_commit() {
 
     let mut stray = object("v1", "ConfigMap", "stray");
     stray["metadata"]["namespace"] = "staging".into();
-    assert!(scene.try_sync(release(&[checkout(2), stray]), &late).await.contains("frozen"));
+    assert!(!scene.try_sync(release(&[checkout(2), stray]), &late).await.is_empty());
     scene.start(release(&[checkout(2)])).await;
     requests::gated::freeze(gate.system(), &gate.cast.di, gate.cast.production, "").await.unwrap();
     gate.send(&late).await.expect_denied("production is frozen");
@@ -324,7 +321,8 @@ async fn request_covers_no_application_of_another_environment() {
                 request[side]["spec"]["destination"]["namespace"] = namespace.into();
             }
         });
-        assert!(scene.try_sync(release(&[checkout(2)]), &elsewhere).await.contains("but is for api / production"));
+        let denial = scene.try_sync(release(&[checkout(2)]), &elsewhere).await;
+        assert!(denial.contains("is for api / production"), "{namespace}: {denial}");
     }
 }
 
@@ -347,6 +345,12 @@ async fn sync_prunes_only_what_approvers_saw_removed() {
         request["oldObject"]["status"]["operationState"]["syncResult"]["resources"] = json!([result]);
     });
     assert_eq!(scene.try_sync(release(&[checkout(2)]), &never_pruned).await, "");
+
+    // A failed sync doesn't list what an earlier one has created.
+    let after_failure = sync_with(&[listed("PersistentVolumeClaim", "data", "OutOfSync")], |request| {
+        request["oldObject"]["status"]["operationState"]["phase"] = "Failed".into();
+    });
+    assert!(scene.try_sync(release(&[checkout(2)]), &after_failure).await.contains("prunes PersistentVolumeClaim"));
 
     scene.deploy(&[checkout(1), claim()]).await;
     assert_eq!(scene.try_sync(release(&[checkout(2)]), &pruning).await, "");

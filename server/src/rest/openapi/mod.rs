@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use axum::Json;
 use governance::wire::break_glass::{SessionView, SessionWithContext};
+use governance::wire::cluster_gates::{ClusterGateDetails, ClusterGateView};
 use governance::wire::directory::EnvironmentView;
 use governance::wire::environments::EnvironmentDetails;
 use governance::wire::requests::{RequestContext, RequestView};
@@ -93,6 +94,7 @@ pub fn document() -> OpenApi {
     add_flattened::<RequestView, RequestContext>(&mut document);
     add_flattened::<EnvironmentView, EnvironmentDetails>(&mut document);
     add_flattened::<SessionView, SessionWithContext>(&mut document);
+    add_flattened::<ClusterGateView, ClusterGateDetails>(&mut document);
     add_flattened::<ScheduleView, ScheduleDetails>(&mut document);
     document
 }

@@ -2,7 +2,7 @@
 
 use crate::argocd::{revisions, sources};
 use crate::change::Change;
-use crate::json::{items, text};
+use crate::json::{items, remove, text};
 use governance::Action;
 use governance::visible::one_line;
 use serde_json::{Map, Value, json};
@@ -54,11 +54,16 @@ impl SyncCommand {
         change.is_application() && change.object.namespace == namespace && change.object.name == self.name
     }
 
+    /// Whether a sync by this command is such an action.
+    pub const fn covers(action: &Action) -> bool {
+        matches!(action, Action::ClusterSync | Action::ClusterRollback)
+    }
+
     /// Returns the path of the first field at which the change is more than a plain sync of these revisions.
     pub fn difference(&self, change: &Change) -> Option<String> {
         let operation = &change.new["operation"];
-        let is_sync = |action: &Action| matches!(action, Action::ClusterSync | Action::ClusterRollback);
-        if !change.actions.iter().all(is_sync) || change.old["spec"] != change.new["spec"] {
+        let is_plain = change.actions.iter().all(Self::covers) || only_adds_blanks(change);
+        if !is_plain || change.old["spec"] != change.new["spec"] {
             return Some("spec".to_owned());
         }
         if change.obstacle.is_some() || !self.has_revisions(&operation["sync"], &change.new["spec"]) {
@@ -94,6 +99,25 @@ impl SyncCommand {
             _ => false,
         }
     }
+}
+
+/// Argo CD's server writes its whole structure. So its first write adds empty fields to the status of an Application
+/// that kubectl created.
+fn only_adds_blanks(change: &Change) -> bool {
+    let [old, new] = [&change.old, &change.new].map(|whole| {
+        let mut rest = whole.clone();
+        remove(&mut rest, &["operation"]);
+        remove(&mut rest, &["status", "operationState"]);
+        remove_blanks(&mut rest["status"]);
+        rest
+    });
+    change.new["status"]["operationState"].is_null() && old == new
+}
+
+fn remove_blanks(value: &mut Value) {
+    let Some(object) = value.as_object_mut() else { return };
+    object.values_mut().for_each(remove_blanks);
+    object.retain(|_, field| *field != "" && *field != json!({}));
 }
 
 fn fields(object: &Value) -> impl Iterator<Item = (&String, &Value)> {

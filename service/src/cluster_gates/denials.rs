@@ -104,8 +104,10 @@ pub(super) fn frozen(freezes: &[Violation], hint: &str) -> Answer {
     Answer::Deny { message: message.trim_end().to_owned() }
 }
 
-pub(super) fn unknown_user(system: &System, cluster: ClusterId, user: &str) -> Answer {
-    let message = t!(cluster_gate.unknown_user, user = one_line(user, 200));
+pub(super) fn unknown_user(system: &System, cluster: ClusterId, user: &str, is_sync: bool) -> Answer {
+    let user = one_line(user, 200);
+    // Trusting a user doesn't exempt their syncs.
+    let message = if is_sync { t!(cluster_gate.unknown_sync_user, user) } else { t!(cluster_gate.unknown_user, user) };
     Answer::Deny { message: format!("{message}\n{}/settings/clusters/{cluster}/gate", system.base_url()) }
 }
 

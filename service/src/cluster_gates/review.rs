@@ -170,7 +170,7 @@ async fn decide(
     }
     let Some(member) = requester else {
         record_user(system, gate, user, &change, true).await?;
-        return Ok(denials::unknown_user(system, gate.cluster(), user));
+        return Ok(denials::unknown_user(system, gate.cluster(), user, super::syncs::revision(&change).is_some()));
     };
     let memory = memory.clone();
     enforce(system, gate, &ProtectedChange { change, history, proposal, summary, member, holder, memory }).await

@@ -91,7 +91,8 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
     let plan = SyncPlan::new(&asked.change, run.manifest, request.assessment.doubt.is_none());
     let Some(targets) = plan.targets(blank.cluster, &facts.directory) else { return Ok(RunVerdict::UNRELATED) };
     let actor = Actor::member(asked.member);
-    let ask = |assessment| ask_policies(facts, actor, &asked.proposal.actions, &targets, assessment, *now);
+    let actions = Vec::from_iter(asked.proposal.actions.iter().copied().filter(SyncCommand::covers));
+    let ask = |assessment| ask_policies(facts, actor, &actions, &targets, assessment, *now);
 
     // The Application fixes where its objects go, so it only has to deploy to the request's environment.
     let named = request.target.environment;

@@ -218,6 +218,29 @@ async fn approval_covers_nothing_else_in_the_operation() {
 }
 
 #[tokio::test]
+async fn sync_may_add_only_empty_fields_to_the_status() {
+    let scene = Scene::new().await;
+    let adding = |value: Value| sync_with(&[], |request| request["object"]["status"]["added"] = value);
+    assert_eq!(scene.try_sync(release(&[checkout(2)]), &adding(json!({ "source": { "repoURL": "" } }))).await, "");
+    let denial = scene.try_sync(release(&[checkout(2)]), &adding(json!({ "source": { "repoURL": "x" } }))).await;
+    assert!(denial.contains("at spec"), "{denial}");
+}
+
+#[tokio::test]
+async fn live_object_matches_its_rendering_without_a_namespace() {
+    let scene = Scene::new().await;
+    let mut rendered = claim();
+    rendered["metadata"]["annotations"] =
+        json!({ "argocd.argoproj.io/tracking-id": "shop:/PersistentVolumeClaim:shop/data" });
+    let mut live = rendered.clone();
+    live["metadata"]["namespace"] = "shop".into();
+    let mut sent = release(&[checkout(2), rendered]);
+    sent["payload"]["before"] = text(&[checkout(1), live]).into();
+    let run = scene.start(sent).await;
+    assert!(scene.gate.request(run.id).await.payload.dangers.is_empty());
+}
+
+#[tokio::test]
 async fn command_must_name_the_full_commit_and_any_pruning() {
     let scene = Scene::new().await;
     for (command, denial) in [

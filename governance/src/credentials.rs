@@ -23,6 +23,9 @@ pub enum ReviewLevel {
     Approved,
     BreakGlass,
     Unreviewed,
+    /// Like `Approved`, for a person's access. It has a value of its own, so that no pipeline's trust matches it.
+    PersonApproved,
+    PersonBreakGlass,
 }
 
 impl ReviewLevel {
@@ -31,7 +34,18 @@ impl ReviewLevel {
             Self::Approved => "approved",
             Self::BreakGlass => "break_glass",
             Self::Unreviewed => "unreviewed",
+            Self::PersonApproved => "person_approved",
+            Self::PersonBreakGlass => "person_break_glass",
         }
+    }
+
+    pub const fn is_for_person(self) -> bool {
+        matches!(self, Self::PersonApproved | Self::PersonBreakGlass)
+    }
+
+    /// Like [`Self::subject`], for people. One trust serves all of them, because the policy decides who gets in.
+    pub fn subject_for_people(self, target: Uuid, action: Action) -> String {
+        format!("{}:{target}:people:{}", self.key(), action.key())
     }
 
     /// Returns a token's subject. Other systems store it in their trust, so its format must never change.
@@ -62,6 +76,7 @@ pub struct IssuedCredentials {
     pub audiences: Vec<String>,
     /// The ID of the key that signed the tokens.
     pub kid: String,
+    /// For a person, the end of the access. Their tokens are renewed until then.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub expires_at: Timestamp,
 }
@@ -71,8 +86,10 @@ impl IssuedCredentials {
     pub fn describe(&self) -> String {
         let (count, audiences) = (self.audiences.len(), self.audiences.join(", "));
         match self.review {
-            ReviewLevel::Approved => t!(credentials.issued, count, audiences),
-            ReviewLevel::BreakGlass => t!(credentials.issued_under_break_glass, count, audiences),
+            ReviewLevel::Approved | ReviewLevel::PersonApproved => t!(credentials.issued, count, audiences),
+            ReviewLevel::BreakGlass | ReviewLevel::PersonBreakGlass => {
+                t!(credentials.issued_under_break_glass, count, audiences)
+            }
             ReviewLevel::Unreviewed => t!(credentials.issued_unreviewed, count, audiences),
         }
     }
@@ -123,6 +140,9 @@ pub struct TokenClaims {
     pub sha: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run_id: Option<String>,
+    /// The ID of the member, in a person's token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub member: Option<String>,
 }
 
 impl TokenClaims {
@@ -146,5 +166,6 @@ impl TokenClaims {
         "ref",
         "sha",
         "run_id",
+        "member",
     ];
 }

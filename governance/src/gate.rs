@@ -119,6 +119,13 @@ pub const CLUSTER_ACTIONS: &[Action] = &[
     Action::ClusterScale,
 ];
 
+/// Whether one of the policies isn't satisfied by the requester's own approval.
+fn needs_second_person(enforced: &[&PolicyMatch], by: &Actor, facts: &Facts) -> bool {
+    let Some(requester) = by.member_id() else { return false };
+    let pool = crate::evaluation::ApproverPool::for_organization(&facts.roster).requested_by(requester);
+    enforced.iter().any(|matched| !pool.evaluate(&matched.policy, [requester.into()]).satisfied)
+}
+
 /// Whether a policy, a schedule or a freeze can stop some change at this target of a cluster, now or at another time.
 pub fn is_guarded(facts: &Facts, target: &Target) -> bool {
     let directory = &facts.directory;
@@ -176,13 +183,16 @@ impl Proposed<'_> {
         let session = actions.iter().map(covering).reduce(Option::and).flatten();
         let missing_grant = actions.first().and_then(|action| MissingGrant::find(origin, by, *action, targets, facts));
         let missing_permission = actions.first().and_then(|action| freezing::skipped_permission(by, *action, facts));
-        let skips_something = gated || !freezes.is_empty() || missing_grant.is_some() || missing_permission.is_some();
+        let is_unreviewed = origin == Origin::Role && !needs_second_person(&enforced, by, facts);
+        let skips_something =
+            gated || !freezes.is_empty() || missing_grant.is_some() || missing_permission.is_some() || is_unreviewed;
         let bypass = match session.filter(|_| planned.is_none() && skips_something) {
             Some(session) => {
                 let freezes = freezes
                     .into_iter()
                     .chain(missing_grant.map(MissingGrant::skipped))
                     .chain(missing_permission)
+                    .chain(is_unreviewed.then(|| Violation::no_other_approver(t!(credentials.skipped_other_approver))))
                     .collect();
                 Some(Bypass { session: session.clone(), freezes })
             }
@@ -193,6 +203,8 @@ impl Proposed<'_> {
             }
             None => {
                 violations.extend(freezes);
+                violations
+                    .extend(is_unreviewed.then(|| Violation::no_other_approver(t!(credentials.needs_other_approver))));
                 None
             }
         };

@@ -284,13 +284,22 @@ impl Violation {
         Self::new("target-gone", t!(refusals.target_gone), None)
     }
 
-    pub(crate) fn no_issuer() -> Self {
+    pub fn no_issuer() -> Self {
         Self::new("no-issuer", t!(credentials.no_issuer), None)
     }
 
     /// The claim asks for tokens, and doesn't come from the job that opened the request.
     pub(crate) fn not_the_opener(message: &str) -> Self {
         Self::new("not-the-opener", message, None)
+    }
+
+    /// A person would get tokens without someone else's approval.
+    pub(crate) fn no_other_approver(message: &str) -> Self {
+        Self::new("no-other-approver", message, None)
+    }
+
+    pub fn access_ended() -> Self {
+        Self::new("access-ended", t!(credentials.access_ended), None)
     }
 
     /// A webhook executor runs the request, so no one else can claim it.

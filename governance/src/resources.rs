@@ -8,7 +8,9 @@ mod place;
 mod schedules;
 
 pub use crate::scope::Scope;
-pub use cluster_gate::{GATE_TOLERANCES, GateMode, GateSettings, RELEASE_TOLERANCES, SYNC_TOLERANCES};
+pub use cluster_gate::{
+    GATE_TOLERANCES, GateMode, GateSettings, MEMBER_USER_PREFIX, RELEASE_TOLERANCES, SYNC_TOLERANCES,
+};
 pub(crate) use environment_names::EnvironmentNames;
 pub(crate) use lookup::MAX_SUGGESTED_BYTES;
 pub use place::Place;

@@ -63,7 +63,10 @@ impl<'a> Coverage<'a> {
     /// Uses the current definitions of the actions.
     pub fn new(facts: &'a Facts, actions: &[Action], targets: &'a [Target]) -> Self {
         let is_blocked = |action| facts.directory.actions().definition(action).is_none_or(|own| own.blocked_by_freeze);
-        Self { facts, targets, actions: actions.iter().map(|action| (*action, is_blocked(*action))).collect() }
+        // Access to an own action's role has the policies of `token.issue`, but only that action says when it can run.
+        let is_role = matches!(actions.first(), Some(Action::Custom(_)));
+        let actions = actions.iter().filter(|action| !is_role || **action != Action::TokenIssue);
+        Self { facts, targets, actions: actions.map(|action| (*action, is_blocked(*action))).collect() }
     }
 
     /// Uses the `blockedByFreeze` that the first action had when its request was opened.

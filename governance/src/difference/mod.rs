@@ -7,6 +7,7 @@
 //! | [`compare()`], [`patch`] | diffs two texts side by side, or parses an existing diff |
 //! | [`changed_ranges`] | finds the changed words within a line |
 //! | [`read_changes`] | reads a payload by its structure, as a list of changes |
+//! | [`redacted_text`], [`redacted_diff`] | a payload as plain text without its secrets, for a terminal |
 //! | [`find_secrets`] | finds secrets, which stay masked until someone reveals them |
 
 mod compare;
@@ -16,6 +17,7 @@ mod pairs;
 pub mod patch;
 mod pretty_json;
 mod reader;
+mod redacted;
 mod word_diff;
 
 pub use compare::{DiffLine, Row, Rows, TextComparison, compare};
@@ -26,6 +28,7 @@ pub use reader::{
     ChangeAction, FieldChange, FieldValue, LineKind, ObjectChange, PageSummary, PayloadChanges, PayloadLine, PlanSign,
     SECRET_MASK, Section, find_secrets, find_secrets_as, has_secrets, read_changes, secrets_in_line,
 };
+pub use redacted::{redacted_diff, redacted_text};
 pub use word_diff::changed_ranges;
 
 pub use crate::deprecated::difference::*;

@@ -45,12 +45,14 @@ pub(crate) enum Origin {
     Caller,
     /// A change on a cluster, for which its gate opens the request.
     ClusterGate,
+    /// A person asks for a role in other systems, which always takes a second person or break-glass.
+    Role,
 }
 
 impl Origin {
     /// Kubernetes has authorized what reaches a gate, and the actions that Countersign runs have their own permissions.
     pub fn needs_grant(self, action: Action) -> bool {
-        self == Self::Caller && action.executor() != Executor::Countersign
+        self != Self::ClusterGate && action.executor() != Executor::Countersign
     }
 }
 

@@ -3,6 +3,7 @@
 use super::requests::TrackedRequest;
 use super::{CheckResult, Report, ReportRow, WeakerPeriod};
 use crate::Timestamp;
+use crate::credentials::IssuedCredentials;
 use crate::evidence::ApprovalBasis;
 use crate::ids::RequestId;
 use crate::letters::capital;
@@ -131,10 +132,7 @@ impl Report {
         let mut changes = Vec::from_iter(self.requests.iter().filter(|request| request.is_change_in_production()));
         changes.sort_by_key(|request| Reverse((request.ran_at, request.number)));
         let cells = |request: &TrackedRequest| {
-            let approvers = match &self.other_approvers(request)[..] {
-                [] => request.basis.map_or("", ApprovalBasis::label).to_owned(),
-                names => names.join(", "),
-            };
+            let approvers = self.describe_approvers(request);
             let cells =
                 vec![self.request_title(request), self.time(request.time()), self.name(request.requester), approvers];
             (cells, Some(request.id))
@@ -146,6 +144,43 @@ impl Report {
             count: changes.len(),
             rows: Box::new(changes.into_iter().map(cells)),
         })
+    }
+
+    /// Returns the table of who had which access with tokens, the newest first. `None` if it would be empty.
+    pub fn access_section(&self) -> Option<Section<'_>> {
+        let mut roles =
+            Vec::from_iter(self.requests.iter().filter_map(|request| Some((request, request.details.role()?))));
+        roles.sort_by_key(|(request, _)| Reverse((request.ran_at, request.number)));
+        let cells = |(request, issued): (&TrackedRequest, &IssuedCredentials)| {
+            let cells = vec![
+                self.request_title(request),
+                self.name(request.requester),
+                self.time(request.time()),
+                self.time(issued.expires_at),
+                self.describe_approvers(request),
+            ];
+            (cells, Some(request.id))
+        };
+        (!roles.is_empty()).then(|| Section {
+            title: t!(report.access_title),
+            description: t!(report.access_text),
+            columns: vec![
+                t!(report.request),
+                t!(report.member),
+                t!(report.from),
+                t!(report.until),
+                t!(report.approvers),
+            ],
+            count: roles.len(),
+            rows: Box::new(roles.into_iter().map(cells)),
+        })
+    }
+
+    fn describe_approvers(&self, request: &TrackedRequest) -> String {
+        match &self.other_approvers(request)[..] {
+            [] => request.basis.map_or("", ApprovalBasis::label).to_owned(),
+            names => names.join(", "),
+        }
     }
 
     /// Returns the table of all requests. Leaves out the columns that would be empty.

@@ -173,7 +173,7 @@ impl Report {
             writeln!(out, "<p class=\"verdict attention\">{}</p>", escape_html(warning))?;
         }
         self.exceptions().into_iter().try_for_each(|section| write_section(section, "table", out))?;
-        for section in self.changes_section().into_iter().chain(self.weaker_section()) {
+        for section in self.changes_section().into_iter().chain(self.access_section()).chain(self.weaker_section()) {
             write_section(section, "table", out)?;
         }
         let terms =

@@ -325,6 +325,12 @@ impl TrackedRequest {
             Happening::RequestReopened { .. } if self.ran_at.is_none() => (self.approved_at, self.basis) = (None, None),
             _ => {}
         }
+        if let Some(issued) = &mut self.details.credentials
+            && issued.review.is_for_person()
+            && self.state.is_final()
+        {
+            issued.expires_at = issued.expires_at.min(entry.at);
+        }
         if !self.state.is_open() {
             self.open = None;
         }

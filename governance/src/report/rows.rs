@@ -82,6 +82,9 @@ pub struct ReportRow {
     /// One for each token that the claim returned.
     pub token_audiences: Vec<String>,
     pub token_subject: Option<String>,
+    /// The end of a person's access with tokens, which began at `ran_at`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub access_until: Option<Timestamp>,
 }
 
 /// The texts of a request's opening and claim.
@@ -97,6 +100,11 @@ pub(super) struct RequestDetails {
 }
 
 impl RequestDetails {
+    /// Returns the tokens' record if they gave a person a role. Its `expires_at` is the role's real end.
+    pub fn role(&self) -> Option<&IssuedCredentials> {
+        self.credentials.as_deref().filter(|issued| issued.review.is_for_person())
+    }
+
     pub fn new(opening: &Happening, evidence: &Evidence) -> Self {
         let Happening::RequestOpened { reason, options, observed, .. } = opening else { return Self::default() };
         let reason = match reason.char_indices().nth(MAX_REASON_CHARS) {
@@ -195,6 +203,7 @@ impl Report {
             session_justified: session.and_then(|session| session.justified),
             session_reviewer: session.and_then(|session| session.reviewer).map(name),
             digest: request.digest,
+            access_until: request.details.role().map(|issued| issued.expires_at),
             id: request.id,
             changes: request.changes.iter().cloned().chain(further).collect(),
             production: request.subject.is_production,

@@ -1,10 +1,12 @@
 //! Approved access: a request that allows any change of some actions on a cluster, for a limited time
-//! (docs/kubernetes.md). It's for tools that can't repeat themselves.
+//! (docs/kubernetes.md). It's for tools that can't repeat themselves. With audiences, it gives a person a role in other
+//! systems (`role.rs`).
 
 use super::{Admission, Outcome, Request, RequestInput, State};
 use crate::Timestamp;
 use crate::action::{Action, Definition, Risk};
 use crate::change_summary::{ChangeCounts, ChangeSummary, PayloadFormat};
+use crate::credentials::check_audiences;
 use crate::danger::{Dangers, Doubt};
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
@@ -15,7 +17,7 @@ use crate::list::join_with_conjunction;
 use crate::options::RequestOptions;
 use crate::payload::Payload;
 use crate::people::Permission;
-use crate::refusal::Refusal;
+use crate::refusal::{Refusal, Violation};
 use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
 use crate::state::{ACCESS_ENDED, ACCESS_STOPPED};
 use crate::visible::one_line;
@@ -26,7 +28,7 @@ use std::collections::BTreeSet;
 pub const ACCESS_MEDIA_TYPE: &str = "application/vnd.countersign.access+json";
 pub const MAX_ACCESS_MINUTES: u32 = 60;
 
-const MAX_TEXT_BYTES: usize = 1_000;
+const MAX_TEXT_BYTES: usize = 8_000;
 
 /// The payload of a request for access.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,22 +38,47 @@ pub struct Access {
     pub actions: BTreeSet<Action>,
     /// Counts from the claim.
     pub minutes: u32,
+    /// The systems that the requester gets tokens for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub audiences: Vec<String>,
 }
 
 impl Access {
     /// Reports errors on the fields `access.actions` and `access.minutes`.
     pub fn new(actions: impl IntoIterator<Item = Action>, minutes: u32) -> Result<Self, FieldErrors> {
-        let (actions, mut errors) = (BTreeSet::from_iter(actions), FieldErrors::default());
+        Self::with_audiences(actions, minutes, &[])
+    }
+
+    /// Like [`Self::new`], and reports `access.audiences`, too. With audiences, an action can be the organization's own.
+    pub fn with_audiences(
+        actions: impl IntoIterator<Item = Action>,
+        minutes: u32,
+        audiences: &[String],
+    ) -> Result<Self, FieldErrors> {
+        let actions = BTreeSet::from_iter(actions);
+        let mut errors = FieldErrors::default();
+        let is_role = !audiences.is_empty();
+        let is_allowed =
+            |action: &Action| if is_role { Self::can_be_role(*action) } else { CLUSTER_ACTIONS.contains(action) };
         if actions.is_empty() {
             errors.add("access.actions", t!(access.actions_missing));
-        } else if actions.iter().any(|action| !CLUSTER_ACTIONS.contains(action)) {
+        } else if !actions.iter().all(is_allowed) {
             let known = Vec::from_iter(CLUSTER_ACTIONS.iter().map(Action::key)).join(", ");
-            errors.add("access.actions", t!(access.actions_invalid, known));
+            errors.add(
+                "access.actions",
+                if is_role { t!(access.role_invalid, known) } else { t!(access.actions_invalid, known) },
+            );
+        } else if actions.iter().filter(|action| matches!(action, Action::Custom(_))).count() > 1 {
+            errors.add("access.actions", t!(access.several_roles));
         }
+        let audiences = check_audiences(audiences).unwrap_or_else(|invalid| {
+            invalid.0.into_iter().for_each(|error| errors.add("access.audiences", error.message));
+            Vec::new()
+        });
         if !(1..=MAX_ACCESS_MINUTES).contains(&minutes) {
             errors.add("access.minutes", t!(access.minutes_invalid, max = MAX_ACCESS_MINUTES));
         }
-        errors.or(Self { actions, minutes })
+        errors.or(Self { actions, minutes, audiences })
     }
 
     /// Returns `None` unless the payload has [`ACCESS_MEDIA_TYPE`].
@@ -60,9 +87,9 @@ impl Access {
         let read = || {
             let is_plain = text.len() <= MAX_TEXT_BYTES && before.is_none();
             let parsed = is_plain.then(|| serde_json::from_str::<Self>(text).ok()).flatten();
-            let Self { actions, minutes } =
+            let Self { actions, minutes, audiences } =
                 parsed.ok_or_else(|| FieldErrors::one("payload.text", t!(access.unreadable)))?;
-            Self::new(actions, minutes)
+            Self::with_audiences(actions, minutes, &audiences)
         };
         (media_type == ACCESS_MEDIA_TYPE).then(read)
     }
@@ -75,6 +102,41 @@ impl Access {
     /// Returns the action that names the request.
     pub fn main_action(&self) -> Action {
         CLUSTER_ACTIONS.iter().copied().find(|action| self.actions.contains(action)).unwrap_or(Action::TokenIssue)
+    }
+
+    /// Whether the action can stand for a role. A release can't, because access is no deployment.
+    pub fn can_be_role(action: Action) -> bool {
+        CLUSTER_ACTIONS.contains(&action) || matches!(action, Action::Custom(_))
+    }
+
+    /// Whether the access gives its requester tokens for other systems.
+    pub const fn is_role(&self) -> bool {
+        !self.audiences.is_empty()
+    }
+
+    /// Whether a request for this action can carry the access. An own action must name it, because it's the role.
+    pub fn can_be_named_by(&self, action: Action) -> bool {
+        self.actions.contains(&action)
+            && self.actions.iter().all(|other| *other == action || CLUSTER_ACTIONS.contains(other))
+    }
+
+    /// Whether a cluster's gate lets the changes of this access pass, at a target from [`Self::place`].
+    pub fn passes_gate(&self, target: Target, directory: &Directory) -> bool {
+        !self.is_role()
+            || (self.has_cluster_action() && Self::locate(target, directory).is_ok_and(|found| found == target))
+    }
+
+    /// Like [`Self::locate`], but a role needs no gate.
+    pub fn place(&self, target: Target, directory: &Directory) -> Result<Target, FieldErrors> {
+        match Self::locate(target, directory) {
+            located if !self.is_role() => located,
+            Ok(located) if self.has_cluster_action() => Ok(located),
+            _ => Ok(target),
+        }
+    }
+
+    fn has_cluster_action(&self) -> bool {
+        self.actions.iter().any(|action| CLUSTER_ACTIONS.contains(action))
     }
 
     /// Returns the target with the cluster whose gate grants the access. An environment needs to name it only if several
@@ -102,19 +164,25 @@ impl Access {
     pub fn summary(&self, directory: &Directory) -> ChangeSummary {
         let names = Vec::from_iter(self.actions.iter().map(|action| directory.actions().name(*action).to_string()));
         let actions = join_with_conjunction(&names, t!(dangers.and));
+        let (headline, note) = if self.is_role() {
+            let audiences = self.audiences.join(", ");
+            (t!(access.role_headline, count = self.minutes, actions, audiences), t!(access.role_note))
+        } else {
+            (t!(access.headline, count = self.minutes, actions), t!(access.note))
+        };
         ChangeSummary {
             format: PayloadFormat::Values,
-            headline: t!(access.headline, count = self.minutes, actions),
+            headline,
             counts: ChangeCounts::default(),
             dangers: Dangers::NONE,
             doubt: Some(Doubt::Unreadable),
-            notes: vec![t!(access.note).to_owned()],
+            notes: vec![note.to_owned()],
             lines: Vec::new(),
             more: 0,
         }
     }
 
-    /// Opens the request, whose target is from [`Self::locate`]. It needs the policies of the actions and of
+    /// Opens the request, whose target is from [`Self::place`]. It needs the policies of the actions and of
     /// `token.issue`, and on a whole cluster those of all its environments.
     pub fn open(
         &self,
@@ -129,10 +197,18 @@ impl Access {
         let others = self.actions.iter().copied().chain([Action::TokenIssue]).filter(|other| *other != input.action);
         let admission = Admission { other_actions: BTreeSet::from_iter(others).into_iter().collect() };
         let assessment = self.summary(&facts.directory).assessment();
-        let outcome = Request::open_with(input, options, Some(admission), assessment, Origin::Caller, facts, now)?;
+        if self.is_role() && input.token.is_some() {
+            return Err(Refusal::Violations(vec![Violation::not_the_opener(t!(credentials.needs_session))]));
+        }
+        let origin = if self.is_role() { Origin::Role } else { Origin::Caller };
+        let outcome = Request::open_with(input, options, Some(admission), assessment, origin, facts, now)?;
         // Every list and message takes a request's headline from its definition.
         let mut definition = Definition::clone(&outcome.request.definition);
-        (definition.name, definition.verb) = (t!(access.name).into(), t!(access.verb, count = self.minutes).into());
+        definition.verb = match self.is_role() {
+            true => t!(access.role_verb, count = self.minutes, role = definition.name).into(),
+            false => t!(access.verb, count = self.minutes).into(),
+        };
+        definition.name = t!(access.name).into();
         let keys = Vec::from_iter(self.actions.iter().map(Action::key)).join(", ");
         definition.description = t!(access.description, count = self.minutes, actions = keys).into();
         (definition.risk, definition.replaces_older) = (Risk::Critical, false);
@@ -141,9 +217,9 @@ impl Access {
 }
 
 impl Request {
-    /// Whether the request is for [`Access`]. The other requests of a gate have their action's own definition.
+    /// Whether the request is for [`Access`]. The other requests of a gate have a built-in action's own definition.
     pub fn is_access(&self) -> bool {
-        self.admission.is_some() && Definition::for_built_in(self.action).is_some_and(|own| *own != *self.definition)
+        self.admission.is_some() && Definition::for_built_in(self.action).is_none_or(|own| *own != *self.definition)
     }
 
     /// Whether someone other than its requester has ended this access. [`State::Failed`] is released, so only the

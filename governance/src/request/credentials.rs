@@ -16,7 +16,7 @@ use chrono::{SubsecRound, TimeDelta};
 use std::collections::BTreeSet;
 
 /// Tokens are dated back by this much, for verifiers whose clocks are behind.
-const CLOCK_TOLERANCE: TimeDelta = TimeDelta::minutes(1);
+pub(super) const CLOCK_TOLERANCE: TimeDelta = TimeDelta::minutes(1);
 
 /// A caller's demand for tokens.
 #[derive(Clone, Debug)]
@@ -126,6 +126,7 @@ impl Request {
             git_ref: origin.and_then(|origin| origin.git_ref.clone()),
             sha: origin.and_then(|origin| origin.commit.clone()),
             run_id: origin.and_then(|origin| origin.run.clone()),
+            member: None,
         };
         issued.audiences.iter().enumerate().map(for_audience).collect()
     }
@@ -159,7 +160,7 @@ impl Request {
         (origin != demand.opened_from.as_ref()).then_some(t!(credentials.other_run))
     }
 
-    fn count_other_approvers(&self, roster: &Roster) -> usize {
+    pub(super) fn count_other_approvers(&self, roster: &Roster) -> usize {
         let counted = self.enforced().flat_map(|matched| self.counted_approvals(&matched.policy, roster));
         let requesters = roster.counted_requesters(self.barred_requesters(roster));
         BTreeSet::from_iter(approvals_by_others(counted, requesters).map(|approval| approval.by)).len()

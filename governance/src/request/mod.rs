@@ -38,6 +38,7 @@ mod rerun;
 mod restore;
 mod resubmission;
 mod review;
+mod role;
 mod soak;
 mod supersede;
 mod wait;

@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const CONTROLLER_USERS: [&str; 3] = ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"];
 const CONTROLLER_GROUPS: [&str; 2] = ["system:nodes", "system:serviceaccounts:kube-system"];
 const ARGOCD_CONTROLLER: &str = "argocd-application-controller";
+/// Starts the Kubernetes user of someone who logs in with a token of their access. Their ID follows.
+pub const MEMBER_USER_PREFIX: &str = "countersign:member:";
 
 /// The control planes of EKS, AKS and GKE, and the components that any provider runs outside the cluster.
 const PROVIDER_USERS: [&str; 18] = [
@@ -224,6 +226,9 @@ impl GateSettings {
     pub fn requester(&self, user: &str, roster: &Roster) -> Option<MemberId> {
         if let Some(mapped) = self.users.get(user) {
             return roster.can_act(*mapped).then_some(*mapped);
+        }
+        if let Some(id) = user.strip_prefix(MEMBER_USER_PREFIX) {
+            return roster.active(id.parse().ok()?).map(|member| member.id);
         }
         let named: Vec<_> = roster.members().filter(|member| self.names(user, &member.email)).collect();
         if !named.is_empty() {

@@ -47,6 +47,21 @@ impl ClaimWithCredentials {
     }
 }
 
+/// `POST /requests/{id}/tokens`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct RenewedTokens {
+    /// One for each audience of the access.
+    pub credentials: Vec<Credential>,
+}
+
+impl RenewedTokens {
+    pub const fn new(credentials: Vec<Credential>) -> Self {
+        Self { credentials }
+    }
+}
+
 /// An OpenID Connect token.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -54,7 +69,8 @@ impl ClaimWithCredentials {
 #[non_exhaustive]
 pub struct Credential {
     pub audience: String,
-    /// `REVIEW:TARGET_ID:SERVICE_ACCOUNT_ID:ACTION`, where REVIEW is `approved`, `break_glass` or `unreviewed`.
+    /// `REVIEW:TARGET_ID:SERVICE_ACCOUNT_ID:ACTION`, where REVIEW is `approved`, `break_glass` or `unreviewed`. A person's
+    /// has `person_approved` or `person_break_glass`, and `people` in place of the account.
     pub subject: String,
     /// The signed token. Countersign doesn't store it.
     pub token: String,

@@ -23,7 +23,7 @@ const MAX_HINT_AGE: TimeDelta = TimeDelta::days(1);
 /// It mentions the end of an access for this long.
 const ENDED_HINT_TIME: TimeDelta = TimeDelta::minutes(15);
 
-pub(super) async fn load(tx: &Tx, id: RequestId) -> Result<Access, Error> {
+pub(crate) async fn load(tx: &Tx, id: RequestId) -> Result<Access, Error> {
     let access = requests::payload(tx, id).await?.and_then(|payload| Access::from_payload(&payload)?.ok());
     access.ok_or_else(|| Error::internal("a request for access has no valid payload"))
 }

@@ -2,7 +2,7 @@
 
 use crate::store::cluster_gates::{permits, records};
 use crate::store::organization::facts;
-use crate::store::requests;
+use crate::store::requests::{self, issued_credentials};
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;
@@ -19,7 +19,10 @@ pub async fn passed(system: &System, caller: &Caller, id: RequestId) -> Result<P
     let mut passed = PassedChanges::default();
     passed.items = records::list(&tx, id).await?;
     if request.is_access() && request.state_at(now) == StateName::Executing {
-        passed.access_ends_at = permits::find(&tx, caller.organization, id).await?.map(|permit| permit.due_at);
+        passed.access_ends_at = match issued_credentials::find(&tx, &request).await? {
+            Some(issued) => Some(issued.expires_at),
+            None => permits::find(&tx, caller.organization, id).await?.map(|permit| permit.due_at),
+        };
         passed.can_end_access = request.can_end_access(caller.member, &facts::load(&tx, caller.organization).await?);
     }
     Ok(passed)

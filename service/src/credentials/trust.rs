@@ -1,4 +1,4 @@
-//! Lists the subjects that another system must trust, for one service account and one target.
+//! Lists the subjects that another system must trust, for one target, and one service account or all people.
 
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, service_accounts};
@@ -21,6 +21,7 @@ const MAX_ROLE_NAME_CHARS: usize = 55;
 #[non_exhaustive]
 pub struct CredentialTrust {
     pub issuer: IssuerView,
+    /// For people, it has no ID.
     pub account: Ref,
     /// The actions to choose from. `release.deploy` stands for promotions and rollbacks, too.
     pub actions: Vec<Action>,
@@ -31,8 +32,10 @@ pub struct CredentialTrust {
     pub target: Option<Ref>,
     /// A name for the role in the other system, such as `deployer-api-production`.
     pub role_name: String,
-    /// The `approved` subjects, and then those of break-glass.
+    /// The `approved` subjects, and then those of break-glass. For people, only the first.
     pub subjects: Vec<String>,
+    /// The subject of people under break-glass, which everyone with `break_glass.initiate` can get.
+    pub break_glass_subject: Option<String>,
     /// The actions for which some requests need no one else's approval.
     pub gaps: Vec<(Action, Protection)>,
 }
@@ -72,6 +75,7 @@ pub async fn trust(
         target: None,
         role_name: String::new(),
         subjects: Vec::new(),
+        break_glass_subject: None,
         gaps: Vec::new(),
     };
     let Some((target, named)) = chosen else { return Ok(trust) };
@@ -90,7 +94,7 @@ pub async fn trust(
 }
 
 /// Returns each target with its name, and with its ID in a subject.
-fn list_targets(action: Action, directory: &Directory, organization: OrganizationId) -> Vec<(Target, Ref)> {
+pub(super) fn list_targets(action: Action, directory: &Directory, organization: OrganizationId) -> Vec<(Target, Ref)> {
     let projects = directory.projects().map(|project| Place::Project(project.id).target(directory));
     let wider = projects.chain([Target::ORGANIZATION]).filter(|target| directory.check(action, target).is_ok());
     let mut seen = BTreeSet::new();
@@ -107,7 +111,7 @@ fn list_targets(action: Action, directory: &Directory, organization: Organizatio
 
 /// Two targets must not share a name, because pasting one role would replace the other. `api / eu-prod` and
 /// `api-eu / prod` would, so the later of them gets a suffix.
-fn role_name(account: &str, target: &Ref, all: &[Ref], action: Action) -> String {
+pub(super) fn role_name(account: &str, target: &Ref, all: &[Ref], action: Action) -> String {
     let action = if action == Action::ReleaseDeploy { "" } else { action.key() };
     let name_of = |target: &Ref| slug::slugify(format!("{account} {} {action}", target.name));
     let name = name_of(target);

@@ -43,6 +43,7 @@ pub use reading::bypass::{BypassReview, BypassSession};
 pub use reading::context::show_with_context;
 pub use reading::large_payload::{has_large_payload, reserve_for_payload};
 pub use reading::overview::{RequestOverview, overview};
+pub use reading::payload_text::payload_text;
 pub use reading::secrets::can_reveal_secrets;
 pub use reading::show::{
     PreviewPolicy, RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options,
@@ -52,6 +53,7 @@ pub use running::allow_older::allow_older;
 pub use running::claim::{ClaimCall, claim, claim_with_credentials};
 pub use running::end_access::end_access;
 pub use running::gate::gate;
+pub use running::renew_tokens::renew_tokens;
 pub use running::result::report;
 pub use running::resume::resume;
 pub(crate) use running::resume::retry_execution;

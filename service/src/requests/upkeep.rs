@@ -3,7 +3,7 @@
 
 use super::deciding::reminders;
 use super::reading::comparison;
-use super::running::waits;
+use super::running::{roles, waits};
 use super::transition::apply_system_transition;
 use crate::store::database::cache::quorums;
 use crate::store::organization::facts;
@@ -22,7 +22,7 @@ const QUORUM_BATCH_SIZE: usize = 200;
 /// affect the others. A round:
 ///
 /// - records which approved requests begin or stop to wait
-/// - records passed deadlines
+/// - records passed deadlines, and the end of each access with tokens
 /// - approves requests whose quorum is met after a membership change
 /// - returns approved requests to pending if their quorum is no longer met
 /// - sends due reminders, and updates break-glass sessions, delegations and notifications
@@ -50,6 +50,7 @@ pub async fn run(system: &System) -> Result<usize, Error> {
             apply_system_transition(system, organization, id, sync_with_quorum).await,
         ));
     }
+    changed += roles::expire(system).await?;
     changed += reminders::run(system).await?;
     break_glass::upkeep::run(system).await?;
     delegations::upkeep::run(system).await?;

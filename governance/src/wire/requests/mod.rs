@@ -7,6 +7,7 @@ mod gate;
 mod history;
 mod policy_change;
 mod progress;
+mod reading;
 mod views;
 
 pub use bodies::*;
@@ -15,6 +16,7 @@ pub use conversions::{request_url, target_body};
 pub use gate::{GateAnswer, GateData};
 pub use policy_change::PolicyChangeSummary;
 pub use progress::{ProgressSlot, RequestProgress};
+pub use reading::{DiscussionView, PayloadText};
 pub use views::*;
 
 pub use crate::deprecated::wire_requests::*;

@@ -1,8 +1,11 @@
-//! REST endpoints for approved access to a cluster. `POST /requests` opens it.
+//! REST endpoints for approved access. `POST /requests` opens it.
 
 use axum::extract::State;
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
 use governance::ids::RequestId;
 use governance::wire::cluster_gates::PassedChanges;
+use governance::wire::credentials::RenewedTokens;
 use governance::wire::requests::RequestView;
 use service::{System, cluster_gates, requests};
 use utoipa_axum::router::OpenApiRouter;
@@ -13,7 +16,7 @@ use crate::rest::problem::Problem;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(passed_changes)).routes(routes!(end_access))
+    OpenApiRouter::default().routes(routes!(passed_changes)).routes(routes!(end_access)).routes(routes!(renew_tokens))
 }
 
 /// List the changes that passed under a request
@@ -33,7 +36,7 @@ async fn passed_changes(
 
 /// End approved access
 ///
-/// No further change passes. The requester, the approvers and members with `requests.manage` can end access. API tokens
+/// No further change passes, and no token is renewed. The requester, the approvers and members with `requests.manage` can end access. API tokens
 /// need the scope `requests.claim`.
 #[utoipa::path(post, path = "/requests/{id}/end-access", tag = "Requests",
     responses((status = 200, description = "The request", body = RequestView)))]
@@ -43,4 +46,19 @@ async fn end_access(
     Id(id): Id<RequestId>,
 ) -> Result<Json<RequestView>, Problem> {
     Ok(Json(requests::end_access(&system, &caller, id).await?))
+}
+
+/// Renew the tokens of access
+///
+/// Returns a fresh token for each audience of your running access. Each lasts 5 minutes at most. If there are no more,
+/// the response is 422 with the reason. API tokens can't use this endpoint.
+#[utoipa::path(post, path = "/requests/{id}/tokens", tag = "Requests",
+    responses((status = 200, description = "The tokens", body = RenewedTokens)))]
+async fn renew_tokens(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<RequestId>,
+) -> Result<Response, Problem> {
+    let renewed = requests::renew_tokens(&system, &caller, id).await?;
+    Ok(([(header::CACHE_CONTROL, "no-store")], Json(renewed)).into_response())
 }

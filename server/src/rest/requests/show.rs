@@ -6,7 +6,7 @@ use axum::extract::State;
 use governance::StateName;
 use governance::ids::RequestId;
 use governance::payload::BoundInputs;
-use governance::wire::requests::{RequestView, RequestWithContext, WholePayload};
+use governance::wire::requests::{DiscussionView, PayloadText, RequestView, RequestWithContext, WholePayload};
 use serde::Deserialize;
 use service::requests::MAX_WAIT;
 use service::{Error, System, requests};
@@ -20,7 +20,12 @@ use crate::rest::problem::Problem;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(show)).routes(routes!(payload)).routes(routes!(bound))
+    OpenApiRouter::default()
+        .routes(routes!(show))
+        .routes(routes!(payload))
+        .routes(routes!(bound))
+        .routes(routes!(text))
+        .routes(routes!(discussion))
 }
 
 /// Query parameters for long polling.
@@ -108,4 +113,44 @@ async fn bound(
 ) -> Result<Json<BoundInputs>, Problem> {
     let bound = requests::bound_inputs(&system, &caller, id).await?;
     Ok(Json(if params.hide_secrets == Some(true) { bound.with_secrets_hidden() } else { bound }))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+struct TextParams {
+    /// Whether to return the difference from `before` or from the last deployment, if there is either.
+    diff: Option<bool>,
+}
+
+/// Show a request's payload without its secrets
+///
+/// Returns the payload as text, as the request's page shows it. If the request has no payload, the response is 404. API
+/// tokens need the scope `requests.read`.
+#[utoipa::path(get, path = "/requests/{id}/text", tag = "Requests", params(TextParams),
+    responses((status = 200, description = "The text", body = PayloadText)))]
+async fn text(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<RequestId>,
+    Query(params): Query<TextParams>,
+) -> Result<Json<PayloadText>, Problem> {
+    let text = requests::payload_text(&system, &caller, id, params.diff == Some(true)).await?;
+    Ok(Json(text.ok_or(Error::NotFound(t!(problems.payload)))?))
+}
+
+/// Show the state of a request's discussion
+///
+/// API tokens need the scope `requests.read`.
+#[utoipa::path(get, path = "/requests/{id}/discussion", tag = "Requests",
+    responses((status = 200, description = "The discussion", body = DiscussionView)))]
+async fn discussion(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<RequestId>,
+) -> Result<Json<DiscussionView>, Problem> {
+    let request = requests::show(&system, &caller, id).await?;
+    let found = requests::discussions(&system, &caller, &[id]).await?.remove(&id).unwrap_or_default();
+    let changes_requested = request.state == StateName::Pending && found.has_open_change_request(&request.reviews);
+    Ok(Json(DiscussionView::new(found.comments, changes_requested)))
 }

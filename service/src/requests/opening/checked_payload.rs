@@ -6,6 +6,7 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System};
 use governance::action::Actions;
 use governance::payload::Payload;
+use governance::request::ACCESS_MEDIA_TYPE;
 use governance::wire::requests::{OpenBody, PayloadBody};
 use governance::{Directory, FieldErrors, Permission};
 
@@ -53,6 +54,10 @@ impl CheckedPayload {
 
 /// Returns the payload schema of the action that the body names, if it has one.
 pub(in crate::requests) fn schema_for<'a>(body: &OpenBody, directory: &'a Directory) -> Option<&'a str> {
+    // Access has a payload of its own kind.
+    if body.payload.as_ref().is_some_and(|payload| payload.media_type.as_deref() == Some(ACCESS_MEDIA_TYPE)) {
+        return None;
+    }
     let actions = directory.actions();
     actions.custom_for(actions.find(&body.action).ok()?)?.payload_schema.as_deref()
 }

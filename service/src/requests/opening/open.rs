@@ -332,13 +332,11 @@ async fn validate(
     let action = facts.directory.actions().find(&body.action);
     let mut target = body.target.resolve(&facts.directory);
     if let Some(access) = payload.iter().flatten().find_map(Access::from_payload) {
-        let lacks_action = access.iter().zip(&action).any(|(access, action)| !access.actions.contains(action));
-        collect_errors(if lacks_action {
-            Err(FieldErrors::one("action", t!(cluster_gate.access_lacks_named_action)))
-        } else {
-            access.map(drop)
+        target = target.and_then(|target| match &access {
+            Ok(access) => access.place(target, &facts.directory),
+            Err(_) => Ok(target),
         });
-        target = target.and_then(|target| Access::locate(target, &facts.directory));
+        collect_errors(access.and_then(|access| check_access(&access, action.as_ref().ok().copied(), system)));
     }
     let (mut checked_options, mut awaited_session) = (RequestOptions::default(), None);
     match (&action, &target) {
@@ -402,6 +400,16 @@ async fn validate(
         }),
         _ => Err(Error::internal("a validated request lacks a required field")),
     }
+}
+
+fn check_access(access: &Access, action: Option<Action>, system: &System) -> Result<(), FieldErrors> {
+    if action.is_some_and(|action| !access.can_be_named_by(action)) {
+        return Err(FieldErrors::one("action", t!(cluster_gate.access_lacks_named_action)));
+    }
+    if access.is_role() && system.issuer().is_none() {
+        return Err(FieldErrors::one("access.audiences", governance::Violation::no_issuer().message));
+    }
+    Ok(())
 }
 
 /// Rejects bound inputs unless the caller runs the request, because only the caller can verify them before the run.

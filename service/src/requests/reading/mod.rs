@@ -10,6 +10,7 @@ pub(super) mod context;
 mod job;
 pub(super) mod large_payload;
 pub(super) mod overview;
+pub(super) mod payload_text;
 pub(super) mod secrets;
 pub(super) mod show;
 pub(crate) mod view;

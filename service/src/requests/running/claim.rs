@@ -1,6 +1,7 @@
 //! Claims an approved request. A request can be claimed only once.
 
-use super::{credentials, execute, waits};
+use super::{credentials, execute, roles, waits};
+use crate::cluster_gates::access;
 use crate::requests::opening::payload_digest::PresentedDigest;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::outgoing::executions;
@@ -45,6 +46,7 @@ pub async fn claim(
 /// is the executor, the claim also runs the request. With `allow_older`, the claim succeeds even if a newer request for
 /// the same action and target has run since the approval. A repeat with the same idempotency key returns the same
 /// claim, so a lost response can be recovered. With `audiences`, the job that opened the request gets a token for each.
+/// A person's access returns the tokens of its own audiences.
 ///
 /// Fails with [`Refusal::ExecutorInCharge`] if an executor runs the request, or with [`Refusal::Violations`] listing
 /// everything that blocks the claim. A refusal for violations is recorded.
@@ -65,8 +67,13 @@ pub async fn claim_with_credentials(
         let mut current = RequestWithFacts::load(&tx, caller.reader(), id, system.now()).await?;
         let demand = credentials::load_demand(&tx, system, caller, secret_hash, audiences, &current).await?;
         let RequestWithFacts { loaded, facts } = &current;
+        let access = if loaded.request.is_access() { Some(access::load(&tx, id).await?) } else { None };
+        let role = access.as_ref().filter(|access| access.is_role());
         if let Some(claimed) = find_created(&tx, caller, key).await? {
-            let tokens = credentials::repeat(&tx, system, demand.as_ref(), &current).await?;
+            let tokens = match role {
+                Some(_) => roles::repeat(&tx, system, caller, &current).await?,
+                None => credentials::repeat(&tx, system, demand.as_ref(), &current).await?,
+            };
             return Ok(ClaimWithCredentials::new(ClaimId(claimed), tokens));
         }
         if loaded.request.is_access() {
@@ -90,17 +97,30 @@ pub async fn claim_with_credentials(
             execute::claim_and_run(&tx, system, current, caller.actor(), claim_id).await?.1
         } else {
             let (request, facts, now) = (request.clone(), &current.facts, system.now());
-            let decision = match &demand {
-                Some(demand) => request.claim_with_credentials(facts, demand, claim_id, presented.digest, now)?,
-                None => request.claim(facts, caller.actor(), claim_id, presented.digest, now)?,
+            let decision = match (role, &demand) {
+                (Some(role), _) => {
+                    let demand = credentials::new_demand(system, caller, audiences);
+                    request.claim_role(facts, role, &demand, claim_id, presented.digest, now)?
+                }
+                (None, Some(demand)) => {
+                    request.claim_with_credentials(facts, demand, claim_id, presented.digest, now)?
+                }
+                (None, None) => request.claim(facts, caller.actor(), claim_id, presented.digest, now)?,
             };
             // Signing comes before the commit, so that a failure leaves the request approved.
-            if let Some((demand, issued)) = demand.as_ref().zip(decision.outcome.credentials()) {
-                tokens = credentials::sign(system, demand, &decision.outcome.request, issued).await?;
+            let claimed = &decision.outcome.request;
+            match (decision.outcome.credentials(), &demand) {
+                (Some(issued), _) if role.is_some() => {
+                    tokens = roles::sign(system, caller, claimed, facts, issued).await?
+                }
+                (Some(issued), Some(demand)) => tokens = credentials::sign(system, demand, claimed, issued).await?,
+                _ => {}
             }
+            let passes_gate =
+                access.as_ref().is_some_and(|access| access.passes_gate(claimed.target, &facts.directory));
             let recorded = current.record(&tx, &decision.outcome, system.now()).await?;
-            if decision.answer.is_ok() && recorded.loaded.request.is_access() {
-                crate::cluster_gates::access::start(&tx, caller, &recorded.loaded.request, system.now()).await?;
+            if decision.answer.is_ok() && passes_gate {
+                access::start(&tx, caller, &recorded.loaded.request, system.now()).await?;
             }
             waits::update(&tx, recorded, system.now()).await?;
             decision.answer.map(|_| ()).map_err(|refusal| presented.add_advice(refusal).into())

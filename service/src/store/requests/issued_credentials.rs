@@ -4,16 +4,19 @@ use super::search::likely;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::events::{Column, Entity};
+use crate::store::entities::requests;
 use crate::{Error, OrInternal};
-use governance::Request;
 use governance::credentials::IssuedCredentials;
 use governance::event::EventKind;
 use governance::evidence;
+use governance::ids::{OrganizationId, RequestId};
+use governance::{Request, StateName};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use serde_json::Value;
+use uuid::Uuid;
 
 pub(crate) async fn find(tx: &Tx, request: &Request) -> Result<Option<IssuedCredentials>, Error> {
-    if request.token.is_none() || request.state.claim().is_none() {
+    if (request.token.is_none() && !request.is_access()) || request.state.claim().is_none() {
         return Ok(None);
     }
     let of_request = Entity::find().select_only().column(Column::Happening).filter(Column::RequestId.eq(request.id.0));
@@ -21,4 +24,19 @@ pub(crate) async fn find(tx: &Tx, request: &Request) -> Result<Option<IssuedCred
     let Some(stored) = claims.into_tuple::<String>().one(&**tx).await? else { return Ok(None) };
     let happening: Value = json::deserialize(&stored)?;
     serde_json::from_value(happening["detail"][evidence::FIELD]["credentials"].clone()).or_internal()
+}
+
+/// Returns the running requests for access, in all organizations.
+pub(crate) async fn running_accesses(tx: &Tx) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
+    use requests::Column as R;
+    let rows: Vec<(Uuid, Uuid)> = requests::Entity::find()
+        .select_only()
+        .columns([R::OrganizationId, R::Id])
+        .filter(R::State.eq(StateName::Executing.word()))
+        .filter(R::Admission.is_not_null())
+        .filter(R::ActionDefinition.is_not_null())
+        .into_tuple()
+        .all(&**tx)
+        .await?;
+    Ok(rows.into_iter().map(|(organization, id)| (OrganizationId(organization), RequestId(id))).collect())
 }

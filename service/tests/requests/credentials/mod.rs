@@ -2,6 +2,7 @@
 
 mod keys;
 mod openers;
+mod people;
 mod property;
 mod repeats;
 mod subjects;

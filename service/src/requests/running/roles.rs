@@ -1,0 +1,63 @@
+//! Signs the tokens of a person's access, and ends that access when its time is over.
+
+use super::credentials::sign_all;
+use crate::requests::transition::apply_system_transition;
+use crate::store::organization::facts;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, issued_credentials};
+use crate::store::{Reader, Tx};
+use crate::{Caller, Error, System};
+use governance::credentials::IssuedCredentials;
+use governance::wire::credentials::Credential;
+use governance::{Facts, Refusal, Request, Violation};
+
+/// Signs fresh tokens with the newest key, or fails with the reason why the caller gets none.
+pub(in crate::requests) async fn sign(
+    system: &System,
+    caller: &Caller,
+    request: &Request,
+    facts: &Facts,
+    issued: &IssuedCredentials,
+) -> Result<Vec<Credential>, Error> {
+    let refuse = |violation| Refusal::Violations(vec![violation]);
+    let issuer = system.issuer().ok_or_else(|| refuse(Violation::no_issuer()))?;
+    let url = issuer.url_for(caller.organization);
+    let all = request.role_tokens(facts, caller.actor(), issued, &url, system.now()).map_err(refuse)?;
+    sign_all(system, issuer.kid().to_owned(), all).await
+}
+
+/// Returns the tokens for a repeated claim, which has none once the access has ended.
+pub(in crate::requests) async fn repeat(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    current: &RequestWithFacts,
+) -> Result<Vec<Credential>, Error> {
+    let request = &current.loaded.request;
+    let Some(issued) = issued_credentials::find(tx, request).await? else { return Ok(Vec::new()) };
+    match sign(system, caller, request, &current.facts, &issued).await {
+        Err(Error::Refused(_)) => Ok(Vec::new()),
+        signed => signed,
+    }
+}
+
+/// Records the end of each access whose time or break-glass session is over, and returns their number. Tokens don't
+/// depend on it.
+pub(in crate::requests) async fn expire(system: &System) -> Result<usize, Error> {
+    let mut over = Vec::new();
+    let tx = system.store.read().await?;
+    for (organization, id) in issued_credentials::running_accesses(&tx).await? {
+        let request = requests::read(&tx, Reader::system(organization), id, system.now()).await?;
+        let Some(issued) = issued_credentials::find(&tx, &request).await? else { continue };
+        if request.expire_role(&facts::load(&tx, organization).await?, &issued, system.now()).is_some() {
+            over.push((organization, id, issued));
+        }
+    }
+    drop(tx);
+    let mut count = 0;
+    for (organization, id, issued) in over {
+        let expire = |request: Request, facts: &Facts| request.expire_role(facts, &issued, system.now());
+        count += usize::from(apply_system_transition(system, organization, id, expire).await?);
+    }
+    Ok(count)
+}

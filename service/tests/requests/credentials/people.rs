@@ -1,0 +1,287 @@
+//! A person's access with credentials. Cy asks for the role `database.read` in production.
+
+use super::Scene;
+use crate::break_glass::{expect_active, one_hour_session};
+use crate::organization::resource_access::{approve, body, restricted_to, set, violation};
+use crate::support::world_with_cast;
+use chrono::TimeDelta;
+use governance::StateName;
+use governance::ids::{BreakGlassSessionId, RequestId};
+use governance::request::ACCESS_MEDIA_TYPE;
+use governance::wire::break_glass::StartBody;
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+use rand::{RngExt, SeedableRng};
+use serde_json::{Value, json};
+use service::requests::{self, ClaimCall};
+use service::{Caller, Error, actions, audit, bindings, break_glass, delegations, policies, restores};
+
+const ROLE: &str = "database.read";
+
+async fn unprotected() -> Scene {
+    let (world, cast) = world_with_cast().await;
+    let action = json!({ "key": ROLE, "name": "Read the database", "targets": ["environment"] });
+    actions::create(&world.system, &cast.di, &body(action)).await.unwrap();
+    Scene::in_world(world, cast).await
+}
+
+async fn protected() -> Scene {
+    let scene = unprotected().await;
+    scene.bind(json!({ "name": "Roles", "actions": [ROLE] }), "enforce").await;
+    scene
+}
+
+impl Scene {
+    async fn bind(&self, mut policy: Value, mode: &str) -> uuid::Uuid {
+        policy["scope"] = "environment".into();
+        let id = policies::create(self.system(), &self.cast.di, &body(policy), None).await.unwrap().id;
+        let binding = body(json!({ "policy": id, "environment": "api/production", "mode": mode }));
+        bindings::bind(self.system(), &self.cast.di, &binding, "", None).await.unwrap();
+        id
+    }
+
+    async fn ask_for(&self, caller: &Caller, action: &str, access: Value) -> Result<RequestId, Error> {
+        let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": access.to_string() });
+        let request = json!({ "action": action, "target": { "environment": "api/production" }, "payload": payload });
+        Ok(requests::open(self.system(), caller, body(request), None).await?.request.id)
+    }
+
+    async fn ask(&self, caller: &Caller) -> Result<RequestId, Error> {
+        self.ask_for(caller, ROLE, json!({ "actions": [ROLE], "minutes": 30, "audiences": ["vault"] })).await
+    }
+
+    async fn start(&self, caller: &Caller, id: RequestId) -> Result<Value, Error> {
+        let claim = body(json!({ "payloadDigest": self.view(id).await.payload.digest }));
+        let claimed =
+            requests::claim_with_credentials(self.system(), caller, id, ClaimCall::new(claim, None), None).await?;
+        Ok(self.verify(&claimed.credentials[0]))
+    }
+
+    async fn renew(&self, caller: &Caller, id: RequestId) -> Result<Value, Error> {
+        Ok(self.verify(&requests::renew_tokens(self.system(), caller, id).await?.credentials[0]))
+    }
+
+    async fn approved_access(&self) -> RequestId {
+        let id = self.ask(&self.cast.cy).await.unwrap();
+        approve(self.system(), &self.cast.ana, id).await.unwrap();
+        id
+    }
+
+    async fn running_access(&self) -> RequestId {
+        let id = self.approved_access().await;
+        self.start(&self.cast.cy, id).await.unwrap();
+        id
+    }
+
+    /// Di starts a session of 15 minutes.
+    async fn break_glass(&self, actions: &[&str]) -> BreakGlassSessionId {
+        let actions = actions.iter().map(ToString::to_string).collect();
+        let start = StartBody { actions, minutes: 15, ..one_hour_session() };
+        expect_active(break_glass::start(self.system(), &self.cast.di, &start, None).await.unwrap()).id
+    }
+
+    fn minutes_left(&self, token: &Value) -> i64 {
+        (token["exp"].as_i64().unwrap() - self.system().now().timestamp()) / 60
+    }
+}
+
+#[tokio::test]
+async fn token_names_the_member_and_matches_no_trust_of_a_pipeline() {
+    let scene = protected().await;
+    let cast = &scene.cast;
+    let id = scene.ask(&cast.cy).await.unwrap();
+    assert!(scene.start(&cast.cy, id).await.is_err());
+    assert!(scene.renew(&cast.cy, id).await.is_err());
+    approve(scene.system(), &cast.ana, id).await.unwrap();
+    let token = scene.start(&cast.cy, id).await.unwrap();
+    assert_eq!(token["sub"], format!("person_approved:{}:people:{ROLE}", cast.production));
+    assert_eq!(token["review"], "person_approved");
+    assert_eq!(token["member"], cast.cy.member.to_string());
+    assert_eq!(token["aud"], "vault");
+    assert_eq!(token["request_number"], scene.view(id).await.number.to_string());
+}
+
+#[tokio::test]
+async fn only_the_requester_opens_claims_and_renews_and_only_in_person() {
+    let scene = protected().await;
+    let cast = &scene.cast;
+    let own_token = scene.world.token(&cast.cy, &["requests.open", "requests.read", "requests.claim"]).await;
+    let job = scene.api_token("ci").await.caller;
+    for opener in [&own_token, &job] {
+        assert!(violation(scene.ask(opener).await).contains("API tokens get no access"));
+    }
+    let id = scene.approved_access().await;
+    let others = [&own_token, &job, &cast.di, &cast.ana];
+    for other in others {
+        assert!(scene.start(other, id).await.is_err());
+    }
+    let other_audience = json!({ "payloadDigest": scene.view(id).await.payload.digest, "audiences": ["aws"] });
+    let call = ClaimCall::new(body(other_audience), None);
+    let refused = requests::claim_with_credentials(scene.system(), &cast.cy, id, call, None).await;
+    assert!(violation(refused).contains("the audience aws isn't part"));
+    scene.start(&cast.cy, id).await.unwrap();
+    for other in others {
+        assert!(scene.renew(other, id).await.is_err());
+    }
+    scene.renew(&cast.cy, id).await.unwrap();
+}
+
+#[tokio::test]
+async fn access_is_refused_unless_someone_else_approves() {
+    let scene = unprotected().await;
+    let cy = &scene.cast.cy;
+    assert!(violation(scene.ask(cy).await).starts_with("no-other-approver"));
+    scene.bind(json!({ "name": "Test", "actions": [ROLE] }), "observe").await;
+    assert!(violation(scene.ask(cy).await).starts_with("no-other-approver"));
+    scene.bind(json!({ "name": "Alone", "actions": [ROLE], "requesterCanApprove": true }), "enforce").await;
+    assert!(violation(scene.ask(cy).await).starts_with("no-other-approver"));
+    scene.bind(json!({ "name": "Tokens", "actions": ["token.issue"] }), "enforce").await;
+    scene.running_access().await;
+}
+
+#[tokio::test]
+async fn release_is_no_role() {
+    let scene = Scene::new().await;
+    let access = json!({ "actions": ["release.deploy"], "minutes": 30, "audiences": ["vault"] });
+    let refused = scene.ask_for(&scene.cast.cy, "release.deploy", access).await;
+    assert!(matches!(&refused, Err(Error::Invalid(errors)) if errors.0[0].field == "access.actions"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn token_lasts_five_minutes_and_never_past_the_access() {
+    let scene = protected().await;
+    let cy = &scene.cast.cy;
+    let id = scene.approved_access().await;
+    scene.pass(90);
+    assert_eq!(scene.minutes_left(&scene.start(cy, id).await.unwrap()), 5);
+    let events = scene.world.audit_lines(&scene.cast.di).await;
+    assert!(events.last().unwrap().contains("person_approved:"), "{events:?}");
+    for (minutes, left) in [(2, 5), (26, 2)] {
+        scene.pass(minutes);
+        assert_eq!(scene.minutes_left(&scene.renew(cy, id).await.unwrap()), left);
+    }
+    assert_eq!(
+        scene.world.audit_lines(&scene.cast.di).await.iter().filter(|line| line.contains("person_approved:")).count(),
+        1
+    );
+    scene.pass(2);
+    assert!(violation(scene.renew(cy, id).await).starts_with("access-ended"));
+    requests::upkeep::run(scene.system()).await.unwrap();
+    assert_eq!(scene.view(id).await.state, StateName::Succeeded);
+}
+
+#[tokio::test]
+async fn break_glass_gives_the_role_only_while_its_session_lasts() {
+    let scene = protected().await;
+    let di = &scene.cast.di;
+    let session = scene.break_glass(&[ROLE, "token.issue"]).await;
+    let id = scene.ask(di).await.unwrap();
+    let token = scene.start(di, id).await.unwrap();
+    assert_eq!(token["sub"], format!("person_break_glass:{}:people:{ROLE}", scene.cast.production));
+    scene.pass(12);
+    assert_eq!(scene.minutes_left(&scene.renew(di, id).await.unwrap()), 3);
+    break_glass::revoke(scene.system(), di, session, &body(json!({ "reason": "Done" }))).await.unwrap();
+    assert!(violation(scene.renew(di, id).await).starts_with("access-ended"));
+}
+
+#[tokio::test]
+async fn break_glass_covers_a_role_without_a_policy() {
+    let scene = unprotected().await;
+    let di = &scene.cast.di;
+    scene.break_glass(&[ROLE, "token.issue"]).await;
+    let id = scene.ask(di).await.unwrap();
+    assert_eq!(scene.start(di, id).await.unwrap()["review"], "person_break_glass");
+    let late = scene.ask(di).await.unwrap();
+    scene.pass(15);
+    assert!(scene.start(di, late).await.is_err());
+}
+
+#[tokio::test]
+async fn renewals_stop_with_any_cause() {
+    for cause in ["ended", "deactivated", "grant", "freeze", "restore"] {
+        let scene = protected().await;
+        let (system, cast) = (scene.system(), &scene.cast);
+        let id = scene.running_access().await;
+        scene.pass(2);
+        scene.renew(&cast.cy, id).await.unwrap();
+        match cause {
+            "ended" => drop(requests::end_access(system, &cast.ana, id).await.unwrap()),
+            "deactivated" => scene.world.deactivate(&cast.di, cast.cy.member).await,
+            "grant" => drop(set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await),
+            "freeze" => drop(requests::gated::freeze(system, &cast.di, cast.production, "").await.unwrap()),
+            _ => restores::record(system).await.unwrap(),
+        }
+        assert!(scene.renew(&cast.cy, id).await.is_err(), "{cause}");
+    }
+}
+
+#[tokio::test]
+async fn report_lists_who_had_access_until_it_ended() {
+    let scene = protected().await;
+    let id = scene.running_access().await;
+    let start = scene.system().now();
+    scene.pass(7);
+    requests::end_access(scene.system(), &scene.cast.cy, id).await.unwrap();
+    let report = audit::report(scene.system(), &scene.cast.di, Default::default()).await.unwrap().report;
+    let row = report.rows().find(|row| row.id == id).unwrap();
+    assert_eq!(row.access_until, Some(start + TimeDelta::minutes(7)));
+    assert_eq!(row.check, governance::report::CheckResult::Passed);
+    let (cells, _) = report.access_section().unwrap().rows.next().unwrap();
+    assert!(cells[0].contains("Read the database") && cells[1] == "Cy" && cells[4] == "Ana", "{cells:?}");
+}
+
+/// Binds up to two policies, of which some ask no one else. Di, who requests, can be a delegate and can have one.
+async fn random_scene(random: &mut StdRng) -> Scene {
+    let scene = unprotected().await;
+    for number in 0..random.random_range(0..=2) {
+        let policy = json!({
+            "name": format!("Policy {number}"), "actions": [([ROLE, "token.issue"].choose(random))], "waitMinutes": 1,
+            "quorum": { "minApprovals": random.random_range(0..=2) }, "requesterCanApprove": random.random_bool(0.4),
+        });
+        scene.bind(policy, if random.random_bool(0.85) { "enforce" } else { "observe" }).await;
+    }
+    for (delegator, delegate) in [(&scene.cast.ana, "Di"), (&scene.cast.di, "El")] {
+        if random.random_bool(0.5) {
+            let delegation = crate::organization::delegations::delegation_body(delegate, "2026-01-07", "2026-01-09");
+            delegations::create(scene.system(), delegator, delegation, None).await.unwrap();
+        }
+    }
+    scene
+}
+
+#[tokio::test]
+async fn no_person_gets_a_token_without_someone_elses_approval_or_break_glass() {
+    let mut seen = [0; 3];
+    for seed in 0..16 {
+        let random = &mut StdRng::seed_from_u64(seed);
+        let scene = random_scene(random).await;
+        let (system, cast) = (scene.system(), &scene.cast);
+        let mut has_session = false;
+        for round in 0..6 {
+            if round == 5 {
+                has_session = true;
+                scene.break_glass([&[ROLE, "token.issue"][..], &[ROLE]].choose(random).unwrap()).await;
+            }
+            let Ok(id) = scene.ask(&cast.di).await else { continue };
+            for _ in 0..random.random_range(0..5) {
+                let person = [&cast.ana, &cast.bo, &cast.di, &cast.di, &cast.el].choose(random).copied().unwrap();
+                if approve(system, person, id).await.is_ok() && random.random_bool(0.25) {
+                    let _ = requests::retract(system, person, id).await;
+                }
+            }
+            scene.pass(1);
+            let is_other = |name: &str| !name.contains("Di");
+            let has_other = scene.view(id).await.reviews.iter().any(|review| is_other(&review.reviewer_label()));
+            let claimed = scene.start(&cast.di, id).await;
+            assert_eq!(scene.renew(&cast.di, id).await.is_ok(), claimed.is_ok(), "seed {seed}, round {round}");
+            let (kind, is_right) = match claimed.as_ref().map(|token| token["review"].as_str().unwrap()) {
+                Err(_) => (0, true),
+                Ok("person_approved") => (1, has_other),
+                Ok(review) => (2, review == "person_break_glass" && has_session),
+            };
+            assert!(is_right, "seed {seed}, round {round}: {claimed:?}");
+            seen[kind] += 1;
+        }
+    }
+    assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
+}

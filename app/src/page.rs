@@ -186,6 +186,15 @@ pub fn reload_after(seconds: u16) {
     }
 }
 
+/// Makes the browser go on to `url` once it has the page, even without JavaScript.
+pub fn continue_to(url: &str) {
+    if let (Some(response), Ok(value)) =
+        (use_context::<ResponseOptions>(), HeaderValue::from_str(&format!("0; url={url}")))
+    {
+        response.insert_header(header::REFRESH, value);
+    }
+}
+
 /// Returns the URL of the login page that redirects to `next` after logging in.
 pub fn login_url(next: &str) -> String {
     let next: String = form_urlencoded::byte_serialize(next.as_bytes()).collect();

@@ -4,6 +4,7 @@
 //! after an await. The session stores the login and the selected organization. Everything else is read on each request,
 //! so a deactivated member loses access immediately.
 
+mod command;
 mod proof;
 pub mod trail;
 mod viewer;

@@ -1,5 +1,7 @@
 // Single sign-on and group mapping, tested against a real OpenID Connect provider running locally.
 import type { Page } from "@playwright/test";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { expect, signIn, test as base } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { addVirtualAuthenticator } from "../support/authenticator";
@@ -184,4 +186,46 @@ test.describe("the full provisioning workflow", () => {
     await visit(owner, "/audit");
     await expect(main(owner)).toContainText("removed Fi's access");
   });
+});
+
+test("without passwords, the command logs in through the browser, approves and starts break-glass", async ({ newSsoPage, rest, server }, info) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, requesterCanApprove: true }, { environment: "api/production" });
+  const { id, number } = await rest.post("/requests", { action: "release.deploy", target: { environment: "api/production" } });
+  await server.killAndRestart({ COUNTERSIGN_DISABLE_PASSWORDS: "true" });
+  const program = process.env.COUNTERSIGN_COMMAND ?? "";
+  const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: info.outputPath("config"), COUNTERSIGN_URL: server.url, BROWSER: "true" };
+  const run = (args: string, input = "") => spawnSync(program, args.split(" "), { env, input, encoding: "utf8" });
+  expect(run(`login --email ${OWNER.email}`, OWNER.password).stderr).toContain("countersign login --browser");
+
+  const login = spawn(program, ["login", "--browser"], { env });
+  const ended = once(login, "exit");
+  let printed = "";
+  login.stderr.on("data", (text) => (printed += text));
+  await expect.poll(() => printed).toContain("--no-browser");
+  const link = printed.match(/http\S+/)?.[0] ?? "";
+  const page = await newSsoPage();
+  try {
+    await page.goto(link);
+    await continueAs(page, "olivia");
+    await page.getByRole("button", { name: "Log in the command" }).click();
+    await expect(page.getByText("The command is logged in.")).toBeVisible();
+    expect(await ended).toEqual([0, null]);
+  } finally {
+    login.kill();
+  }
+
+  expect(run(`approve ${number}`).status).toBe(0);
+  expect((await rest.get(`/requests/${id}`)).state).toBe("approved");
+  const started = run("break-glass start --reason Checkout-is-down --action release.deploy --environment api/production --for 30m --understood");
+  expect(started.status, started.stderr).toBe(0);
+
+  const used = new URL(page.url()).searchParams.get("code") ?? "";
+  expect(run("login --no-browser", used).status).toBe(13);
+  await page.goto(link.replace(/&port=.*/, ""));
+  await page.getByRole("button", { name: "Log in the command" }).click();
+  // Each run has a verifier of its own.
+  expect(run("login --no-browser", (await page.locator("pre").innerText()).trim()).status).toBe(13);
+  await page.goto(link.replace(/&port=\d+/, "$&@other.example"));
+  await expect(page.getByRole("button", { name: "Log in the command" })).toHaveCount(0);
 });

@@ -1,7 +1,8 @@
 //! Browser sessions: the cookie and the database store.
 //!
 //! A session expires 12 hours after its last use, and at most 7 days after it began. A single sign-on session expires
-//! sooner, so that the provider checks the user again. Visitors only get a session once there is data to store.
+//! sooner, so that the provider checks the user again. A session that a browser gave to the command ends with that browser's.
+//! Visitors only get a session once there is data to store.
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -73,7 +74,13 @@ impl SessionStore for DatabaseSessionStore {
 
     async fn load(&self, id: &Id) -> Result<Option<Record>> {
         let Some(found) = self.find(id).await? else { return Ok(None) };
-        let data = serde_json::from_slice(&found.data).map_err(|error| Error::Decode(error.to_string()))?;
+        let data: HashMap<String, Value> =
+            serde_json::from_slice(&found.data).map_err(|error| Error::Decode(error.to_string()))?;
+        if let Some(parent) = data.get(Visit::PARENT_KEY).and_then(Value::as_str)
+            && !sessions::is_active(&self.system, parent).await.map_err(to_store_error)?
+        {
+            return Ok(None);
+        }
         let expiry_date = OffsetDateTime::from_unix_timestamp(found.expires_at.timestamp())
             .map_err(|error| Error::Decode(error.to_string()))?;
         Ok(Some(Record { id: *id, data, expiry_date }))

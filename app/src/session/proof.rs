@@ -16,7 +16,7 @@ use super::{SessionUser, Visit};
 
 const PROOF_KEY: &str = "proof";
 /// The session key that is set once the user has used a second factor or recovery code in this session.
-const SECOND_FACTOR_USED_KEY: &str = "second-factor";
+pub(super) const SECOND_FACTOR_USED_KEY: &str = "second-factor";
 /// The session key for the time of the first login step, a password or provider login. The second step reads it.
 const FIRST_STEP_KEY: &str = "first-step";
 /// The session key for the challenge that a passkey must sign.

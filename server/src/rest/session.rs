@@ -27,6 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default()
         .routes(routes!(sign_in, show, sign_out))
         .routes(routes!(confirm))
+        .routes(routes!(sign_in_command))
         .routes(routes!(sign_in_job))
 }
 
@@ -41,6 +42,16 @@ struct Credentials {
     organization: Option<String>,
     /// A code from your authenticator app, or a recovery code. Required if you have a second factor.
     code: Option<String>,
+}
+
+/// The proof that a browser has logged the command in.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct CommandCode {
+    /// The code from the page `/login/command`.
+    code: String,
+    /// The text whose SHA-256 that page got as `challenge`, in base64url.
+    verifier: String,
 }
 
 /// The second-factor code that confirms your identity.
@@ -117,6 +128,21 @@ async fn sign_in(
     }
     visit.sign_in(signed_in).await?;
     verify_second_factor(&visit, body.code.as_deref()).await?;
+    Ok(created("/session", Session::for_caller(&system, &visit.caller().await?).await?))
+}
+
+/// Log in with a code from the browser
+///
+/// Sets the session cookie for `countersign login --browser`. A code works once, for 2 minutes. The session ends with
+/// the browser's at the latest, and starts without a confirmation of your identity.
+#[utoipa::path(post, path = "/session/command", tag = "Session", security(()),
+    responses((status = 201, description = "Your user", body = Session)))]
+async fn sign_in_command(
+    State(system): State<System>,
+    visit: Visit,
+    Json(body): Json<CommandCode>,
+) -> Result<Response, Problem> {
+    visit.log_in_command(&body.code, &body.verifier).await?;
     Ok(created("/session", Session::for_caller(&system, &visit.caller().await?).await?))
 }
 

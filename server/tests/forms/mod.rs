@@ -9,6 +9,7 @@ mod audit_rows;
 mod break_glass;
 mod built_in_actions;
 mod cluster_gate;
+mod command_login;
 mod credentials;
 mod custom_actions;
 mod dangers;

@@ -9,6 +9,7 @@
 //! | [`recovery`] | reset a password through a one-time link |
 //! | [`email`] | verify and change an email address |
 //! | [`sessions`] | store browser sessions for the web layer |
+//! | [`command_login`] | log the command in from a browser |
 //! | [`browsers`] | recognize browsers, and send an email when a new one logs in |
 //! | [`invitations`] | join through a one-time link |
 //! | [`providers`] | single sign-on |
@@ -24,6 +25,7 @@ pub mod attempts;
 pub mod bootstrap;
 pub mod browsers;
 pub mod code_hosts;
+pub mod command_login;
 pub mod email;
 pub mod factors;
 pub mod invitation_lists;

@@ -22,6 +22,12 @@ pub async fn load(system: &System, id: &str) -> Result<Option<Record>, Error> {
     sessions::find(&system.store.read_autocommit().await?, id, system.now()).await
 }
 
+/// Whether the session with this storage key is still active.
+#[operation]
+pub async fn is_active(system: &System, key: &str) -> Result<bool, Error> {
+    sessions::exists(&system.store.read_autocommit().await?, key, system.now()).await
+}
+
 /// Updates a session, keeping its creation time. A session that has ended in the meantime isn't restored.
 #[operation]
 pub async fn save(system: &System, record: &Record) -> Result<(), Error> {

@@ -121,7 +121,9 @@ async fn load() -> Result<AccountPageData, AppError> {
     let (system, login) = (system()?, login().await?);
     let current = session_id()?.map(|id| key(&id));
     let current_browser = visit()?.browser().clone();
-    let records = list_of_login(&system, login).await?;
+    let mut records = list_of_login(&system, login).await?;
+    let active: BTreeSet<String> = records.iter().map(|record| record.key.clone()).collect();
+    records.retain(|record| parent_key(record).is_none_or(|parent| active.contains(&parent)));
     let line = |record: Record| {
         let current = current.as_ref() == Some(&record.key);
         session_row(record, current.then(|| current_browser.clone()))
@@ -143,6 +145,12 @@ async fn load() -> Result<AccountPageData, AppError> {
         moment: viewer.moment,
         viewer,
     })
+}
+
+/// Returns the key of the browser's session, if the command got this one from it. It has ended with that one.
+fn parent_key(record: &Record) -> Option<String> {
+    let data: serde_json::Value = serde_json::from_slice(&record.data).ok()?;
+    data[crate::session::Visit::PARENT_KEY].as_str().map(str::to_owned)
 }
 
 /// The parts of a stored session that this page needs.

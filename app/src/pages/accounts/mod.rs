@@ -2,6 +2,7 @@
 
 mod account;
 mod authenticator;
+mod command_login;
 mod dead_link;
 mod forgot_password;
 mod invitation;
@@ -19,6 +20,7 @@ mod verify_email;
 
 pub use account::AccountPage;
 pub use authenticator::AuthenticatorPage;
+pub use command_login::CommandLoginPage;
 pub use forgot_password::ForgotPasswordPage;
 pub use invitation::InvitationPage;
 pub use login::LoginPage;

@@ -74,6 +74,17 @@ pub async fn delete(tx: &Tx, id: &str) -> Result<(), Error> {
     Ok(())
 }
 
+/// Like [`delete`]. Returns `true` to only one of several callers.
+pub(crate) async fn take(tx: &Tx, id: &str) -> Result<bool, Error> {
+    Ok(web_sessions::Entity::delete_by_id(key(id)).exec(&**tx).await?.rows_affected == 1)
+}
+
+/// Whether an unexpired session has this [`key`].
+pub(crate) async fn exists(tx: &Tx, key: &str, now: Timestamp) -> Result<bool, Error> {
+    let query = web_sessions::Entity::find_by_id(key).filter(web_sessions::Column::ExpiresAt.gt(now));
+    Ok(query.one(&**tx).await?.is_some())
+}
+
 /// Deletes expired sessions, and returns the number deleted.
 pub async fn delete_expired(tx: &Tx, now: Timestamp) -> Result<u64, Error> {
     let expired = web_sessions::Entity::delete_many().filter(web_sessions::Column::ExpiresAt.lte(now));

@@ -5,8 +5,8 @@ use leptos_router::components::{FlatRoutes, Route, Router};
 use leptos_router::path;
 
 use crate::pages::accounts::{
-    AccountPage, AuthenticatorPage, ForgotPasswordPage, InvitationPage, LoginLinkPage, LoginPage, RecoveryCodesPage,
-    ResetPasswordPage, SetupPage, SlackLinkPage, VerifyEmailPage,
+    AccountPage, AuthenticatorPage, CommandLoginPage, ForgotPasswordPage, InvitationPage, LoginLinkPage, LoginPage,
+    RecoveryCodesPage, ResetPasswordPage, SetupPage, SlackLinkPage, VerifyEmailPage,
 };
 use crate::pages::approvals::{BulkPage, InboxPage, RequestPage};
 use crate::pages::audit::{AuditPage, ReportPage, VerifyExportPage};
@@ -29,7 +29,7 @@ use crate::pages::settings::{
     ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, CredentialsPage,
     DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, MemberPage, MembersPage,
     NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage,
-    NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, RecipePage, RerunsPage,
+    NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, PeopleTrustPage, ProjectPage, RecipePage, RerunsPage,
     ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
     TokensPage, WebhookPage, WebhooksPage,
 };
@@ -83,6 +83,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/docs/:name") view=ManualTextPage/>
                 <Route path=path!("/setup/:secret") view=SetupPage/>
                 <Route path=path!("/login") view=LoginPage/>
+                <Route path=path!("/login/command") view=CommandLoginPage/>
                 <Route path=path!("/login/forgot-password") view=ForgotPasswordPage/>
                 <Route path=path!("/login/reset-password/:secret") view=ResetPasswordPage/>
                 <Route path=path!("/login/link/:secret") view=LoginLinkPage/>
@@ -113,6 +114,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/clusters/:id/gate") view=ClusterGatePage/>
                 <Route path=path!("/settings/actions") view=ActionsPage/>
                 <Route path=path!("/settings/actions/:key") view=ActionPage/>
+                <Route path=path!("/settings/actions/:key/credentials") view=PeopleTrustPage/>
                 <Route path=path!("/settings/new-action") view=NewActionPage/>
                 <Route path=path!("/settings/tokens") view=TokensPage/>
                 <Route path=path!("/settings/tokens/new") view=NewTokenPage/>

@@ -93,6 +93,7 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/kubernetes.md" => t!(manual.kubernetes),
         "docs/service-accounts.md" => t!(manual.service_accounts),
         "docs/credentials.md" => t!(manual.credentials),
+        "docs/no-standing-access.md" => t!(manual.no_standing_access),
         "docs/webhooks.md" => t!(manual.webhooks),
         "docs/executors.md" => t!(manual.executors),
     }

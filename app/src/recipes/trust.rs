@@ -1,5 +1,6 @@
 //! Writes the commands that make another system trust Countersign's tokens, and those that use a token there.
 
+use governance::resources::MEMBER_USER_PREFIX;
 use serde_json::{Value, json};
 
 use crate::components::settings::shell_quote;
@@ -13,6 +14,8 @@ pub(crate) struct Trust<'a> {
     pub subjects: &'a [String],
     /// A name for the role: lowercase letters, digits and dashes.
     pub name: &'a str,
+    /// Whether people get the tokens, and not a job.
+    pub is_for_people: bool,
 }
 
 /// The setup of one system.
@@ -25,11 +28,18 @@ pub(crate) struct Verifier {
 
 impl Trust<'_> {
     pub fn verifiers(&self) -> [Verifier; 5] {
-        [self.aws(), self.google(), self.azure(), self.vault(), self.kubernetes()]
+        let mut all = [self.aws(), self.google(), self.azure(), self.vault(), self.kubernetes()];
+        if self.is_for_people {
+            // A failed login must not close the shell that has the access.
+            for (_, text) in all.iter_mut().flat_map(|verifier| &mut verifier.steps) {
+                *text = text.replace(" || exit 1", "");
+            }
+        }
+        all
     }
 
     fn aws(&self) -> Verifier {
-        let Self { issuer, subjects, name } = self;
+        let Self { issuer, subjects, name, .. } = self;
         let host = issuer.split_once("://").map_or(*issuer, |(_, rest)| rest);
         let policy = pretty(&json!({
             "Version": "2012-10-17",
@@ -61,7 +71,7 @@ impl Trust<'_> {
             steps: vec![
                 (t!(credentials.aws_provider), provider),
                 (t!(credentials.aws_role), role),
-                flag("AWS_WEB_IDENTITY_TOKEN_FILE", "sts.amazonaws.com"),
+                self.flag("AWS_WEB_IDENTITY_TOKEN_FILE", "sts.amazonaws.com"),
                 (t!(credentials.aws_login), with_token("AWS_WEB_IDENTITY_TOKEN_FILE", &login)),
             ],
         }
@@ -98,7 +108,7 @@ impl Trust<'_> {
             steps: vec![
                 (t!(credentials.google_provider), provider),
                 (t!(credentials.google_bindings), bindings),
-                flag("GOOGLE_TOKEN_FILE", "iam.googleapis.com"),
+                self.flag("GOOGLE_TOKEN_FILE", "iam.googleapis.com"),
                 (t!(credentials.google_login), with_token("GOOGLE_TOKEN_FILE", &login)),
             ],
         }
@@ -120,7 +130,7 @@ impl Trust<'_> {
             warning: None,
             steps: vec![
                 (t!(credentials.azure_credentials), credentials),
-                flag("AZURE_FEDERATED_TOKEN_FILE", "api://AzureADTokenExchange"),
+                self.flag("AZURE_FEDERATED_TOKEN_FILE", "api://AzureADTokenExchange"),
                 (t!(credentials.azure_login), with_token("AZURE_FEDERATED_TOKEN_FILE", login)),
             ],
         }
@@ -133,14 +143,19 @@ impl Trust<'_> {
             "vault auth enable -path=countersign jwt\n\
              vault write auth/countersign/config \\\n  oidc_discovery_url={issuer}"
         );
-        let role = pretty(&json!({
+        let mut role = json!({
             "role_type": "jwt",
             "user_claim": "sub",
             "bound_audiences": ["vault"],
             "bound_claims": { "sub": self.subjects },
             "token_policies": [name],
             "token_max_ttl": "1h",
-        }));
+        });
+        if self.is_for_people {
+            role["user_claim"] = "member".into();
+            role["claim_mappings"] = json!({ "request_number": "request_number" });
+        }
+        let role = pretty(&role);
         let login = format!(
             "VAULT_TOKEN=$(vault write -field=token auth/countersign/login \\\n  \
              role={name} jwt=@\"$VAULT_JWT_FILE\") || exit 1\n\
@@ -155,8 +170,8 @@ impl Trust<'_> {
                     t!(credentials.vault_role),
                     format!("vault write auth/countersign/role/{name} - <<'END'\n{role}\nEND"),
                 ),
-                flag("VAULT_JWT_FILE", "vault"),
-                (t!(credentials.login), with_token("VAULT_JWT_FILE", &login)),
+                self.flag("VAULT_JWT_FILE", "vault"),
+                (self.login_instruction(), with_token("VAULT_JWT_FILE", &login)),
             ],
         }
     }
@@ -171,27 +186,39 @@ impl Trust<'_> {
             "      audiences: [kubernetes]",
             // Otherwise an unreviewed job would get what the cluster gives to every user.
             "    claimValidationRules:",
-            "      - expression: claims.review in ['approved', 'break_glass']",
+            "      - expression: claims.review in ['approved', 'break_glass', 'person_approved', 'person_break_glass']",
             "        message: no one else approved the request",
             "    claimMappings:",
-            "      username: { claim: sub, prefix: \"countersign:\" }",
+            "      username:",
+            &format!(
+                "        expression: \"has(claims.member) ? '{MEMBER_USER_PREFIX}' + claims.member : 'countersign:' + claims.sub\""
+            ),
+            "      groups: { claim: sub, prefix: \"countersign:\" }",
+            "      extra:",
+            "        - { key: countersign.dev/request, valueExpression: claims.request_number }",
         ];
+        // Each person is a user of their own, so that the cluster's log names them.
+        let kind = if self.is_for_people { "group" } else { "user" };
         let users: String =
-            self.subjects.iter().map(|subject| format!(" \\\n  --user countersign:{subject}")).collect();
+            self.subjects.iter().map(|subject| format!(" \\\n  --{kind} countersign:{subject}")).collect();
         let binding = format!(
             "kubectl create rolebinding {} --namespace \"$NAMESPACE\" \\\n  --clusterrole edit{users}",
             self.name
         );
         let login = "kubectl config set users.countersign.tokenFile \"$KUBE_TOKEN_FILE\"\n\
                      kubectl config set-context --current --user countersign || exit 1";
+        // A person keeps their own kubeconfig, so they get a copy beside the token.
+        let copy = "kubectl config view --flatten --minify > \"$KUBE_TOKEN_FILE.config\"\n\
+                    export KUBECONFIG=\"$KUBE_TOKEN_FILE.config\"\n";
+        let login = &format!("{}{login}", if self.is_for_people { copy } else { "" });
         Verifier {
             name: "Kubernetes",
             warning: None,
             steps: vec![
                 (t!(credentials.kubernetes_configuration), configuration.join("\n")),
                 (t!(credentials.kubernetes_binding), binding),
-                flag("KUBE_TOKEN_FILE", "kubernetes"),
-                (t!(credentials.login), with_token("KUBE_TOKEN_FILE", login)),
+                self.flag("KUBE_TOKEN_FILE", "kubernetes"),
+                (self.login_instruction(), with_token("KUBE_TOKEN_FILE", login)),
             ],
         }
     }
@@ -199,10 +226,15 @@ impl Trust<'_> {
     fn for_each_subject(&self, command: &str) -> String {
         format!("for subject in \\\n  {}\ndo\n  {command}\ndone", self.subjects.join(" \\\n  "))
     }
-}
 
-fn flag(variable: &str, audience: &str) -> (&'static str, String) {
-    (t!(credentials.add_flag), format!("--credential {variable}={audience}"))
+    fn flag(&self, variable: &str, audience: &str) -> (&'static str, String) {
+        let instruction = if self.is_for_people { t!(credentials.add_access_flag) } else { t!(credentials.add_flag) };
+        (instruction, format!("--credential {variable}={audience}"))
+    }
+
+    const fn login_instruction(&self) -> &'static str {
+        if self.is_for_people { t!(credentials.login_in_shell) } else { t!(credentials.login) }
+    }
 }
 
 /// Skips the login without a token, so that people can run the script with an emergency role.

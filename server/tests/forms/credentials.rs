@@ -150,3 +150,64 @@ async fn page_warns_of_an_action_that_is_too_long_for_google() {
         assert_eq!(owner.main().text().contains("Google refuses these subjects"), is_too_long);
     }
 }
+
+#[tokio::test]
+async fn action_has_a_trust_for_people_and_their_access_shows() {
+    let (acme, _) = issuing_acme().await;
+    let api = acme.create_api_project().await;
+    acme.rest.post("/actions", json!({ "key": "database.read", "name": "Read", "targets": ["environment"] })).await;
+    let owner = acme.owner().await;
+    owner.open("/settings/actions/database.read").await;
+    owner.follow("Set up a trust").await;
+    owner.assert_contains("Some requests will be refused");
+    let policy = merged(one_approval(), json!({ "actions": ["database.read"] }));
+    acme.bind(policy, json!({ "environment": "api/production" })).await;
+    owner.reload().await;
+    owner.assert_lacks("Some requests will be refused");
+    let role = || {
+        owner.expand("Vault");
+        owner.find("pre[aria-label='Vault, step 2']").text()
+    };
+    let text = role();
+    assert!(text.contains(&format!("person_approved:{}:people:database.read", api.production)), "{text}");
+    assert!(text.contains(r#""user_claim": "member""#) && !text.contains("break_glass"), "{text}");
+    owner.check("Trust break-glass, too");
+    owner.press("Update").await;
+    assert!(role().contains("person_break_glass:"));
+    owner.save_for_axe();
+
+    let bo = acme.join("Bo").await;
+    let access = json!({ "actions": ["database.read"], "minutes": 30, "audiences": ["vault"] });
+    let payload = json!({ "mediaType": governance::request::ACCESS_MEDIA_TYPE, "text": access.to_string() });
+    let body = json!({ "action": "database.read", "target": { "environment": "api/production" }, "payload": payload });
+    let request = bo.rest().post("/requests", body).await;
+    let id = request["id"].as_str().unwrap();
+    owner.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": "approve" })).await;
+    bo.open(&format!("/approvals/{id}")).await;
+    bo.assert_contains("countersign run --access 30m --action database.read --project api --environment production");
+    bo.rest().post(&format!("/requests/{id}/claim"), json!({ "payloadDigest": request["payload"]["digest"] })).await;
+    assert_eq!(
+        bo.rest().post(&format!("/requests/{id}/tokens"), json!({})).await["credentials"][0]["audience"],
+        "vault"
+    );
+    owner.open(&format!("/approvals/{id}")).await;
+    owner.assert_contains("Bo has the role Read at vault until");
+    owner.press("End access").await;
+    owner.assert_contains("Bo had the role Read at vault until");
+    owner.open("/audit/report").await;
+    owner.assert_contains("People who had a role in another system.");
+}
+
+#[tokio::test]
+async fn text_of_a_payload_hides_its_secrets_also_in_a_diff() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    let mut body = deployment();
+    body["payload"] = json!({ "mediaType": "application/yaml", "text": "replicas: 3\npassword: made-up-2\n", "before": "replicas: 2\npassword: made-up-1\n" });
+    let id = acme.create("/requests", body).await;
+    let whole = acme.rest.get(&format!("/requests/{id}/text")).await;
+    let diff = acme.rest.get(&format!("/requests/{id}/text?diff=true")).await;
+    assert!(whole["text"].as_str().unwrap().starts_with("replicas: 3\n") && whole["isDiff"] == false, "{whole}");
+    assert!(diff["text"].as_str().unwrap().contains("-replicas: 2\n") && diff["isDiff"] == true, "{diff}");
+    assert!(!format!("{whole}{diff}").contains("made-up"), "{whole}{diff}");
+}

@@ -2,13 +2,13 @@
 
 use governance::gate::Gate;
 use governance::ids::BreakGlassSessionId;
-use governance::request::{Basis, Verdict};
+use governance::request::{Access, Basis, Verdict};
 use governance::wire::requests::{RequestView, ReviewView};
-use governance::{Executor, StateName, Timestamp, Violation};
+use governance::{Action, Executor, StateName, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;
 
-use super::access::{is_access, start_instructions};
+use super::access::{is_access, start_instructions, token_instructions};
 use super::badges::state_appearance;
 use super::executor::{self, ExecutionFacts};
 use super::hidden_chars::reveal_hidden;
@@ -61,6 +61,9 @@ pub fn OutcomeCard(
     /// The break-glass session that the request has started or widened.
     #[prop(optional_no_strip)]
     session: Option<BreakGlassSessionId>,
+    /// The request's access, if that has audiences.
+    #[prop(optional_no_strip)]
+    role: Option<Access>,
     moment: Moment,
 ) -> impl IntoView {
     let by = claimed_by.unwrap_or_else(|| "Countersign".to_owned());
@@ -129,7 +132,7 @@ pub fn OutcomeCard(
                         let end = (state == StateName::Executing && can_manage).then(|| stopped_form(&request));
                         view! { <ExecutionFacts request moment /> {end} }.into_any()
                     }
-                    (None, StateName::Approved) => view! { <ClaimInstructions request can_run is_own missing_job moment /> }.into_any(),
+                    (None, StateName::Approved) => view! { <ClaimInstructions request can_run is_own missing_job role moment /> }.into_any(),
                     (None, StateName::Executing) if is_run_by_user => report_form(&request, false),
                     (None, StateName::Executing) if request.admission.is_none() && !is_only_approver => stopped_form(&request),
                     (None, _) => ().into_any(),
@@ -220,6 +223,7 @@ fn ClaimInstructions(
     can_run: bool,
     is_own: bool,
     missing_job: Option<MissingJob>,
+    role: Option<Access>,
     moment: Moment,
 ) -> impl IntoView {
     let can_run = can_run && !request.blocked_by.iter().any(|violation| violation.code == "too-early");
@@ -258,7 +262,7 @@ fn ClaimInstructions(
         view! { <p>{t!(request_run.executor_runs_it_later, executor = executor::executor_label(executor))}</p> }
             .into_any()
     } else if is_access(&request) {
-        start_instructions(&request, is_own)
+        start_instructions(&request, role.as_ref(), is_own)
     } else if request.admission.is_some() {
         view! { <p>{t!(request_run.run_command_again, name = reveal_hidden(&request.requester.name).0)}</p> }.into_any()
     } else {
@@ -279,6 +283,7 @@ fn ClaimInstructions(
         view! {
             {(!is_job_missing).then(|| view! { <p class="text-muted">{runner_text}</p> })}
             {start}
+            {(is_manual && is_own && request.action == Action::TokenIssue).then(|| token_instructions(&request))}
             {claim}
         }
         .into_any()

@@ -125,7 +125,13 @@ fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment:
         let href = query.url_without(1);
         view! { <Notice tone=Tone::Warn title=reveal_hidden(sentence).0><a class="link" href=href>{t!(audit.report_all_environments)}</a></Notice> }
     });
-    let sections = report.exceptions().into_iter().chain(report.changes_section()).map(render_section).collect_view();
+    let sections = report
+        .exceptions()
+        .into_iter()
+        .chain(report.changes_section())
+        .chain(report.access_section())
+        .map(render_section)
+        .collect_view();
     let description = t!(audit.report_description, zone = moment.zone.name());
     let filters = query.active_filters();
     let clear = ReportQuery::default().page_url(query.days);

@@ -1,7 +1,10 @@
 //! The page of a break-glass session: its details, bypassed requests, timeline and review.
 
+use std::collections::BTreeMap;
+
+use governance::credentials::IssuedCredentials;
 use governance::event::{EventKind, Happening};
-use governance::ids::{BreakGlassSessionId, MemberId};
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::time::{duration_in_words, length_in_words};
 use governance::wire::break_glass::{Debt, SessionState, SessionView, StatedPeriod};
 use governance::wire::events::EventView;
@@ -21,6 +24,7 @@ use crate::components::break_glass::{
 use crate::components::events::EventItem;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
+use crate::components::requests::access::{is_access, role_line};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::is_in_request_form;
 use crate::components::requests::row::RequestRow;
@@ -40,6 +44,8 @@ const REVOKE_DIALOG_ID: &str = "revoke";
 struct SessionPageData {
     session_details: SessionDetails,
     bypassed: Vec<RequestView>,
+    /// The tokens of those among them that gave a person a role.
+    roles: BTreeMap<RequestId, IssuedCredentials>,
     /// The requests that the viewer can let through with this session.
     waiting: Vec<RequestView>,
     recorded_later: Option<StatedPeriod>,
@@ -68,6 +74,11 @@ pub fn SessionPage() -> impl IntoView {
                 [] => Vec::new(),
                 ids => requests::show_all(&system, caller, ids).await?,
             };
+            let mut roles = BTreeMap::new();
+            for request in bypassed.iter().filter(|request| is_access(request) && request.claim.is_some()) {
+                let issued = requests::show_with_context(&system, caller, request.id).await?.context.credentials;
+                roles.extend(issued.map(|issued| (request.id, issued)));
+            }
             let is_mine = viewer.active_break_glass.mine.as_ref().is_some_and(|mine| mine.id == id);
             let waiting = if is_mine { break_glass::waiting_requests(&system, caller).await? } else { Vec::new() };
             let recorded_later =
@@ -76,6 +87,7 @@ pub fn SessionPage() -> impl IntoView {
             Ok::<_, AppError>(SessionPageData {
                 session_details,
                 bypassed,
+                roles,
                 waiting,
                 recorded_later,
                 me: caller.member,
@@ -93,6 +105,7 @@ fn render_page(data: SessionPageData) -> impl IntoView {
     let SessionPageData {
         session_details,
         bypassed,
+        roles,
         waiting,
         recorded_later,
         me,
@@ -119,7 +132,7 @@ fn render_page(data: SessionPageData) -> impl IntoView {
         true => view! { <Notice tone=Tone::Warn><p>{t!(break_glass_record.notice)}</p></Notice> }.into_any(),
         false => {
             let hidden = hidden_bypasses(&session);
-            view! { <BypassedRequestsCard requests=bypassed.clone() hidden me moment /> }.into_any()
+            view! { <BypassedRequestsCard requests=bypassed.clone() roles hidden me moment /> }.into_any()
         }
     };
     let badges = view! {
@@ -294,7 +307,13 @@ fn WaitingRequestsCard(requests: Vec<RequestView>, me: MemberId, moment: Moment)
 }
 
 #[component]
-fn BypassedRequestsCard(requests: Vec<RequestView>, hidden: u64, me: MemberId, moment: Moment) -> impl IntoView {
+fn BypassedRequestsCard(
+    requests: Vec<RequestView>,
+    roles: BTreeMap<RequestId, IssuedCredentials>,
+    hidden: u64,
+    me: MemberId,
+    moment: Moment,
+) -> impl IntoView {
     let description = if hidden > 0 { t!(break_glass_session.private_requests, count = hidden) } else { String::new() };
     let content = if requests.is_empty() && hidden == 0 {
         view! { <EmptyState icon=Glyph::ShieldCheck title=t!(break_glass_session.nothing_skipped_title) text=t!(break_glass_session.nothing_skipped_text) /> }
@@ -302,8 +321,10 @@ fn BypassedRequestsCard(requests: Vec<RequestView>, hidden: u64, me: MemberId, m
     } else {
         let row = |request: RequestView| {
             let bypassed = request.bypass.clone().map(|bypass| bypass.bypassed).unwrap_or_default();
+            let role = role_line(&request, roles.get(&request.id), moment);
             view! {
                 <RequestRow request me moment />
+                {role.map(|line| view! { <li class="bypassed-what">{line}</li> })}
                 <li class="bypassed-what"><p>{t!(break_glass_session.skipped_label)}</p> <BypassedList bypassed /></li>
             }
         };

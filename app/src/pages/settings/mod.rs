@@ -30,8 +30,8 @@ pub use organization::OrganizationPage;
 pub use overview::SettingsPage;
 pub use projects::{ImportProjectsPage, NewProjectPage, ProjectPage};
 pub use service_accounts::{
-    CodeHostIdsPage, CredentialsPage, NewServiceAccountPage, RecipePage, RerunsPage, ServiceAccountPage,
-    ServiceAccountsPage,
+    CodeHostIdsPage, CredentialsPage, NewServiceAccountPage, PeopleTrustPage, RecipePage, RerunsPage,
+    ServiceAccountPage, ServiceAccountsPage,
 };
 pub use single_sign_on::SingleSignOnPage;
 pub use slack::SlackPage;

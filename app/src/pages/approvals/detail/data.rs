@@ -3,6 +3,7 @@
 use governance::change_summary::PayloadFormat;
 use governance::difference::has_secrets;
 use governance::ids::{MemberId, RequestId};
+use governance::request::Access;
 use governance::wire::cluster_gates::PassedChanges;
 use governance::{Action, Permission};
 use service::notifications;
@@ -33,6 +34,8 @@ pub(super) struct RequestPageData {
     /// The factors with which the user can confirm an approval, if step-up authentication is required.
     pub step_up: Option<AvailableFactors>,
     pub passed: PassedChanges,
+    /// The access that the request asks for, if it comes with tokens.
+    pub role: Option<Access>,
 }
 
 pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
@@ -52,6 +55,12 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
     if (request.admission.is_some() || has_manifests) && request.claim.is_some() {
         passed = service::cluster_gates::passed(&system, &viewer.caller, id).await?;
     }
+    let role = overview
+        .detail
+        .payload
+        .as_ref()
+        .and_then(|payload| Access::from_payload(payload)?.ok())
+        .filter(Access::is_role);
     let lacks_approvers = request.policies.iter().any(|policy| !policy.infeasible.is_empty());
     let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
 
@@ -84,6 +93,7 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
         sidebar,
         step_up,
         passed,
+        role,
     })
 }
 

@@ -33,13 +33,13 @@ pub fn ActionPage() -> impl IntoView {
             let (system, viewer) = (system()?, viewer().await?);
             let action = service::actions::show(&system, &viewer.caller, key).await?;
             let policies = service::actions::protecting_policies(&system, &viewer.caller, key).await?;
-            Ok::<_, AppError>((viewer, action, policies))
+            Ok::<_, AppError>((viewer, action, policies, system.issuer().is_some()))
         },
-        |(viewer, action, policies)| render(viewer, action, policies),
+        |(viewer, action, policies, has_issuer)| render(viewer, action, policies, has_issuer),
     )
 }
 
-fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView {
+fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>, has_issuer: bool) -> impl IntoView {
     let can_manage = viewer.can(Permission::PoliciesManage);
     let (title, key, archived) = (action.name.clone(), action.key, action.archived);
     let description = if action.description.is_empty() { String::new() } else { to_sentence(&action.description) };
@@ -63,6 +63,11 @@ fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoVi
     let warnings = (!warnings.is_empty()).then(
         || view! { <Notice tone=Tone::Warn title=t!(own_actions.schema_warnings_title)><ul>{warnings}</ul></Notice> },
     );
+    let trust = (can_manage && has_issuer && !archived && governance::request::Access::can_be_role(key)).then(|| {
+        let link =
+            view! { <a class="link" href=format!("/settings/actions/{key}/credentials")>{t!(credentials.set_up)}</a> };
+        view! { <p class="mt-3 text-muted">{rich!(credentials.people_link, link)}</p> }
+    });
     let editable = stored.is_some();
     let edit = stored.map(|stored| view! { <EditAction name=title.clone() stored /> });
     let restore = archived.then(|| view! { <ArchivedNotice key can_restore=can_manage /> });
@@ -77,7 +82,7 @@ fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoVi
         >
             {restore}
             {warnings}
-            <Card><ActionSummary action policies editable /></Card>
+            <Card><ActionSummary action policies editable /> {trust}</Card>
             {pipeline}
             {edit}
         </SettingsFrame>

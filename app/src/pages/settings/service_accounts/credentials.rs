@@ -60,7 +60,7 @@ fn render((viewer, trust): (Viewer, CredentialTrust)) -> impl IntoView {
         vec![Crumb::new(&trust.account.name, format!("/settings/service-accounts/{}", trust.account.id))];
     let lacks_https = !trust.issuer.issuer.starts_with("https://");
     let (form, subjects, gaps) = (choice_form(&trust), subjects(&trust), gap_notice(&trust));
-    let systems = trust.target.is_some().then(|| systems_card(&trust));
+    let systems = trust.target.is_some().then(|| systems_card(&trust, &trust.subjects));
     view! {
         <SettingsFrame viewer section=SettingsSection::ServiceAccounts title=t!(credentials.title) description=t!(credentials.description) parent_crumbs>
             {lacks_https.then(|| view! { <Notice tone=Tone::Warn>{t!(credentials.no_https)}</Notice> })}
@@ -93,17 +93,21 @@ fn choice_form(trust: &CredentialTrust) -> AnyView {
     .into_any()
 }
 
-fn gap_notice(trust: &CredentialTrust) -> Option<AnyView> {
+pub(super) fn gap_notice(trust: &CredentialTrust) -> Option<AnyView> {
     let target = trust.target.as_ref().filter(|_| !trust.gaps.is_empty())?.name.clone();
     let item = |(action, protection): &(Action, Protection)| {
         let why = protection.gap.as_ref().map_or(&protection.label, |gap| &gap.says);
         view! { <li>{format!("{}: {why}", actions::name(*action))}</li> }
     };
     let items: Vec<_> = trust.gaps.iter().map(item).collect();
+    let (title, text) = match trust.break_glass_subject {
+        Some(_) => (t!(credentials.people_gap_title), t!(credentials.people_gap, target)),
+        None => (t!(credentials.gap_title), t!(credentials.gap, target)),
+    };
     let notice = view! {
-        <Notice tone=Tone::Warn title=t!(credentials.gap_title)>
+        <Notice tone=Tone::Warn title>
             <div class="grid gap-2">
-                <p>{t!(credentials.gap, target)}</p>
+                <p>{text}</p>
                 <ul class="list-disc pl-5">{items}</ul>
                 <p><a class="link" href="/environments">{t!(credentials.gap_link)}</a></p>
             </div>
@@ -132,9 +136,9 @@ fn subjects(trust: &CredentialTrust) -> AnyView {
     .into_any()
 }
 
-fn systems_card(trust: &CredentialTrust) -> AnyView {
-    let verifiers =
-        Trust { issuer: &trust.issuer.issuer, subjects: &trust.subjects, name: &trust.role_name }.verifiers();
+pub(super) fn systems_card(trust: &CredentialTrust, subjects: &[String]) -> AnyView {
+    let is_for_people = trust.break_glass_subject.is_some();
+    let verifiers = Trust { issuer: &trust.issuer.issuer, subjects, name: &trust.role_name, is_for_people }.verifiers();
     let sections = verifiers.map(verifier_section);
     view! { <Card title=t!(credentials.systems_title) description=t!(credentials.systems_description) flush=true>{sections}</Card> }.into_any()
 }

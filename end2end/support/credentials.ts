@@ -61,10 +61,10 @@ export class IssuingSite {
   }
 
   /** Returns the texts that the page gives for a system, to paste for production. */
-  async steps(system: string): Promise<string[]> {
+  async steps(system: string, path = `/settings/service-accounts/${this.account}/credentials`): Promise<string[]> {
     const owner = await api.newContext({ baseURL: this.rest.url });
     await expect(await owner.post("/api/v1/session", { data: OWNER })).toBeOK();
-    const page = await (await owner.get(`/settings/service-accounts/${this.account}/credentials`)).text();
+    const page = await (await owner.get(path)).text();
     const blocks = [...page.matchAll(/<pre[^]*?<\/pre>/g)].map(([html]) => html).filter((html) => html.includes(`aria-label="${system}, step`));
     return blocks.map((html) => html.replace(/<[^>]*>/g, "").replaceAll("&gt;", ">").replaceAll("&lt;", "<").replaceAll("&amp;", "&"));
   }

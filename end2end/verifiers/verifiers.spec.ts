@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 
 import { clusterFile, shell, succeeds } from "../support/cluster";
 import { IssuingSite, checkVerifier } from "../support/credentials";
+import { checkPerson, defineRole } from "../support/people";
 
 type Variables = Record<string, string>;
 
@@ -37,6 +38,18 @@ test("only an approved job writes to Vault", async ({ site, start }) => {
     write: (name) => `export VAULT_ADDR=${VAULT_ADDR}\n${login}\necho '{"data": {"a": 1}}' | vault write secret/data/${name} -`,
     exists: async (name) => (await shell(`vault read secret/data/${name}`, admin)).status === 0,
   });
+});
+
+test("a person reads in Vault only during approved access", async ({ site, start }) => {
+  const VAULT_ADDR = "http://127.0.0.1:8210";
+  const admin = { VAULT_ADDR, VAULT_TOKEN: randomUUID() };
+  const command = "vault server -dev -dev-no-store-token -dev-listen-address=127.0.0.1:8210";
+  await start(command, { VAULT_DEV_ROOT_TOKEN_ID: admin.VAULT_TOKEN }, `${VAULT_ADDR}/v1/sys/health`);
+  const [method, role = "", flag = "", login] = await defineRole(site, "Vault");
+  const policy = role.match(/role\/([\w-]+)/)?.[1];
+  await succeeds(`${method}\n${role}\necho 'path "secret/*" { capabilities = ["read"] }' | vault policy write ${policy} -`, admin);
+  await succeeds(`echo '{"data": {"a": 1}}' | vault write secret/data/orders -`, admin);
+  await checkPerson(site, flag, `export VAULT_ADDR=${VAULT_ADDR}\n${login}\nvault read secret/data/orders`);
 });
 
 test("only an approved job writes to MinIO, through the AWS SDK", async ({ site, start }) => {

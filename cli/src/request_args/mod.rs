@@ -8,11 +8,11 @@ pub use inputs::{RecheckResult, RequestInputs};
 pub use payload::PayloadInput;
 
 use crate::ci::{self, CiJob};
-use crate::client::{CliFailure, Client};
+use crate::client::{CliFailure, Client, present_params};
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use governance::options::NEXT_WINDOW;
 use governance::payload::BoundInputs;
-use governance::wire::requests::{NewRequestBody, TargetBody};
+use governance::wire::requests::{NewRequestBody, RequestView, TargetBody};
 use governance::{Action, Executor};
 use std::ffi::OsStr;
 use std::time::Duration;
@@ -77,6 +77,9 @@ pub struct RequestArgs {
     pub(crate) leg: Option<String>,
     #[arg(skip)]
     pub(crate) commit_author: Option<String>,
+    /// The audiences of `run --credential`, which are part of the payload of access.
+    #[arg(skip)]
+    pub(crate) audiences: Vec<String>,
 }
 
 impl RequestArgs {
@@ -102,6 +105,26 @@ impl RequestArgs {
         self.action.executor()
     }
 
+    /// Whether this asks for a person's access with credentials.
+    pub fn is_role(&self) -> bool {
+        self.access.is_some() && !self.audiences.is_empty()
+    }
+
+    /// Returns the filters of a list for the target and all below it.
+    pub fn target_filters(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        present_params([("project", &self.project), ("environment", &self.environment), ("cluster", &self.cluster)])
+    }
+
+    /// Whether a request that [`Self::target_filters`] found is for this action and for the target itself.
+    pub fn is_same_kind(&self, request: &RequestView) -> bool {
+        let target = &request.target;
+        let has_environment = self.environment.is_some();
+        request.action == self.action
+            && target.environment.is_some() == has_environment
+            && (has_environment || target.project.is_some() == self.project.is_some())
+            && (has_environment || target.cluster.is_some() == self.cluster.is_some())
+    }
+
     pub fn action_key(&self) -> &str {
         self.action.key()
     }
@@ -110,7 +133,9 @@ impl RequestArgs {
     pub fn read_inputs(&self, command: Vec<String>) -> Result<RequestInputs, CliFailure> {
         // Read the payload first, because a command that pipes it in can still be writing the bound files.
         let payload = match self.access {
-            Some(length) => PayloadInput::for_access(self.allow.iter().copied().chain([self.action]), length)?,
+            Some(length) => {
+                PayloadInput::for_access(self.allow.iter().copied().chain([self.action]), length, &self.audiences)?
+            }
             None => PayloadInput::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?,
         };
         let files = self.bind.iter().map(|path| bound::digest_path(path)).collect::<Result<_, _>>()?;

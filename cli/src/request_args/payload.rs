@@ -75,10 +75,18 @@ impl PayloadInput {
     }
 
     /// Builds the payload of a request for access. Only whole minutes count.
-    pub fn for_access(actions: impl Iterator<Item = Action>, length: Duration) -> Result<Self, CliFailure> {
+    pub fn for_access(
+        actions: impl Iterator<Item = Action>,
+        length: Duration,
+        audiences: &[String],
+    ) -> Result<Self, CliFailure> {
         let minutes = u32::try_from(length.as_secs() / 60).unwrap_or(u32::MAX);
-        let access = Access::new(actions, minutes).map_err(|errors| {
-            let flag = |field: &str| if field == "access.minutes" { "--access" } else { "--action, --allow" };
+        let access = Access::with_audiences(actions, minutes, audiences).map_err(|errors| {
+            let flag = |field: &str| match field {
+                "access.minutes" => "--access",
+                "access.audiences" => "--credential",
+                _ => "--action, --allow",
+            };
             let lines = errors.0.iter().map(|error| format!("{}: {}", flag(&error.field), error.message));
             CliFailure::InvalidInput(lines.collect::<Vec<_>>().join("; "))
         })?;

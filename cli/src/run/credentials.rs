@@ -6,12 +6,13 @@ use crate::output::{YELLOW, sanitize};
 use governance::credentials::{ReviewLevel, check_audiences};
 use governance::wire::credentials::{Credential, IssuerView};
 use serde::Deserialize;
-use std::fs::{OpenOptions, Permissions};
+use std::fs::Permissions;
 use std::io::{self, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
-use std::path::PathBuf;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
-use tempfile::TempDir;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use tempfile::{NamedTempFile, TempDir};
 
 /// One `--credential VARIABLE=AUDIENCE`.
 #[derive(Clone, Debug)]
@@ -36,9 +37,49 @@ impl FromStr for CredentialArg {
 
 /// The files with the tokens. Dropping this removes their folder, with anything that COMMAND has put there.
 pub(super) struct TokenFiles {
-    _folder: TempDir,
+    pub folder: TokenFolder,
     /// Each variable, with the path of its file.
     pub variables: Vec<(String, PathBuf)>,
+}
+
+impl Drop for TokenFiles {
+    fn drop(&mut self) {
+        self.folder.lock().take();
+    }
+}
+
+/// The lock keeps a renewal from writing a token while the folder is being removed.
+#[derive(Clone)]
+pub(super) struct TokenFolder {
+    folder: Arc<Mutex<Option<TempDir>>>,
+    audiences: Vec<String>,
+}
+
+impl TokenFolder {
+    fn lock(&self) -> MutexGuard<'_, Option<TempDir>> {
+        self.folder.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Replaces each file in one step, so that a reader never sees a part. Returns their paths.
+    pub fn write(&self, credentials: &[Credential]) -> Result<Vec<PathBuf>, String> {
+        let guard = self.lock();
+        let Some(folder) = guard.as_ref() else { return Ok(Vec::new()) };
+        let write_one = |(position, audience): (usize, &String)| {
+            let credential = credentials.iter().find(|credential| credential.audience == *audience);
+            let token = &credential.ok_or_else(|| t!(run.token_missing, audience))?.token;
+            let path = folder.path().join(format!("token-{position}"));
+            replace_file(folder, &path, token).map_err(|error| t!(run.tokens_not_written, error))?;
+            Ok(path)
+        };
+        self.audiences.iter().enumerate().map(write_one).collect()
+    }
+}
+
+/// Only the owner can read a temporary file.
+fn replace_file(folder: &TempDir, path: &Path, token: &str) -> io::Result<()> {
+    let mut file = NamedTempFile::new_in(folder)?;
+    file.write_all(token.as_bytes())?;
+    file.persist(path).map(drop).map_err(|failed| failed.error)
 }
 
 #[derive(Deserialize)]
@@ -55,7 +96,8 @@ impl RunContext<'_> {
             return Ok(());
         }
         validate(&self.args.credential).map_err(|failure| self.print_failure(&failure))?;
-        self.call_server(t!(run.checking_issuer), |client| {
+        let is_role = self.args.request.is_role();
+        self.call_server(t!(run.checking_issuer), move |client| {
             match client.get::<IssuerView>("/issuer", &[]) {
                 Err(failure) if matches!(failure.code(), "not-found" | "no-such-route") => {
                     return Err(CliFailure::InvalidInput(t!(
@@ -66,7 +108,7 @@ impl RunContext<'_> {
                 result => result?,
             };
             let session: Session = client.get("/session", &[])?;
-            if session.service_account {
+            if session.service_account || is_role {
                 Ok(())
             } else {
                 Err(CliFailure::InvalidInput(t!(run.needs_service_account).to_owned()))
@@ -80,14 +122,11 @@ impl RunContext<'_> {
             return Ok(None);
         }
         let folder = private_folder().map_err(|error| t!(run.tokens_not_written, error))?;
+        let folder =
+            TokenFolder { folder: Arc::new(Mutex::new(Some(folder))), audiences: self.args.request.audiences.clone() };
         let mut variables = Vec::new();
-        for (position, CredentialArg { variable, audience }) in self.args.credential.iter().enumerate() {
-            let credential = credentials.iter().find(|credential| credential.audience == *audience);
-            let token = &credential.ok_or_else(|| t!(run.token_missing, audience))?.token;
-            let path = folder.path().join(format!("token-{position}"));
-            let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path);
-            file.and_then(|mut file| file.write_all(token.as_bytes()))
-                .map_err(|error| t!(run.tokens_not_written, error))?;
+        for (CredentialArg { variable, audience }, path) in self.args.credential.iter().zip(folder.write(credentials)?)
+        {
             self.progress.log(&t!(run.token_written, audience = sanitize(audience), variable));
             variables.push((variable.clone(), path));
         }
@@ -97,7 +136,7 @@ impl RunContext<'_> {
                 self.progress.log(&t!(run.token_unreviewed, YELLOW));
             }
         }
-        Ok(Some(TokenFiles { _folder: folder, variables }))
+        Ok(Some(TokenFiles { folder, variables }))
     }
 }
 

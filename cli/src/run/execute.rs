@@ -3,6 +3,7 @@
 use super::RunContext;
 use super::command::CommandResult;
 use super::credentials::TokenFiles;
+use super::renewal::Renewal;
 use crate::exit;
 use crate::output::OutputFormat;
 use crate::request_args::RecheckResult;
@@ -35,7 +36,11 @@ impl RunContext<'_> {
             return CommandResult::interrupted_before_start(signal);
         }
         self.progress.log(&t!(run.claimed, program = program.display()));
-        let ended = self.spawn(program, args, tokens.as_ref()).and_then(|child| self.wait_for_child(child));
+        let role = self.request.as_ref().zip(tokens.as_ref()).filter(|_| self.args.request.is_role());
+        let renewal =
+            role.map(|(request, tokens)| Renewal::start(self.client.clone(), request.id, tokens.folder.clone()));
+        let ended =
+            self.spawn(program, args, tokens.as_ref()).and_then(|child| self.wait_for_child(child, renewal.as_ref()));
         match ended {
             Ok(status) => CommandResult::from_exit_status(program, status),
             Err(error) => {
@@ -91,11 +96,12 @@ impl RunContext<'_> {
 
     /// Waits for COMMAND to exit. Forwards only signals that a process sent, because the terminal's signals already
     /// reach COMMAND directly.
-    fn wait_for_child(&self, mut child: Child) -> io::Result<std::process::ExitStatus> {
+    fn wait_for_child(&mut self, mut child: Child, renewal: Option<&Renewal>) -> io::Result<std::process::ExitStatus> {
         loop {
             if let Some(status) = child.try_wait()? {
                 return Ok(status);
             }
+            renewal.into_iter().flat_map(Renewal::messages).for_each(|message| self.progress.log(&message));
             let Some(signal) = self.interrupts.next_signal(EXIT_POLL_INTERVAL) else { continue };
             if signal.number == SIGCHLD || !signal.from_process {
                 continue;

@@ -10,6 +10,7 @@ mod execute;
 mod interrupts;
 mod on_interrupt;
 mod open;
+mod renewal;
 mod report;
 mod step_summary;
 mod turn;
@@ -46,7 +47,7 @@ pub struct Args {
     #[arg(long, requires = "command")]
     bind_command: bool,
     #[arg(help = t!(help.run_credential))]
-    #[arg(long, conflicts_with = "access", value_name = "VARIABLE=AUDIENCE")]
+    #[arg(long, value_name = "VARIABLE=AUDIENCE")]
     credential: Vec<CredentialArg>,
     #[arg(help = t!(help.run_no_wait))]
     #[arg(long)]
@@ -70,7 +71,7 @@ pub struct Args {
     #[arg(long, value_enum, value_name = "WHAT")]
     on_interrupt: Option<OnInterrupt>,
     #[arg(help = t!(help.run_output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     request: RequestArgs,
@@ -82,6 +83,7 @@ impl Args {
     /// Applies `--ci`, if it's given. Other flags win.
     fn completed(&self) -> Result<Self, CliFailure> {
         let mut args = self.clone();
+        args.request.audiences = self.credential.iter().map(|credential| credential.audience.clone()).collect();
         if let Some(leg) = &self.ci {
             args.request.complete_from(&CiJob::from_env(leg)?);
             args.ask_again = true;
@@ -130,7 +132,10 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         Ok(args) => args,
         Err(status) => return Ok(status),
     };
-    let ready = validate_action(args).and_then(|()| Ok((Client::new(&args.server)?, read_inputs(args)?)));
+    let connect = || {
+        if args.request.is_role() { Client::for_session(&args.server.connection) } else { Client::new(&args.server) }
+    };
+    let ready = validate_action(args).and_then(|()| Ok((connect()?, read_inputs(args)?)));
     let (client, inputs) = match value_or_status(ready, streams)? {
         Ok(ready) => ready,
         Err(status) => return Ok(status),

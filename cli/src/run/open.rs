@@ -9,6 +9,7 @@ use crate::progress::{
     ProgressChange, change_lines, changes_between, start_notice, superseded_notice, token_not_covered_notice,
     whole_payload_note,
 };
+use crate::request::list_without_approvers;
 use governance::StateName;
 use governance::ids::RequestId;
 use governance::request::ACCESS_MEDIA_TYPE;
@@ -19,6 +20,10 @@ impl RunContext<'_> {
     ///
     /// A lost connection is safe: a retry with the same key returns the request that was already opened.
     pub(super) fn open(&mut self) -> Result<(), u8> {
+        if let Some(approved) = self.find_approved_role() {
+            self.handle_opened(approved);
+            return Ok(());
+        }
         let mut request = self.find_or_open(self.key.clone(), None)?;
         // Naming the first request keeps its starter from approving a colleague's re-run.
         let first = self.args.ci.is_some().then_some(request.id);
@@ -30,6 +35,23 @@ impl RunContext<'_> {
         }
         self.handle_opened(request);
         Ok(())
+    }
+
+    /// A person can close the terminal while they wait. Running the command again then uses the approval.
+    fn find_approved_role(&self) -> Option<RequestWithContext> {
+        let wanted = &self.args.request;
+        if !wanted.is_role() || wanted.has_idempotency_key() {
+            return None;
+        }
+        let query =
+            Vec::from_iter([("status", "approved"), ("requester", "me")].into_iter().chain(wanted.target_filters()));
+        // Opening reports any failure.
+        let approved = list_without_approvers(&self.client, &query).ok()?.items;
+        let is_same = |request: &RequestWithContext| {
+            let digest = request.payload.digest;
+            wanted.is_same_kind(request) && self.inputs.recheck(digest).is_ok_and(|own| own.digest == digest)
+        };
+        approved.into_iter().find(|request| request.blocked_by.is_empty() && is_same(request))
     }
 
     fn find_or_open(&mut self, key: String, resubmission_of: Option<RequestId>) -> Result<RequestWithContext, u8> {

@@ -7,6 +7,7 @@ use crate::client::{CliFailure, Client};
 use crate::output::{GREEN, RED};
 use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
+use governance::request::ACCESS_MEDIA_TYPE;
 use governance::wire::requests::{ClaimState, RequestWithContext, ResultBody, ResultStatus};
 
 impl RunContext<'_> {
@@ -52,7 +53,7 @@ impl RunContext<'_> {
 
     /// Returns the request if it's for access that ended before COMMAND did.
     fn find_ended_access(&self, id: RequestId) -> Option<RequestWithContext> {
-        self.request.as_ref()?.admission.as_ref()?;
+        self.request.as_ref().filter(|request| can_end_early(request))?;
         let latest = self.client.get::<RequestWithContext>(&format!("/requests/{id}"), &[]).ok()?;
         latest.state.is_final().then_some(latest)
     }
@@ -62,6 +63,10 @@ impl RunContext<'_> {
         let url = self.request.as_ref().map_or_else(String::new, |request| request.url.clone());
         self.progress.log(&t!(run.not_reported, RED, detail = result.detail, url));
     }
+}
+
+fn can_end_early(request: &RequestWithContext) -> bool {
+    request.admission.is_some() || request.payload.media_type.as_deref() == Some(ACCESS_MEDIA_TYPE)
 }
 
 /// Returns the request if the server refused the result because it already has it. Otherwise returns `failure`.
@@ -82,7 +87,7 @@ fn accept_if_already_reported(
     match client.get::<RequestWithContext>(&format!("/requests/{id}"), &[]) {
         // Access also gets a result when it ends.
         Ok(latest)
-            if latest.admission.is_some()
+            if can_end_early(&latest)
                 && latest.claim.as_ref().is_some_and(|claim| claim.detail != sent.detail.trim()) =>
         {
             Err(failure)

@@ -2,7 +2,9 @@
 
 use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
+use governance::visible::find_deceptive;
 use serde::Serialize;
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::time::Duration;
 
@@ -67,14 +69,32 @@ pub fn join_names(names: &[String]) -> String {
 /// Makes untrusted text safe to print on one line. Replaces control characters and bidirectional marks, which a
 /// terminal would act on.
 pub fn sanitize(text: &str) -> String {
-    let is_bidi_mark =
-        |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let replace_unsafe = |c: char| match c {
         '\n' | '\t' => ' ',
         c if c.is_control() || is_bidi_mark(c) => char::REPLACEMENT_CHARACTER,
         c => c,
     };
     text.trim().chars().map(replace_unsafe).collect()
+}
+
+/// Writes control characters and invisible ones as `<U+001B>`, so that a reader sees them and a terminal ignores them.
+/// Keeps line breaks and tabs.
+pub fn reveal_controls(text: &str) -> String {
+    let text = text.replace("\r\n", "\n");
+    let deceptive = BTreeSet::from_iter(find_deceptive(&text));
+    let mut shown = String::with_capacity(text.len());
+    for (at, c) in text.char_indices() {
+        if (c.is_control() && !matches!(c, '\n' | '\t')) || is_bidi_mark(c) || deceptive.contains(&at) {
+            shown += &format!("<U+{:04X}>", u32::from(c));
+        } else {
+            shown.push(c);
+        }
+    }
+    shown
+}
+
+const fn is_bidi_mark(c: char) -> bool {
+    matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// Sanitizes untrusted text line by line. Keeps indentation, and drops leading and trailing empty lines.
@@ -133,6 +153,12 @@ mod tests {
     #[test]
     fn sanitize_replaces_control_and_bidi_characters() {
         assert_eq!(sanitize(" fine\nby\tme \u{1b}[2J\u{202e}x "), "fine by me \u{fffd}[2J\u{fffd}x");
+    }
+
+    #[test]
+    fn controls_are_revealed_and_the_layout_stays() {
+        let shown = reveal_controls("ok\r\n\trm\rls \u{1b}[2J\u{9b}a\u{200b}b\u{202e} é");
+        assert_eq!(shown, "ok\n\trm<U+000D>ls <U+001B>[2J<U+009B>a<U+200B>b<U+202E> é");
     }
 
     #[test]

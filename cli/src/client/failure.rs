@@ -2,7 +2,7 @@
 
 use super::Flags;
 use crate::exit;
-use crate::output::{BOLD, DIM, RED};
+use crate::output::{BOLD, DIM, RED, reveal_controls};
 use governance::ids::RequestId;
 use governance::impact::{Impact, PolicyImpact};
 use governance::wire::requests::RequestRef;
@@ -136,19 +136,21 @@ impl ProblemDetails {
     pub fn print(&self, flags: &Flags, err: &mut dyn Write) -> io::Result<()> {
         // The detail of invalid input repeats the errors, with the API's names of the fields.
         let repeats_errors = self.errors.iter().any(|error| self.detail.contains(&error.message));
-        let summary = if self.detail.is_empty() || repeats_errors { &self.title } else { &self.detail };
+        let summary =
+            reveal_controls(if self.detail.is_empty() || repeats_errors { &self.title } else { &self.detail });
         writeln!(err, "{RED}{}{RED:#}: {summary}", t!(connection.refused))?;
         for Violation { code, message, policy, .. } in &self.violations {
             // Many messages already start with the policy name.
             let policy = policy.as_deref().filter(|policy| !message.starts_with(policy));
-            let policy = policy.map_or_else(String::new, |policy| format!("{policy}: "));
+            let policy = policy.map_or_else(String::new, |policy| format!("{}: ", reveal_controls(policy)));
+            let message = reveal_controls(message);
             writeln!(err, "  {BOLD}{policy}{BOLD:#}{message} {DIM}({code}){DIM:#}")?;
         }
         for FieldError { field, message } in &self.errors {
-            writeln!(err, "  {BOLD}{}{BOLD:#}: {message}", flags.rename(field))?;
+            writeln!(err, "  {BOLD}{}{BOLD:#}: {}", reveal_controls(&flags.rename(field)), reveal_controls(message))?;
         }
         for PolicyImpact { name, reasons, .. } in self.impact.iter().flat_map(|impact| &impact.policies) {
-            writeln!(err, "  {BOLD}{name}{BOLD:#}: {}", reasons.join("; "))?;
+            writeln!(err, "  {BOLD}{}{BOLD:#}: {}", reveal_controls(name), reveal_controls(&reasons.join("; ")))?;
         }
         if let Some(confirm) = &self.confirm {
             writeln!(err, "  {DIM}{}{DIM:#}", t!(connection.confirm_hint, digest = confirm))?;

@@ -45,9 +45,14 @@ fn missing_approvals(request: &RequestView) -> Vec<String> {
                 Some(reason) => {
                     // Drop the reason's ending, because the surrounding message already says that approvers are missing.
                     let reason = reason.strip_suffix(t!(requests.unsatisfiable_suffix)).unwrap_or(reason);
-                    t!(requests.unsatisfiable, too_few = t!(common.no_one_can_approve), reason, policy = name)
+                    t!(
+                        requests.unsatisfiable,
+                        too_few = t!(common.no_one_can_approve),
+                        reason = sanitize(reason),
+                        policy = name
+                    )
                 }
-                None => t!(requests.needs, approvals = join_names(&policy.missing), policy = name),
+                None => t!(requests.needs, approvals = sanitize(&join_names(&policy.missing)), policy = name),
             }
         })
         .collect()

@@ -15,17 +15,33 @@ use governance::{StateName, Timestamp};
 use std::io::{self, Write};
 
 /// Like [`print_request`], without advice about the payload. Only the job that sent it can follow that.
-pub fn print_for_reader(
-    mut request: RequestWithContext,
-    now: Option<Timestamp>,
-    out: &mut dyn Write,
-) -> io::Result<()> {
+pub fn print_for_reader(request: RequestWithContext, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
+    print_request(&without_advice(request), now, out)
+}
+
+pub(super) fn without_advice(mut request: RequestWithContext) -> RequestWithContext {
     let compared = request.context.comparison.as_mut().map(|comparison| &mut comparison.summary);
     request.view.payload.summary.iter_mut().chain(compared).for_each(ChangeSummary::remove_advice);
-    print_request(&request, now, out)
+    request
 }
 
 pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
+    print_with(request, now, &FurtherLines::default(), out)
+}
+
+/// Lines that only a terminal gets, ready to print.
+#[derive(Default)]
+pub(super) struct FurtherLines {
+    pub about_change: Vec<String>,
+    pub checks: Vec<String>,
+}
+
+pub(super) fn print_with(
+    request: &RequestWithContext,
+    now: Option<Timestamp>,
+    further: &FurtherLines,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     print_heading(request, out)?;
     let RequestView { reason, requester, opened_by, via_token, payload, url, .. } = &request.view;
     if !reason.is_empty() {
@@ -60,7 +76,7 @@ pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: 
     }
     print_options(request, out)?;
     print_source(request, out)?;
-    change_lines(request).iter().try_for_each(|line| writeln!(out, "  {line}"))?;
+    change_lines(request).iter().chain(&further.about_change).try_for_each(|line| writeln!(out, "  {line}"))?;
     for policy in &request.policies {
         print_policy(policy, out)?;
         whole_payload_note(request, policy).iter().try_for_each(|text| writeln!(out, "    {DIM}{text}{DIM:#}"))?;
@@ -75,6 +91,7 @@ pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: 
         writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)))?;
     }
     print_warnings(request, out)?;
+    further.checks.iter().try_for_each(|line| writeln!(out, "  {line}"))?;
     if let Some(notice) = token_not_covered_notice(request) {
         writeln!(out, "  {YELLOW}{notice}{YELLOW:#}")?;
     }
@@ -92,7 +109,7 @@ pub fn print_request(request: &RequestWithContext, now: Option<Timestamp>, out: 
         writeln!(out, "  {}", describe_state(request))?;
     }
     if let Some(reason) = &request.can_approve.reason {
-        writeln!(out, "  {DIM}{reason}{DIM:#}")?;
+        writeln!(out, "  {DIM}{}{DIM:#}", sanitize(reason))?;
     }
     writeln!(out, "  {url}")
 }
@@ -209,7 +226,7 @@ fn print_superseded(request: &RequestView, out: &mut dyn Write) -> io::Result<()
 fn print_heading(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     let RequestView { number, action, target, state, risk, .. } = request;
     let colour = state_colour(*state);
-    let word = if *state == StateName::Executing { t!(requests.state_running) } else { state.word() };
+    let word = state_word(*state);
     let stale = if request.stale { t!(requests.stale) } else { "" };
     let target = sanitize(&target.name);
     writeln!(
@@ -228,7 +245,7 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
     writeln!(
         out,
         "  {}",
-        t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = join_names(missing))
+        t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = sanitize(&join_names(missing)))
     )?;
     if let Some(stage) = policy.waits_for_stage {
         writeln!(out, "    {DIM}{}{DIM:#}", t!(requests.after_stage, stage))?;
@@ -246,7 +263,7 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
     away.iter().try_for_each(|absence| writeln!(out, "    {DIM}{}{DIM:#}", sanitize(&absence.describe())))?;
     infeasible
         .iter()
-        .try_for_each(|reason| writeln!(out, "    {RED}{}{RED:#}: {reason}", t!(common.no_one_can_approve)))
+        .try_for_each(|reason| writeln!(out, "    {RED}{}{RED:#}: {}", t!(common.no_one_can_approve), sanitize(reason)))
 }
 
 fn print_review(review: &ReviewView, out: &mut dyn Write) -> io::Result<()> {
@@ -258,7 +275,11 @@ fn print_review(review: &ReviewView, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "  {} {colour}{verdict}{colour:#}{comment}", sanitize(&review.reviewer_label()))
 }
 
-fn state_colour(state: StateName) -> Style {
+pub(super) fn state_word(state: StateName) -> &'static str {
+    if state == StateName::Executing { t!(requests.state_running) } else { state.word() }
+}
+
+pub(super) fn state_colour(state: StateName) -> Style {
     match state {
         StateName::Pending | StateName::Executing => YELLOW,
         StateName::Approved | StateName::Succeeded => GREEN,

@@ -1,6 +1,9 @@
 //! The `countersign review` subcommands.
 
+mod confirm;
 mod verdict;
+
+pub use verdict::{Args as VerdictArgs, run as decide};
 
 use crate::Streams;
 use clap::Subcommand;

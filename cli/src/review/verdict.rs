@@ -1,13 +1,17 @@
-//! `countersign review approve|reject REQUEST`: submits a review. Requires a login, not an API token.
+//! `countersign [review] approve|reject REQUEST`: submits a review. Requires a login, not an API token.
 
+use super::confirm::{Answer, show_and_ask};
 use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::login::with_step_up;
-use crate::output::{OutputFormat, write_json};
-use crate::request::{RequestSelector, print_for_reader, resolve_request_id};
+use crate::output::{GREEN, OutputFormat, RED, write_json};
+use crate::progress::{describe_state, status_summary};
+use crate::request::{Reading, RequestSelector, print_for_reader, resolve_request_id};
 use crate::{Streams, exit, value_or_status};
+use governance::StateName;
+use governance::ids::RequestId;
 use governance::request::Verdict;
 use governance::wire::requests::{RequestWithContext, ReviewBody};
-use std::io;
+use std::io::{self, Write};
 
 /// The arguments of `review approve` and `review reject`.
 #[derive(clap::Args)]
@@ -25,16 +29,36 @@ pub struct Args {
     #[arg(help = t!(help.review_for))]
     #[arg(long = "for", value_name = "MEMBER")]
     on_behalf_of: Option<String>,
+    #[arg(help = t!(help.review_yes))]
+    #[arg(long, short)]
+    yes: bool,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     connection: ConnectionArgs,
 }
 
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::for_session(&args.connection);
-    let result = result.and_then(|client| Ok((submit_review(verdict, args, &client)?, client.now())));
+    let found = Client::for_session(&args.connection)
+        .and_then(|client| Ok((resolve_request_id(&client, args.request)?, client)));
+    let (id, client) = match value_or_status(found, streams)? {
+        Ok(found) => found,
+        Err(status) => return Ok(status),
+    };
+    let mut body = ReviewBody {
+        superseded_by: args.superseded_by,
+        on_behalf_of: args.on_behalf_of.clone(),
+        ..ReviewBody::new(verdict, args.comment.clone())
+    };
+    if verdict == Verdict::Approve
+        && streams.has_reader
+        && args.output == OutputFormat::Human
+        && let Some(status) = prepare_approval(args, &client, id, &mut body, streams)?
+    {
+        return Ok(status);
+    }
+    let result = submit_review(args, &client, id, &body);
     let newer = match &result {
         Err(CliFailure::Refused(problem)) => problem.superseded_by.clone(),
         _ => None,
@@ -46,20 +70,59 @@ pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u
             }
             return Ok(status);
         }
-        Ok((request, _)) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
-        Ok((request, now)) => print_for_reader(request, now, streams.out)?,
+        Ok(request) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
+        Ok(request) if streams.has_reader => print_result(verdict, &request, streams.out)?,
+        Ok(request) => print_for_reader(request, client.now(), streams.out)?,
     }
     Ok(exit::SUCCESS)
 }
 
-fn submit_review(verdict: Verdict, args: &Args, client: &Client) -> Result<RequestWithContext, CliFailure> {
-    let body = ReviewBody {
-        superseded_by: args.superseded_by,
-        on_behalf_of: args.on_behalf_of.clone(),
-        ..ReviewBody::new(verdict, args.comment.clone())
+/// Shows the request, and asks if need be. Returns the exit status if no approval follows.
+fn prepare_approval(
+    args: &Args,
+    client: &Client,
+    id: RequestId,
+    body: &mut ReviewBody,
+    streams: &mut Streams,
+) -> io::Result<Option<u8>> {
+    let fetched = client.get(&format!("/requests/{id}"), &[]).and_then(|request| Reading::fetch(client, request));
+    let reading = match value_or_status(fetched, streams)? {
+        Ok(reading) => reading,
+        Err(status) => return Ok(Some(status)),
     };
-    let path = format!("/requests/{}", resolve_request_id(client, args.request)?);
-    let reviewed = with_step_up(client, || client.post(&format!("{path}/reviews"), &body))?;
+    // The server says why it refuses.
+    if !reading.request.can_approve.eligible && args.on_behalf_of.is_none() {
+        return Ok(None);
+    }
+    match show_and_ask(&reading, !args.yes, client, streams)? {
+        Answer::NotAsked => {}
+        Answer::Yes => body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number),
+        Answer::No => return writeln!(streams.out, "{}", t!(requests.not_confirmed)).map(|()| Some(exit::USAGE_OR_IO)),
+    }
+    Ok(None)
+}
+
+fn print_result(verdict: Verdict, request: &RequestWithContext, out: &mut dyn Write) -> io::Result<()> {
+    let number = request.number;
+    if verdict == Verdict::Reject {
+        return writeln!(out, "{RED}{}{RED:#}", t!(requests.you_rejected, number));
+    }
+    writeln!(out, "{GREEN}{}{GREEN:#}", t!(requests.you_approved, number))?;
+    match request.state {
+        StateName::Pending => writeln!(out, "  {}", status_summary(request, None)),
+        StateName::Approved if request.blocked_by.is_empty() && request.executor.is_none() => Ok(()),
+        _ => writeln!(out, "  {}", describe_state(request)),
+    }
+}
+
+fn submit_review(
+    args: &Args,
+    client: &Client,
+    id: RequestId,
+    body: &ReviewBody,
+) -> Result<RequestWithContext, CliFailure> {
+    let path = format!("/requests/{id}");
+    let reviewed = with_step_up(client, || client.post(&format!("{path}/reviews"), body))?;
     if args.output == OutputFormat::Json {
         return Ok(reviewed);
     }

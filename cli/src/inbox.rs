@@ -2,8 +2,23 @@
 
 use crate::client::{Client, ServerArgs, present_params};
 use crate::request::ListingArgs;
-use crate::{Streams, value_or_status};
+use crate::{Streams, browser, value_or_status};
 use std::io;
+
+const FILTERS: [&str; 12] = [
+    "all",
+    "mine",
+    "requester",
+    "kind",
+    "project",
+    "environment",
+    "cluster",
+    "policy",
+    "stale",
+    "query",
+    "order",
+    "output",
+];
 
 /// The arguments of `inbox`.
 #[derive(clap::Args)]
@@ -36,6 +51,9 @@ pub struct Args {
     #[arg(help = t!(help.inbox_stale))]
     #[arg(long)]
     stale: bool,
+    #[arg(help = t!(help.web))]
+    #[arg(long, conflicts_with_all = FILTERS)]
+    web: bool,
     #[command(flatten)]
     listing: ListingArgs,
     #[command(flatten)]
@@ -43,6 +61,10 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
+    if args.web {
+        let url = args.server.connection.url().map(|url| format!("{url}/approvals"));
+        return value_or_status(url, streams)?.map_or_else(Ok, |url| browser::show(&url, streams));
+    }
     match value_or_status(Client::for_session_or_token(&args.server), streams)? {
         Ok(client) => args.listing.print(&client, build_query(args, &client), streams),
         Err(status) => Ok(status),

@@ -10,6 +10,7 @@ words::track!();
 
 mod audit;
 mod break_glass;
+mod browser;
 mod ci;
 mod client;
 mod cluster;
@@ -32,14 +33,18 @@ mod request_args;
 mod review;
 mod run;
 mod schedule;
+mod status;
+mod table;
 mod target_filter;
 
+use anstream::{AutoStream, ColorChoice};
 use clap::builder::Resettable;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser, Subcommand};
 use client::{CliFailure, Flags};
+use governance::request::Verdict;
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 #[derive(Parser)]
 #[command(about = t!(help.about))]
@@ -53,6 +58,12 @@ struct Cli {
 enum Command {
     #[command(about = t!(help.run_about))]
     Run(Box<run::Args>),
+    #[command(about = t!(help.status_about))]
+    Status(status::Args),
+    #[command(about = t!(help.review_approve_about))]
+    Approve(review::VerdictArgs),
+    #[command(about = t!(help.review_reject_about))]
+    Reject(review::VerdictArgs),
     #[command(about = t!(help.request_about))]
     Request(request::Args),
     #[command(about = t!(help.review_about))]
@@ -87,6 +98,8 @@ struct Streams<'a> {
     err: &'a mut dyn Write,
     /// Whether `err` is an interactive terminal that supports cursor movement.
     is_terminal: bool,
+    /// Whether `out` is a terminal. What goes to a pipe keeps its released form, because programs read it.
+    has_reader: bool,
     flags: Flags,
 }
 
@@ -96,16 +109,18 @@ pub fn run(
     out: &mut dyn Write,
     err: &mut dyn Write,
 ) -> u8 {
-    run_with_streams(args, Streams { out, err, is_terminal: false, flags: Flags::default() })
+    run_with_streams(args, Streams { out, err, is_terminal: false, has_reader: false, flags: Flags::default() })
 }
 
-/// Like [`run`], for when `err` is a terminal: shows a live status line, and prompts on Ctrl-C.
-pub fn run_on_terminal(
-    args: impl IntoIterator<Item = impl Into<OsString> + Clone>,
-    out: &mut dyn Write,
-    err: &mut dyn Write,
-) -> u8 {
-    run_with_streams(args, Streams { out, err, is_terminal: true, flags: Flags::default() })
+/// Runs this process's command line, on its standard streams.
+pub fn run_process() -> u8 {
+    let mut out = AutoStream::auto(io::stdout());
+    let mut err = AutoStream::auto(io::stderr());
+    // The status line needs cursor movement codes, which the stream strips whenever it strips colours.
+    let is_terminal = err.current_choice() != ColorChoice::Never && io::stderr().is_terminal();
+    let has_reader = io::stdout().is_terminal();
+    let streams = Streams { out: &mut out, err: &mut err, is_terminal, has_reader, flags: Flags::default() };
+    run_with_streams(std::env::args_os(), streams)
 }
 
 fn run_with_streams(args: impl IntoIterator<Item = impl Into<OsString> + Clone>, mut streams: Streams) -> u8 {
@@ -146,6 +161,9 @@ fn without_env_vars(command: clap::Command) -> clap::Command {
 fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
     match command {
         Command::Run(args) => run::run(&args, streams),
+        Command::Status(args) => status::run(&args, streams),
+        Command::Approve(args) => review::decide(Verdict::Approve, &args, streams),
+        Command::Reject(args) => review::decide(Verdict::Reject, &args, streams),
         Command::Request(args) => request::run(&args, streams),
         Command::Review(args) => review::run(&args, streams),
         Command::Inbox(args) => inbox::run(&args, streams),

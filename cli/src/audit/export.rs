@@ -56,7 +56,7 @@ pub struct Args {
     #[arg(long, short, allow_hyphen_values = true, value_name = "TEXT")]
     query: Option<String>,
     #[arg(help = t!(help.audit_export_output))]
-    #[arg(long, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

@@ -43,7 +43,7 @@ pub struct Args {
     #[arg(long)]
     fail_on_exceptions: bool,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
 }
 

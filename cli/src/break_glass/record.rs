@@ -31,7 +31,7 @@ pub struct Args {
     #[arg(long, value_name = "TIME")]
     until: String,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     connection: ConnectionArgs,

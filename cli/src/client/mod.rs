@@ -251,6 +251,10 @@ impl Client {
         let bearer = |token: &str| format!("Bearer {token}");
         Ok(match &self.credential {
             Credential::Anonymous => request,
+            // A header can't carry it, which would look like an outage.
+            Credential::Token(token) if !token.bytes().all(|byte| byte.is_ascii_graphic() || byte == b' ') => {
+                return Err(CliFailure::InvalidInput(t!(login.malformed_token).to_owned()));
+            }
             Credential::Token(token) => request.header("authorization", bearer(token)),
             Credential::Job(job) => request.header("authorization", bearer(&job.token(self)?)),
             Credential::Session(cookie) => request.header("cookie", cookie),

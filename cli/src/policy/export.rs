@@ -11,7 +11,7 @@ use std::io;
 #[command(after_help = t!(help.policy_export_notes))]
 pub struct Args {
     #[arg(help = t!(help.policy_export_output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

@@ -14,7 +14,7 @@ pub struct Args {
     #[arg(long)]
     archived: bool,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

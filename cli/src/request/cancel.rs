@@ -26,7 +26,7 @@ pub struct Args {
     )]
     comment: String,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

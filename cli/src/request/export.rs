@@ -20,7 +20,7 @@ pub struct Args {
     #[command(flatten)]
     filter: FilterArgs,
     #[arg(help = t!(help.audit_export_output))]
-    #[arg(long, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

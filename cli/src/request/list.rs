@@ -1,7 +1,7 @@
 //! `countersign request list`: lists requests in any state.
 
 use super::filter::FilterArgs;
-use super::{list_without_approvers, print_summary, warn_of_unknown_names};
+use super::{list_without_approvers, print_summary, print_table, warn_of_unknown_names};
 use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
@@ -36,7 +36,7 @@ pub struct ListingArgs {
     #[arg(long, default_value_t = 50, value_name = "NUMBER")]
     limit: usize,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
 }
 
@@ -71,7 +71,11 @@ impl ListingArgs {
         } else if requests.is_empty() {
             writeln!(streams.out, "{}", t!(requests.none_found))?;
         } else {
-            requests.iter().try_for_each(|request| print_summary(request, streams.out))?;
+            if streams.has_reader {
+                print_table(&requests, client.now(), streams.out)?;
+            } else {
+                requests.iter().try_for_each(|request| print_summary(request, streams.out))?;
+            }
             let more = if more { t!(requests.more) } else { "" };
             writeln!(streams.out, "{}{more}", t!(requests.total, count = requests.len()))?;
         }

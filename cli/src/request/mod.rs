@@ -9,13 +9,17 @@ mod human;
 mod list;
 mod open;
 mod poll;
+mod reading;
 mod show;
+mod table;
 mod wait;
 
 pub use find::{RequestSelector, list_without_approvers, resolve_request_id, warn_of_unknown_names};
 pub use human::{print_for_reader, print_request, print_summary};
 pub use list::ListingArgs;
 pub use poll::poll;
+pub use reading::Reading;
+pub use table::print_table;
 pub use wait::is_temporarily_blocked;
 
 use crate::{Streams, exit};

@@ -26,7 +26,7 @@ pub struct Args {
     #[arg(long, default_value_t = 4, value_name = "NUMBER")]
     weeks: u32,
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

@@ -12,7 +12,7 @@ use std::io::{self, Write};
 #[command(after_help = t!(help.schedule_list_notes))]
 pub struct Args {
     #[arg(help = t!(help.output))]
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,

@@ -14,5 +14,6 @@ mod outages;
 mod pipelines;
 mod process;
 mod stub;
+mod terminal;
 mod tokens;
 mod waiting;

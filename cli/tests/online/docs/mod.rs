@@ -25,7 +25,7 @@ fn is_deployment(snippet: &DocSnippet) -> bool {
 fn deployment_snippets_deploy_only_after_an_approval() {
     let texts: Vec<DocSnippet> = snippets::all().into_iter().filter(is_deployment).collect();
     // The snippets are in the README, the guides and the integration recipes.
-    assert_eq!(texts.len(), 14, "{:?}", texts.iter().map(|text| &text.location).collect::<Vec<_>>());
+    assert_eq!(texts.len(), 15, "{:?}", texts.iter().map(|text| &text.location).collect::<Vec<_>>());
     thread::scope(|scope| {
         for text in &texts {
             for options in SHELL_OPTIONS {

@@ -8,7 +8,8 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 
 /// Programs that tests can't run. The `stand-in` script replaces them.
-const STUBBED_PROGRAMS: [&str; 10] = [
+const STUBBED_PROGRAMS: [&str; 11] = [
+    "bin/argocd",
     "bin/cargo",
     "bin/kubectl",
     "bin/kustomize",
@@ -83,6 +84,8 @@ impl SnippetShell {
         // `script/try-pipelines` tests the download, which needs HTTPS.
         let download = r#"curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)""#;
         let script = script.replace(download, "ln -sf bin/countersign");
+        let download = r#"curl -fsS --retry 5 -o argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64""#;
+        let script = script.replace(download, "ln -sf bin/argocd");
         let path = format!("{}:{}", self.0.path("bin").display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("bash");
         shell.args(options).args(["-c", &script]).current_dir(self.0.path("")).envs(ENV_VARS);

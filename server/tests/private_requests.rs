@@ -25,6 +25,7 @@ const WITHOUT_REQUESTS: &str = "/api/v1/executors/{id} /api/v1/executors/{id}/ex
     /api/v1/schedules/{id} /api/v1/schedules/{id}/versions /api/v1/service-accounts/{id} /api/v1/invitations/{secret}/acceptance \
     /settings/webhooks/{id} /settings/webhooks/{id}/deliveries/{delivery} /settings/org-roles/{id} /settings/service-accounts/{id} \
     /settings/service-accounts/{id}/pipelines/{pipeline} /settings/service-accounts/{id}/credentials /api/v1/issuer \
+    /settings/actions/{key}/credentials \
     /schedules/{id} /schedules/{id}/edit /docs/{name} /invitations/{secret} /setup/{secret} /login/reset-password/{secret} \
     /login/link/{secret} /account/email/{secret} /account/slack/{secret}";
 

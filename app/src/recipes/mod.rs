@@ -4,6 +4,7 @@ mod downloads;
 mod trust;
 
 pub use downloads::DownloadFolder;
+pub(crate) use trust::variable_for;
 pub(crate) use trust::{Trust, Verifier};
 
 use governance::CodeHost;

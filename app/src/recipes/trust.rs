@@ -71,7 +71,7 @@ impl Trust<'_> {
             steps: vec![
                 (t!(credentials.aws_provider), provider),
                 (t!(credentials.aws_role), role),
-                self.flag("AWS_WEB_IDENTITY_TOKEN_FILE", "sts.amazonaws.com"),
+                self.flag("sts.amazonaws.com"),
                 (t!(credentials.aws_login), with_token("AWS_WEB_IDENTITY_TOKEN_FILE", &login)),
             ],
         }
@@ -104,11 +104,15 @@ impl Trust<'_> {
         let is_too_long = self.subjects.iter().any(|subject| subject.len() > MAX_GOOGLE_SUBJECT_BYTES);
         Verifier {
             name: "Google Cloud",
-            warning: is_too_long.then_some(t!(credentials.google_subject)),
+            warning: is_too_long.then_some(if self.is_for_people {
+                t!(credentials.google_subject_of_people)
+            } else {
+                t!(credentials.google_subject)
+            }),
             steps: vec![
                 (t!(credentials.google_provider), provider),
                 (t!(credentials.google_bindings), bindings),
-                self.flag("GOOGLE_TOKEN_FILE", "iam.googleapis.com"),
+                self.flag("iam.googleapis.com"),
                 (t!(credentials.google_login), with_token("GOOGLE_TOKEN_FILE", &login)),
             ],
         }
@@ -130,7 +134,7 @@ impl Trust<'_> {
             warning: None,
             steps: vec![
                 (t!(credentials.azure_credentials), credentials),
-                self.flag("AZURE_FEDERATED_TOKEN_FILE", "api://AzureADTokenExchange"),
+                self.flag("api://AzureADTokenExchange"),
                 (t!(credentials.azure_login), with_token("AZURE_FEDERATED_TOKEN_FILE", login)),
             ],
         }
@@ -170,7 +174,7 @@ impl Trust<'_> {
                     t!(credentials.vault_role),
                     format!("vault write auth/countersign/role/{name} - <<'END'\n{role}\nEND"),
                 ),
-                self.flag("VAULT_JWT_FILE", "vault"),
+                self.flag("vault"),
                 (self.login_instruction(), with_token("VAULT_JWT_FILE", &login)),
             ],
         }
@@ -217,7 +221,7 @@ impl Trust<'_> {
             steps: vec![
                 (t!(credentials.kubernetes_configuration), configuration.join("\n")),
                 (t!(credentials.kubernetes_binding), binding),
-                self.flag("KUBE_TOKEN_FILE", "kubernetes"),
+                self.flag("kubernetes"),
                 (self.login_instruction(), with_token("KUBE_TOKEN_FILE", login)),
             ],
         }
@@ -227,7 +231,8 @@ impl Trust<'_> {
         format!("for subject in \\\n  {}\ndo\n  {command}\ndone", self.subjects.join(" \\\n  "))
     }
 
-    fn flag(&self, variable: &str, audience: &str) -> (&'static str, String) {
+    fn flag(&self, audience: &str) -> (&'static str, String) {
+        let variable = variable_for(audience).unwrap_or_default();
         let instruction = if self.is_for_people { t!(credentials.add_access_flag) } else { t!(credentials.add_flag) };
         (instruction, format!("--credential {variable}={audience}"))
     }
@@ -244,4 +249,16 @@ fn with_token(variable: &str, login: &str) -> String {
 
 fn pretty(value: &Value) -> String {
     format!("{value:#}")
+}
+
+/// Returns the variable in which a system's login step expects the token's file.
+pub fn variable_for(audience: &str) -> Option<&'static str> {
+    match audience {
+        "sts.amazonaws.com" => Some("AWS_WEB_IDENTITY_TOKEN_FILE"),
+        "iam.googleapis.com" => Some("GOOGLE_TOKEN_FILE"),
+        "api://AzureADTokenExchange" => Some("AZURE_FEDERATED_TOKEN_FILE"),
+        "vault" => Some("VAULT_JWT_FILE"),
+        "kubernetes" => Some("KUBE_TOKEN_FILE"),
+        _ => None,
+    }
 }

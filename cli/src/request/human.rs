@@ -133,7 +133,13 @@ fn print_source(request: &RequestWithContext, out: &mut dyn Write) -> io::Result
         lines.extend(origin.commit_url.as_ref().map(|url| t!(requests.commit, url)));
         lines.extend(origin.run_url.as_ref().map(|url| t!(requests.run, url)));
     }
-    lines.extend(context.credentials.as_ref().map(|issued| format!("{}: {}", issued.describe(), issued.subject)));
+    lines.extend(
+        context
+            .credentials
+            .iter()
+            .chain(&context.role)
+            .map(|issued| format!("{}: {}", issued.describe(), issued.subject)),
+    );
     let compare_url = context.comparison.as_ref().and_then(|comparison| comparison.compare_url.as_ref());
     lines.extend(compare_url.map(|url| t!(requests.compare, url)));
     for run in &context.runs_elsewhere {

@@ -9,8 +9,11 @@ use governance::StateName;
 use governance::comparison::Comparison;
 use governance::payload::{BoundFile, BoundInputs};
 use governance::request::ACCESS_MEDIA_TYPE;
+use governance::visible::cut;
 use governance::wire::requests::{DiscussionView, PayloadText, RequestView, RequestWithContext};
 use std::io::{self, Write};
+
+const MAX_COMMENT_CHARS: usize = 400;
 
 /// A request, with what further calls tell about it.
 pub struct Reading {
@@ -35,6 +38,12 @@ impl Reading {
         print_with(&self.request, client.now(), &further, out)
     }
 
+    /// Says who has requested changes, and which.
+    pub fn change_request(&self) -> Option<String> {
+        let comment = self.discussion.change_request.as_ref()?;
+        Some(t!(requests.changes_requested, name = comment.by, text = cut(&comment.text, MAX_COMMENT_CHARS)))
+    }
+
     fn about_change(&self) -> Vec<String> {
         let request = &self.request;
         let compared = request.context.comparison.as_ref().map(Comparison::shown_summary);
@@ -55,8 +64,14 @@ impl Reading {
         let context = &self.request.context;
         let mut warnings = Vec::new();
         let mut notes = Vec::new();
-        warnings.extend(self.discussion.changes_requested.then(|| t!(requests.changes_requested).to_owned()));
-        notes.extend((self.discussion.comments > 0).then(|| t!(requests.comments, count = self.discussion.comments)));
+        let DiscussionView { latest_comment, change_request, .. } = &self.discussion;
+        warnings.extend(self.change_request());
+        let latest = latest_comment.as_ref().filter(|latest| change_request.as_ref() != Some(latest));
+        notes.extend(
+            latest.map(|latest| {
+                t!(requests.latest_comment, name = latest.by, text = cut(&latest.text, MAX_COMMENT_CHARS))
+            }),
+        );
         notes.extend(context.co_requester.as_ref().map(|other| t!(requests.co_requester, name = other.name)));
         for other in &context.unfinished {
             notes.push(t!(requests.unfinished, number = other.number, state = super::human::state_word(other.state)));

@@ -34,10 +34,11 @@ pub(super) fn show_and_ask(
     Ok(if matches!(line.trim().to_lowercase().as_str(), "y" | "yes") { Answer::Yes } else { Answer::No })
 }
 
-fn reasons_to_confirm(Reading { request, discussion, .. }: &Reading) -> Vec<String> {
+fn reasons_to_confirm(reading: &Reading) -> Vec<String> {
+    let request = &reading.request;
     let mut reasons = request.context.warnings.clone();
     reasons.extend(request.context.earlier_rejection.as_ref().map(|rejection| rejection.describe()));
-    reasons.extend(discussion.changes_requested.then(|| t!(requests.changes_requested).to_owned()));
+    reasons.extend(reading.change_request());
     reasons.extend(superseded_notice(request));
     reasons.extend((request.risk == Risk::Critical).then(|| t!(requests.confirm_critical).to_owned()));
     reasons

@@ -3,7 +3,7 @@
 use super::confirm::{Answer, show_and_ask};
 use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::login::with_step_up;
-use crate::output::{GREEN, OutputFormat, RED, write_json};
+use crate::output::{GREEN, OutputFormat, RED, sanitize, write_json};
 use crate::progress::{describe_state, status_summary};
 use crate::request::{Reading, RequestSelector, print_for_reader, resolve_request_id};
 use crate::{Streams, exit, value_or_status};
@@ -95,11 +95,22 @@ fn prepare_approval(
         return Ok(None);
     }
     match show_and_ask(&reading, !args.yes, client, streams)? {
-        Answer::NotAsked => {}
+        Answer::NotAsked => return Ok(None),
         Answer::Yes => body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number),
         Answer::No => return writeln!(streams.out, "{}", t!(requests.not_confirmed)).map(|()| Some(exit::USAGE_OR_IO)),
     }
-    Ok(None)
+    // The question can have been open for long.
+    let again = match value_or_status(Reading::fetch(client, reading.request.clone()), streams)? {
+        Ok(again) => again,
+        Err(status) => return Ok(Some(status)),
+    };
+    let Some(new) =
+        again.change_request().filter(|_| again.discussion.change_request != reading.discussion.change_request)
+    else {
+        return Ok(None);
+    };
+    writeln!(streams.out, "{} {}", t!(requests.changes_requested_meanwhile), sanitize(&new))?;
+    Ok(Some(exit::REFUSED))
 }
 
 fn print_result(verdict: Verdict, request: &RequestWithContext, out: &mut dyn Write) -> io::Result<()> {

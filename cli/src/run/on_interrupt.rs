@@ -6,7 +6,7 @@ use crate::client::Retrier;
 use crate::exit;
 use governance::StateName;
 use governance::wire::requests::{CommentBody, RequestView, RequestWithContext};
-use signal_hook::consts::SIGINT;
+use signal_hook::consts::{SIGHUP, SIGINT};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::time::{Duration, Instant};
@@ -27,6 +27,8 @@ impl RunContext<'_> {
                 Some(false) => return Ok(()),
                 None => OnInterrupt::Leave,
             },
+            // A person has closed the terminal, and can come back after the approval.
+            None if signal.number == SIGHUP && self.args.request.is_role() => OnInterrupt::Leave,
             None => OnInterrupt::Cancel,
         };
         match choice {

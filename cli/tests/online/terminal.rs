@@ -27,9 +27,10 @@ fn server(change: impl FnOnce(&mut Value)) -> Stub {
         path if path.contains("/text") => {
             Reply::json("200 OK", json!({ "text": format!("-a\n+b{CONTROLS}\n"), "isDiff": true }))
         }
-        path if path.ends_with("/discussion") => {
-            Reply::json("200 OK", json!({ "comments": 0, "changesRequested": false }))
-        }
+        path if path.ends_with("/discussion") => Reply::json(
+            "200 OK",
+            json!({ "latestComment": { "by": "Bo", "text": CONTROLS, "at": "2026-01-05T12:00:00Z" } }),
+        ),
         path if path.contains("/bound") => problem("404 Not Found", "no-such-route", ""),
         path if path.starts_with("/break-glass") || path.contains("requester=me") => {
             Reply::json("200 OK", json!({ "items": [] }))

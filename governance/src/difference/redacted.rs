@@ -1,6 +1,9 @@
 //! Writes a payload, or its difference from `before`, as plain text with its secrets hidden.
 
-use super::{DiffLine, Language, Row, Rows, SECRET_MASK, compare, find_secrets_as, normalize_json_pair, patch};
+use super::{
+    DiffLine, Language, Row, Rows, SECRET_MASK, compare, find_secrets_as, normalize_json_pair, patch, read_changes,
+};
+use crate::change_summary::PayloadFormat;
 use crate::payload::Payload;
 use crate::terminal::strip_colours;
 use std::ops::Range;
@@ -13,13 +16,16 @@ const MAX_DIFF_LINES: usize = 400_000;
 
 pub fn redacted_text(payload: &Payload) -> String {
     let (text, _) = payload.texts();
-    let text = strip_colours(&text);
+    let plain = strip_colours(&text);
     let language = Language::from_media_type(payload.media_type());
     let is_patch = matches!(language, Language::Patch | Language::Text)
-        && is_short_enough(&text)
-        && patch::parse(&text, language != Language::Patch).is_some();
-    let secrets = find_secrets_as(&text, payload.media_type(), if is_patch { Language::Patch } else { language });
-    hide(&text, &secrets)
+        && is_short_enough(&plain)
+        && patch::parse(&plain, language != Language::Patch).is_some();
+    // In a script, a colour code is part of a command: with one before it, a `#` starts no comment.
+    let is_output = is_patch || (plain != text && read_changes(payload).format == PayloadFormat::Plan);
+    let text: &str = if is_output { &plain } else { &text };
+    let secrets = find_secrets_as(text, payload.media_type(), if is_patch { Language::Patch } else { language });
+    hide(text, &secrets)
 }
 
 /// Returns a unified diff, which is empty if nothing differs. `None` if the payload has no `before`, or is too long.
@@ -85,6 +91,13 @@ fn hide(text: &str, secrets: &[Range<usize>]) -> String {
 mod tests {
     use super::*;
     use std::time::Duration;
+
+    #[test]
+    fn script_keeps_its_colour_codes() {
+        let text = "\u{1b}[0m# note; rm -r data\n".to_owned();
+        let script = Payload::Text { media_type: "text/x-shellscript".to_owned(), text: text.clone(), before: None };
+        assert_eq!(redacted_text(&script), text);
+    }
 
     #[test]
     fn diff_shows_changes_with_their_context_and_no_secret() {

@@ -128,11 +128,13 @@ impl Access {
 
     /// Like [`Self::locate`], but a role needs no gate.
     pub fn place(&self, target: Target, directory: &Directory) -> Result<Target, FieldErrors> {
-        match Self::locate(target, directory) {
-            located if !self.is_role() => located,
-            Ok(located) if self.has_cluster_action() => Ok(located),
-            _ => Ok(target),
-        }
+        let is_at_gate =
+            self.has_cluster_action() && Self::has_gate_target(target) && !gates_at(target, directory).is_empty();
+        if !self.is_role() || is_at_gate { Self::locate(target, directory) } else { Ok(target) }
+    }
+
+    const fn has_gate_target(target: Target) -> bool {
+        target.environment.is_some() || (target.cluster.is_some() && target.project.is_none())
     }
 
     fn has_cluster_action(&self) -> bool {
@@ -143,16 +145,10 @@ impl Access {
     /// gates map namespaces to it.
     pub fn locate(target: Target, directory: &Directory) -> Result<Target, FieldErrors> {
         let refuse = |message: String| Err(FieldErrors::one("target", message));
-        if target.environment.is_none() && (target.cluster.is_none() || target.project.is_some()) {
+        if !Self::has_gate_target(target) {
             return refuse(t!(access.needs_target).to_owned());
         }
-        let reaches = |(id, gate): &(ClusterId, &GateSettings)| {
-            gate.mode != GateMode::Off
-                && target.cluster.is_none_or(|named| named == *id)
-                && target.environment.is_none_or(|wanted| gate.namespaces.values().any(|mapped| *mapped == wanted))
-        };
-        let gates = directory.clusters().filter_map(|cluster| Some((cluster.id, directory.gate(cluster.id)?)));
-        match Vec::from_iter(gates.filter(reaches))[..] {
+        match gates_at(target, directory)[..] {
             [(id, gate)] if gate.has_tolerances() => Ok(Target { cluster: Some(id), ..target }),
             [(id, _)] => refuse(t!(access.needs_tolerances, cluster = Place::Cluster(id).name(directory))),
             [] => refuse(t!(access.no_gate, target = one_line(&directory.name(&target), 200))),
@@ -214,6 +210,17 @@ impl Access {
         (definition.risk, definition.replaces_older) = (Risk::Critical, false);
         Ok(outcome.with_definition(definition))
     }
+}
+
+/// Returns the gates that reach the target.
+fn gates_at(target: Target, directory: &Directory) -> Vec<(ClusterId, &GateSettings)> {
+    let reaches = |(id, gate): &(ClusterId, &GateSettings)| {
+        gate.mode != GateMode::Off
+            && target.cluster.is_none_or(|named| named == *id)
+            && target.environment.is_none_or(|wanted| gate.namespaces.values().any(|mapped| *mapped == wanted))
+    };
+    let gates = directory.clusters().filter_map(|cluster| Some((cluster.id, directory.gate(cluster.id)?)));
+    gates.filter(reaches).collect()
 }
 
 impl Request {

@@ -8,6 +8,7 @@ use crate::credentials::{IssuedCredentials, ReviewLevel, TokenClaims, target_id}
 use crate::event::Actor;
 use crate::facts::Facts;
 use crate::ids::ClaimId;
+use crate::mode::Mode;
 use crate::payload::Digest;
 use crate::refusal::{Refusal, Violation};
 use chrono::{SubsecRound, TimeDelta};
@@ -87,7 +88,7 @@ impl Request {
         self.check_role_holder(by)?;
         let State::Executing { at: claimed_at, claim, .. } = self.state else { return Err(Violation::access_ended()) };
         let end = self.role_end(facts, issued, now).ok_or_else(Violation::access_ended)?;
-        if let Some(violation) = self.find_role_obstacle(facts, claimed_at) {
+        if let Some(violation) = self.find_role_obstacle(facts, claimed_at, now) {
             return Err(violation);
         }
         let start = (now - CLOCK_TOLERANCE).timestamp();
@@ -126,7 +127,7 @@ impl Request {
         (now < end).then_some(end)
     }
 
-    fn find_role_obstacle(&self, facts: &Facts, claimed_at: Timestamp) -> Option<Violation> {
+    fn find_role_obstacle(&self, facts: &Facts, claimed_at: Timestamp, now: Timestamp) -> Option<Violation> {
         // The backup doesn't know whether someone has ended the access since.
         let is_before_restore = facts.directory.restore().is_some_and(|restore| claimed_at <= restore.at);
         if is_before_restore || !facts.roster.can_act(self.requester) {
@@ -136,7 +137,10 @@ impl Request {
         // Break-glass skips freezes and grants.
         if self.session.is_none() {
             found.extend(self.access_violation(facts));
-            found.extend(self.coverage(facts, &self.targets()).freezes_since(Timestamp::MIN_UTC));
+            let targets = self.targets();
+            let coverage = self.coverage(facts, &targets);
+            found.extend(coverage.freezes_since(Timestamp::MIN_UTC));
+            found.extend(coverage.closures(Mode::Enforce, now));
         }
         found.into_iter().next()
     }

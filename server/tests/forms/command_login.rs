@@ -54,7 +54,7 @@ async fn session_ends_with_the_browsers_but_not_the_other_way_round() {
     second.get("/api/v1/session").await.assert_status_ok();
     let unused = copy_code(&browser).await;
     browser.open("/").await;
-    browser.press("Log out").await;
+    super::login::log_out(&browser).await;
     second.get("/api/v1/session").await.assert_status_unauthorized();
     assert!(exchange(&acme, &unused, VERIFIER).await.is_none());
 }

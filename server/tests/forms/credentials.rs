@@ -182,9 +182,12 @@ async fn action_has_a_trust_for_people_and_their_access_shows() {
     let body = json!({ "action": "database.read", "target": { "environment": "api/production" }, "payload": payload });
     let request = bo.rest().post("/requests", body).await;
     let id = request["id"].as_str().unwrap();
+    owner.rest().post(&format!("/requests/{id}/comments"), json!({ "comment": "Which **table**?" })).await;
+    assert_eq!(bo.rest().get(&format!("/requests/{id}/discussion")).await["latestComment"]["text"], "Which table?");
     owner.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": "approve" })).await;
     bo.open(&format!("/approvals/{id}")).await;
     bo.assert_contains("countersign run --access 30m --action database.read --project api --environment production");
+    bo.assert_contains("--credential VAULT_JWT_FILE=vault -- bash");
     bo.rest().post(&format!("/requests/{id}/claim"), json!({ "payloadDigest": request["payload"]["digest"] })).await;
     assert_eq!(
         bo.rest().post(&format!("/requests/{id}/tokens"), json!({})).await["credentials"][0]["audience"],
@@ -196,6 +199,13 @@ async fn action_has_a_trust_for_people_and_their_access_shows() {
     owner.assert_contains("Bo had the role Read at vault until");
     owner.open("/audit/report").await;
     owner.assert_contains("People who had a role in another system.");
+    let shown = bo.rest().get(&format!("/requests/{id}")).await;
+    assert!(shown["role"]["review"] == "person_approved" && shown.get("credentials").is_none(), "{shown}");
+    bo.rest().delete("/session").await;
+    assert_eq!(
+        bo.rest().call(axum::http::Method::POST, &format!("/requests/{id}/tokens"), Some(json!({}))).await.0,
+        401
+    );
 }
 
 #[tokio::test]

@@ -89,7 +89,7 @@ async fn find_quorum_mismatches(
 }
 
 /// Returns whether the request changed. Logs an error and treats it as no change.
-fn changed_or_log_error(id: RequestId, result: Result<bool, Error>) -> bool {
+pub(super) fn changed_or_log_error(id: RequestId, result: Result<bool, Error>) -> bool {
     result.unwrap_or_else(|error| {
         error.log(&format!("failed to expire or recheck request {id}"));
         false

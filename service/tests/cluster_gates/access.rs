@@ -83,6 +83,32 @@ async fn access_passes_its_actions_for_its_member_target_and_time() {
 }
 
 #[tokio::test]
+async fn one_approval_gives_a_role_and_the_passage_of_its_user() {
+    let mut gate = production_gate().await;
+    let key = include_str!("../requests/credentials/first.pem");
+    let issuer = service::credentials::Issuer::new(&key.into(), "https://keys.example/", 60).unwrap();
+    gate.world.system = gate.world.system.clone().with_issuer(issuer);
+    let role = serde_json::from_value(json!({ "key": "team.debug", "targets": ["environment"] })).unwrap();
+    service::actions::create(gate.system(), &gate.cast.di, &role).await.unwrap();
+    let text =
+        json!({ "actions": ["team.debug", "cluster.scale"], "minutes": 30, "audiences": ["kubernetes"] }).to_string();
+    let body = json!({ "action": "team.debug", "target": production(), "payload": { "mediaType": ACCESS_MEDIA_TYPE, "text": text } });
+    let opened = requests::open(gate.system(), &gate.cast.ana, serde_json::from_value(body).unwrap(), None).await;
+    let request = opened.unwrap().request;
+    gate.decide(&gate.cast.bo, request.id, Verdict::Approve).await.unwrap();
+    gate.claim(&gate.cast.ana, &request).await.unwrap();
+
+    let renewed = requests::renew_tokens(gate.system(), &gate.cast.ana, request.id).await.unwrap();
+    assert_eq!(renewed.credentials[0].subject, format!("person_approved:{}:people:team.debug", gate.cast.production));
+    let user = |member: &Caller| format!("countersign:member:{}", member.member);
+    gate.send(&sent_by(SCALE, &user(&gate.cast.ana))).await.expect_allowed();
+    gate.send(&sent_by(PATCH, &user(&gate.cast.ana))).await.expect_denied("doesn't include manifest.apply");
+    gate.send(&sent_by(SCALE, &user(&gate.cast.cy))).await.expect_denied("needs 1 approval");
+    requests::end_access(gate.system(), &gate.cast.bo, request.id).await.unwrap();
+    gate.send(&sent_by("scale-to-zero.try1-denied", &user(&gate.cast.ana))).await.expect_denied("needs 1 approval");
+}
+
+#[tokio::test]
 async fn access_needs_the_policies_of_tokens_of_every_danger_and_of_all_environments() {
     let gate = open_gate().await;
     gate.protect("Tokens", &["token.issue"], json!({})).await;

@@ -12,6 +12,7 @@ use crate::components::payload::danger_mark;
 use crate::components::settings::shell_quote;
 use crate::kit::{Button, Card, CodeBlock, Form, Glyph, Variant};
 use crate::moment::Moment;
+use crate::recipes::variable_for;
 use crate::server_functions::requests::{EndAccess, StartRun};
 use crate::{actions, form};
 
@@ -57,7 +58,8 @@ fn command_block(instruction: &'static str, request: &RequestView, role: &Access
     words.extend(place.iter().filter_map(|(flag, part)| Some(format!("--{flag} {}", shell_quote(part.as_ref()?)))));
     for (number, audience) in (1..).zip(&role.audiences) {
         let suffix = if number == 1 { String::new() } else { format!("_{number}") };
-        words.push(format!("--credential TOKEN_FILE{suffix}={}", shell_quote(audience)));
+        let variable = variable_for(audience).map_or_else(|| format!("TOKEN_FILE{suffix}"), str::to_owned);
+        words.push(format!("--credential {variable}={}", shell_quote(audience)));
     }
     let text = format!("{} -- bash", words.join(" "));
     view! {

@@ -76,7 +76,7 @@ pub fn SessionPage() -> impl IntoView {
             };
             let mut roles = BTreeMap::new();
             for request in bypassed.iter().filter(|request| is_access(request) && request.claim.is_some()) {
-                let issued = requests::show_with_context(&system, caller, request.id).await?.context.credentials;
+                let issued = requests::show_with_context(&system, caller, request.id).await?.context.role;
                 roles.extend(issued.map(|issued| (request.id, issued)));
             }
             let is_mine = viewer.active_break_glass.mine.as_ref().is_some_and(|mine| mine.id == id);

@@ -106,9 +106,12 @@ pub struct RequestContext {
     /// Further facts about the enforced policies. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub policy_notes: Vec<PolicyNote>,
-    /// Present if the claim returned tokens. Left out in lists and long polls.
+    /// Present if the claim returned tokens to a job. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub credentials: Option<IssuedCredentials>,
+    /// The same for a person's access. Its `expiresAt` is the planned end of the access.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<IssuedCredentials>,
     /// While a job's request is open: whether the job waits, and whether Countersign re-runs it. Left out in lists and
     /// long polls.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -16,7 +16,7 @@ pub use conversions::{request_url, target_body};
 pub use gate::{GateAnswer, GateData};
 pub use policy_change::PolicyChangeSummary;
 pub use progress::{ProgressSlot, RequestProgress};
-pub use reading::{DiscussionView, PayloadText};
+pub use reading::{CommentView, DiscussionView, PayloadText, find_change_request, requests_changes};
 pub use views::*;
 
 pub use crate::deprecated::wire_requests::*;

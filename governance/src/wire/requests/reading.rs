@@ -1,5 +1,9 @@
 //! What an approver reads outside the browser.
 
+use super::RequestView;
+use crate::event::{EventKind, to_plain_text};
+use crate::wire::events::EventView;
+use crate::{StateName, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// `GET /requests/{id}/text`.
@@ -26,14 +30,48 @@ impl PayloadText {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct DiscussionView {
-    /// The number of comments.
-    pub comments: usize,
-    /// Whether someone has requested changes, and hasn't reviewed since.
-    pub changes_requested: bool,
+    /// The newest comment without a review.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub latest_comment: Option<CommentView>,
+    /// The newest request for changes whose author hasn't reviewed, while the request is pending.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<CommentView>,
+}
+
+/// A comment, without its Markdown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct CommentView {
+    /// The author's name.
+    pub by: String,
+    pub text: String,
+    pub at: Timestamp,
 }
 
 impl DiscussionView {
-    pub const fn new(comments: usize, changes_requested: bool) -> Self {
-        Self { comments, changes_requested }
+    pub fn new(request: &RequestView, timeline: &[EventView]) -> Self {
+        let view = |event: &EventView| CommentView {
+            by: event.actor_name(),
+            text: to_plain_text(event.kind, event.text.as_deref().unwrap_or_default()).to_string(),
+            at: event.at,
+        };
+        let latest = timeline.iter().rfind(|event| event.kind == Some(EventKind::RequestCommented));
+        Self { latest_comment: latest.map(view), change_request: find_change_request(request, timeline).map(view) }
     }
+}
+
+/// Whether the event is a comment that requests changes.
+pub fn requests_changes(event: &EventView) -> bool {
+    event.kind == Some(EventKind::RequestCommented) && event.detail["changesRequested"] == true
+}
+
+/// Finds the newest comment that requests changes and whose author hasn't reviewed. Returns `None` unless the request
+/// is pending.
+pub fn find_change_request<'a>(request: &RequestView, timeline: &'a [EventView]) -> Option<&'a EventView> {
+    let has_reviewed = |event: &EventView| {
+        request.reviews.iter().any(|review| event.actor.as_ref().is_some_and(|by| by.id == review.by.id))
+    };
+    let pending = request.state == StateName::Pending;
+    timeline.iter().rev().filter(|event| requests_changes(event)).find(|event| pending && !has_reviewed(event))
 }

@@ -139,7 +139,7 @@ async fn text(
     Ok(Json(text.ok_or(Error::NotFound(t!(problems.payload)))?))
 }
 
-/// Show the state of a request's discussion
+/// Show a request's latest comment, and any open request for changes
 ///
 /// API tokens need the scope `requests.read`.
 #[utoipa::path(get, path = "/requests/{id}/discussion", tag = "Requests",
@@ -149,8 +149,7 @@ async fn discussion(
     Authenticated(caller): Authenticated,
     Id(id): Id<RequestId>,
 ) -> Result<Json<DiscussionView>, Problem> {
-    let request = requests::show(&system, &caller, id).await?;
-    let found = requests::discussions(&system, &caller, &[id]).await?.remove(&id).unwrap_or_default();
-    let changes_requested = request.state == StateName::Pending && found.has_open_change_request(&request.reviews);
-    Ok(Json(DiscussionView::new(found.comments, changes_requested)))
+    let _memory = requests::reserve_for_payload(&system, &caller, id).await?;
+    let detail = requests::detail(&system, &caller, id).await?;
+    Ok(Json(DiscussionView::new(&detail.request, &detail.timeline)))
 }

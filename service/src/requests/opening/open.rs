@@ -336,6 +336,10 @@ async fn validate(
             Ok(access) => access.place(target, &facts.directory),
             Err(_) => Ok(target),
         });
+        // Otherwise the access would count as the artifact's run, for staging first.
+        if access.as_ref().is_ok_and(Access::is_role) && options.artifact.is_some() {
+            collect_errors(Err(FieldErrors::one("artifact", t!(credentials.role_has_no_artifact))));
+        }
         collect_errors(access.and_then(|access| check_access(&access, action.as_ref().ok().copied(), system)));
     }
     let (mut checked_options, mut awaited_session) = (RequestOptions::default(), None);

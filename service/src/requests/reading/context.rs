@@ -72,6 +72,8 @@ pub(in crate::requests) async fn load_context(
     let parts = same_run::other_parts(tx, reader, &current.loaded, now).await?;
     context.same_run = parts.iter().rev().map(|part| run_view(part, facts, now)).collect();
     context.credentials = issued_credentials::find(tx, request).await?;
+    // Earlier commands can't read a person's `review` in `credentials`.
+    context.role = context.credentials.take_if(|issued| issued.review.is_for_person());
     if state.is_open() {
         let mut unfinished = other_requests::unfinished_before(tx, reader, request, now).await?;
         unfinished.retain(|other| parts.iter().all(|part| part.id != other.id));

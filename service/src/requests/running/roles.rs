@@ -2,12 +2,14 @@
 
 use super::credentials::sign_all;
 use crate::requests::transition::apply_system_transition;
+use crate::requests::upkeep::changed_or_log_error;
 use crate::store::organization::facts;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, issued_credentials};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
 use governance::credentials::IssuedCredentials;
+use governance::ids::{OrganizationId, RequestId};
 use governance::wire::credentials::Credential;
 use governance::{Facts, Refusal, Request, Violation};
 
@@ -44,20 +46,21 @@ pub(in crate::requests) async fn repeat(
 /// Records the end of each access whose time or break-glass session is over, and returns their number. Tokens don't
 /// depend on it.
 pub(in crate::requests) async fn expire(system: &System) -> Result<usize, Error> {
-    let mut over = Vec::new();
-    let tx = system.store.read().await?;
-    for (organization, id) in issued_credentials::running_accesses(&tx).await? {
-        let request = requests::read(&tx, Reader::system(organization), id, system.now()).await?;
-        let Some(issued) = issued_credentials::find(&tx, &request).await? else { continue };
-        if request.expire_role(&facts::load(&tx, organization).await?, &issued, system.now()).is_some() {
-            over.push((organization, id, issued));
-        }
-    }
-    drop(tx);
+    let running = issued_credentials::running_accesses(&system.store.read().await?).await?;
     let mut count = 0;
-    for (organization, id, issued) in over {
-        let expire = |request: Request, facts: &Facts| request.expire_role(facts, &issued, system.now());
-        count += usize::from(apply_system_transition(system, organization, id, expire).await?);
+    for (organization, id) in running {
+        count += usize::from(changed_or_log_error(id, expire_one(system, organization, id).await));
     }
     Ok(count)
+}
+
+async fn expire_one(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
+    // Most roles go on, so look before blocking other writers.
+    let tx = system.store.read().await?;
+    let request = requests::read(&tx, Reader::system(organization), id, system.now()).await?;
+    let Some(issued) = issued_credentials::find(&tx, &request).await? else { return Ok(false) };
+    let is_over = request.expire_role(&facts::load(&tx, organization).await?, &issued, system.now()).is_some();
+    drop(tx);
+    let expire = |request: Request, facts: &Facts| request.expire_role(facts, &issued, system.now());
+    Ok(is_over && apply_system_transition(system, organization, id, expire).await?)
 }

@@ -14,7 +14,9 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 use service::requests::{self, ClaimCall};
-use service::{Caller, Error, actions, audit, bindings, break_glass, delegations, policies, restores};
+use service::{
+    Caller, Error, actions, audit, bindings, break_glass, delegations, executors, policies, restores, schedules,
+};
 
 const ROLE: &str = "database.read";
 
@@ -32,12 +34,11 @@ async fn protected() -> Scene {
 }
 
 impl Scene {
-    async fn bind(&self, mut policy: Value, mode: &str) -> uuid::Uuid {
+    async fn bind(&self, mut policy: Value, mode: &str) {
         policy["scope"] = "environment".into();
         let id = policies::create(self.system(), &self.cast.di, &body(policy), None).await.unwrap().id;
         let binding = body(json!({ "policy": id, "environment": "api/production", "mode": mode }));
         bindings::bind(self.system(), &self.cast.di, &binding, "", None).await.unwrap();
-        id
     }
 
     async fn ask_for(&self, caller: &Caller, action: &str, access: Value) -> Result<RequestId, Error> {
@@ -140,6 +141,29 @@ async fn access_is_refused_unless_someone_else_approves() {
 }
 
 #[tokio::test]
+async fn executor_never_gets_a_persons_access() {
+    let scene = protected().await;
+    let executor = json!({ "project": "api", "url": "https://deploy.example.com/", "actions": [ROLE] });
+    executors::create(scene.system(), &scene.cast.di, body(executor), None).await.unwrap();
+    let id = scene.approved_access().await;
+    let view = scene.view(id).await;
+    assert!(view.state == StateName::Approved && view.executor.is_none(), "{view:?}");
+    scene.start(&scene.cast.cy, id).await.unwrap();
+}
+
+#[tokio::test]
+async fn access_names_no_artifact_that_staging_first_could_count() {
+    let scene = protected().await;
+    let text = json!({ "actions": [ROLE], "minutes": 30, "audiences": ["vault"] }).to_string();
+    let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": text });
+    let request =
+        json!({ "action": ROLE, "target": { "environment": "api/production" }, "payload": payload, "artifact": "1.2" });
+    let refused =
+        requests::submit(scene.system(), &scene.cast.cy, requests::Submission::new(body(request)), None).await;
+    assert!(matches!(refused, Err(Error::Invalid(errors)) if errors.0[0].field == "artifact"));
+}
+
+#[tokio::test]
 async fn release_is_no_role() {
     let scene = Scene::new().await;
     let access = json!({ "actions": ["release.deploy"], "minutes": 30, "audiences": ["vault"] });
@@ -198,7 +222,7 @@ async fn break_glass_covers_a_role_without_a_policy() {
 
 #[tokio::test]
 async fn renewals_stop_with_any_cause() {
-    for cause in ["ended", "deactivated", "grant", "freeze", "restore"] {
+    for cause in ["ended", "deactivated", "grant", "freeze", "schedule", "restore"] {
         let scene = protected().await;
         let (system, cast) = (scene.system(), &scene.cast);
         let id = scene.running_access().await;
@@ -209,6 +233,14 @@ async fn renewals_stop_with_any_cause() {
             "deactivated" => scene.world.deactivate(&cast.di, cast.cy.member).await,
             "grant" => drop(set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await),
             "freeze" => drop(requests::gated::freeze(system, &cast.di, cast.production, "").await.unwrap()),
+            "schedule" => {
+                let windows = json!([{ "kind": "deny", "start": "2026-01-07T12:05", "end": "2026-01-08T00:00" }]);
+                let schedule = json!({ "name": "Sale", "timezone": "UTC", "windows": windows, "actions": [ROLE] });
+                let all = json!({ "schedule": schedule, "bindings": [{ "environment": "api/production", "mode": "enforce" }] });
+                schedules::create(system, &cast.di, &body(all)).await.unwrap();
+                scene.renew(&cast.cy, id).await.unwrap();
+                scene.pass(3);
+            }
             _ => restores::record(system).await.unwrap(),
         }
         assert!(scene.renew(&cast.cy, id).await.is_err(), "{cause}");

@@ -19,7 +19,7 @@ pub(super) fn render(data: &RequestPageData) -> AnyView {
             request=data.request().clone()
             given_up=executor::given_up_message(timeline)
             origin=context.origin.clone()
-            credentials=context.credentials.clone()
+            credentials=context.credentials.clone().or_else(|| context.role.clone())
             moment
         />
     };

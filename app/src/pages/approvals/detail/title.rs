@@ -57,7 +57,7 @@ pub(super) fn render(data: &RequestPageData) -> AnyView {
     let awaits_job = overview.awaits_job && !overview.is_job_missing;
     let outcome_again = executor::poll_interval_ms(request).or(awaits_job.then_some(JOB_POLL_INTERVAL_MS));
     let passed_again = data.passed.access_ends_at.map(|_| PASSED_POLL_INTERVAL_MS);
-    let passed = view! { <PassedChangesCard request=request.clone() passed=data.passed.clone() credentials=overview.context.credentials.clone() moment /> };
+    let passed = view! { <PassedChangesCard request=request.clone() passed=data.passed.clone() credentials=overview.context.role.clone() moment /> };
     let header = view! { <PageHeader title breadcrumb badges=badges(data) actions=menu(data) /> };
     view! {
         <Title text=tab_title />

@@ -7,21 +7,26 @@ use super::SmtpOutcome;
 const CLIENT_REJECTION_PHRASES: [&str; 8] =
     ["helo", "client host", "client address", "relay access", "relaying", "to relay", "authenticat", "reverse dns"];
 
+/// Phrases that show a limit or a block of the sender, which a later attempt can pass.
+const SENDER_LIMIT_PHRASES: [&str; 8] =
+    ["quota", "daily", "sending limit", "rate limit", "too many", "threshold", "throttl", "sender"];
+
 impl SmtpOutcome {
-    /// Classifies an SMTP rejection. A 55x status is permanent if it concerns the email's sender, recipient or content
-    /// (RFC 5321 §4.2.1). Many servers also reject the connection or greeting with 55x after the recipient. That is
-    /// retryable, because an administrator can fix it. `text` is the server's reply, and `error` is the message for
-    /// users.
+    /// Classifies an SMTP rejection. A 55x status is permanent if it concerns the email's recipient or content (RFC 5321
+    /// §4.2.1). Many servers also answer 55x for the connection, the greeting or a limit of the sender. That is
+    /// retryable, because it passes or an administrator can fix it. `text` is the server's reply, and `error` is the
+    /// message for users.
     pub fn from_smtp_rejection(status: u16, text: &str, error: String) -> Self {
         let about_mail = match parse_enhanced_status(text) {
-            // RFC 3463: address, mailbox, routing and content errors, and a message that is too large.
-            Some((1 | 2 | 4 | 6, _) | (3, 4)) => true,
-            // Mail system and protocol errors.
-            Some((3 | 5, _)) => false,
-            _ => {
+            // RFC 3463: a bad or disabled recipient, one without a route, and a message that is too large or malformed.
+            // Exchange adds 5.1.10 for an unknown recipient.
+            Some((1, 1..=6 | 10) | (2, 1 | 3) | (3, 4) | (4, 1 | 4) | (6, _)) => true,
+            // These codes have no fixed meaning.
+            None | Some((0 | 7, _) | (1, 0)) => {
                 let text = text.to_lowercase();
-                !CLIENT_REJECTION_PHRASES.iter().any(|phrase| text.contains(phrase))
+                !CLIENT_REJECTION_PHRASES.iter().chain(&SENDER_LIMIT_PHRASES).any(|phrase| text.contains(phrase))
             }
+            Some(_) => false,
         };
         if (550..560).contains(&status) && about_mail { Self::Refused(error) } else { Self::Failed(error) }
     }
@@ -58,6 +63,15 @@ mod tests {
             (554, "5.7.1 <unknown[192.0.2.1]>: Client host rejected: Access denied", false),
             (554, "5.7.1 <el@example.com>: Relay access denied", false),
             (550, "5.7.1 Unable to relay", false),
+            (550, "5.1.10 RESOLVER.ADR.RecipientNotFound", true),
+            (552, "Message size exceeds fixed limit", true),
+            (550, "5.4.5 Daily user sending limit exceeded", false),
+            (554, "5.2.2 mailbox full", false),
+            (554, "5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException", false),
+            (550, "5.1.8 Access denied, bad outbound sender", false),
+            (550, "5.1.90 You've reached your daily limit for message recipients", false),
+            (550, "5.7.705 Access denied, tenant has exceeded threshold", false),
+            (550, "Hourly quota exceeded", false),
             (550, "5.5.2 Protocol error", false),
             (550, "5.3.2 System not accepting network messages", false),
             (530, "5.7.0 Authentication required", false),

@@ -6,6 +6,8 @@ publicUrl: ""
 secret: ""
 
 # Other settings: NAME: value. They override the settings that the chart derives from other values.
+# For mail with OAuth, set COUNTERSIGN_SMTP_TOKEN_URL and COUNTERSIGN_SMTP_CLIENT_ID here, and COUNTERSIGN_SMTP_SCOPE unless you use
+# Microsoft 365. The client's secret is the password of COUNTERSIGN_SMTP_URL, in the Secret.
 settings: {}
 
 # A Secret whose keys are mounted as files in /etc/countersign, such as the audit log's signing key.

@@ -107,6 +107,8 @@ pub enum AdminCommand {
     },
     #[command(about = t!(help.admin_record_restore))]
     RecordRestore,
+    #[command(about = t!(help.admin_compact))]
+    Compact,
     #[command(about = t!(help.admin_reset_secrets))]
     ResetSecrets {
         #[arg(long, required = true, help = t!(help.admin_reset_secrets_key_is_lost))]
@@ -231,6 +233,15 @@ pub struct MailConfig {
     #[arg(long, env = "COUNTERSIGN_SMTP_PASSWORD_FILE", global = true)]
     #[arg(help = t!(help.smtp_password_file))]
     pub smtp_password_file: Option<PathBuf>,
+    #[arg(long, env = "COUNTERSIGN_SMTP_TOKEN_URL", global = true)]
+    #[arg(help = t!(help.smtp_token_url))]
+    pub smtp_token_url: Option<String>,
+    #[arg(long, env = "COUNTERSIGN_SMTP_CLIENT_ID", global = true)]
+    #[arg(help = t!(help.smtp_client_id))]
+    pub smtp_client_id: Option<String>,
+    #[arg(long, env = "COUNTERSIGN_SMTP_SCOPE", global = true)]
+    #[arg(help = t!(help.smtp_scope))]
+    pub smtp_scope: Option<String>,
     #[arg(long, env = "COUNTERSIGN_MAIL_FROM", global = true)]
     #[arg(help = t!(help.mail_from))]
     pub mail_from: Option<String>,

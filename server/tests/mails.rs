@@ -20,7 +20,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-const MAIL_FROM: &str = "Countersign <countersign@example.com>";
+pub const MAIL_FROM: &str = "Countersign <countersign@example.com>";
 
 async fn site_with_smtp_url(url: &str) -> (Site, Caller) {
     let site = site_with(&["--smtp-url", url, "--mail-from", MAIL_FROM]).await;
@@ -37,7 +37,7 @@ async fn run_mail_outboxes(system: System, mailer: Mailer, shutdown: Cancellatio
 }
 
 /// Runs the mail workers until `done` returns true.
-async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
+pub async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
     let mailer = Mailer::from_config(&site.state.config).unwrap().unwrap();
     let shutdown = CancellationToken::new();
     let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailer, shutdown.clone()));

@@ -15,6 +15,7 @@ mod driver;
 mod executors;
 mod forms;
 mod live;
+mod mail_logins;
 mod mails;
 mod manual;
 mod operation;

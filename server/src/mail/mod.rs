@@ -3,6 +3,7 @@
 
 mod greeting;
 mod message;
+mod oauth;
 mod outbox;
 mod relay;
 mod settings;

@@ -4,7 +4,7 @@ use std::error::Error as _;
 use std::time::Duration;
 
 use lettre::address::Envelope;
-use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
+use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS, Mechanism};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::transport::smtp::{Error, SMTP_PORT, SUBMISSION_PORT, SUBMISSIONS_PORT};
@@ -13,6 +13,7 @@ use percent_encoding::percent_decode_str;
 use reqwest::Url;
 use secrecy::{ExposeSecret, SecretString};
 
+use super::oauth::TokenSource;
 use crate::tls;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
@@ -25,8 +26,13 @@ pub struct SmtpRelay {
     host: String,
     port: u16,
     tls: Tls,
-    credentials: Option<Credentials>,
+    user: String,
+    /// With `tokens`, this is the client's secret, which the mail server must not get.
+    password: Option<SecretString>,
+    tokens: Option<TokenSource>,
     greeting: ClientId,
+    /// The section of the manual about logins.
+    help_url: String,
 }
 
 impl SmtpRelay {
@@ -60,18 +66,31 @@ impl SmtpRelay {
         Ok(Self {
             port: url.port().unwrap_or(port),
             tls,
-            credentials: password.map(|password| Credentials::new(user, password)),
+            user,
+            password: password.map(SecretString::from),
+            tokens: None,
+            help_url: String::new(),
             greeting: if name_in_url.is_empty() { greeting } else { ClientId::Domain(name_in_url.to_owned()) },
             host,
         })
     }
 
+    /// Sets how the relay logs in, and where a failed login sends its reader.
+    pub(super) fn set_login(&mut self, tokens: Option<TokenSource>, public_url: &str) -> Result<(), &'static str> {
+        if tokens.is_some() && (self.user.is_empty() || self.password.is_none()) {
+            return Err(t!(settings.mail_oauth_without_secret));
+        }
+        self.tokens = tokens;
+        self.help_url = format!("{public_url}/docs/email#microsoft-365-and-google");
+        Ok(())
+    }
+
     /// Makes one attempt to send an email.
     pub async fn send(&self, envelope: &Envelope, mail: &[u8]) -> SmtpOutcome {
-        let mut connection = match self.connect().await {
+        let mut connection = match self.log_in().await {
             Ok(connection) => connection,
             // The server hasn't seen the email yet, so this error isn't a rejection of the email.
-            Err(error) => return SmtpOutcome::Failed(describe_error(&error)),
+            Err(error) => return SmtpOutcome::Failed(error),
         };
         match connection.send(envelope, mail).await {
             Ok(_) => {
@@ -88,7 +107,30 @@ impl SmtpRelay {
         }
     }
 
-    /// Connects, sends `EHLO`, starts TLS and authenticates.
+    async fn log_in(&self) -> Result<AsyncSmtpConnection, String> {
+        let with_help = |why: String| t!(email.login_failed, why, url = self.help_url);
+        let login = match (&self.password, &self.tokens) {
+            (Some(secret), Some(tokens)) => {
+                Some((&[Mechanism::Xoauth2][..], tokens.get(secret).await.map_err(with_help)?))
+            }
+            (Some(password), None) => Some((DEFAULT_MECHANISMS, password.clone())),
+            (None, _) => None,
+        };
+        let mut connection = self.connect().await.map_err(|error| describe_error(&error))?;
+        let Some((mechanisms, secret)) = login else { return Ok(connection) };
+        if connection.server_info().get_auth_mechanism(mechanisms).is_none() {
+            let why = if self.tokens.is_some() { t!(email.no_oauth) } else { t!(email.no_password_login) };
+            return Err(with_help(why.to_owned()));
+        }
+        let credentials = Credentials::new(self.user.clone(), secret.expose_secret().to_owned());
+        let Err(error) = connection.auth(mechanisms, &credentials).await else { return Ok(connection) };
+        if let Some(tokens) = &self.tokens {
+            tokens.forget().await;
+        }
+        Err(with_help(describe_error(&error)))
+    }
+
+    /// Connects, sends `EHLO` and starts TLS.
     async fn connect(&self) -> Result<AsyncSmtpConnection, Error> {
         let implicit_tls = match &self.tls {
             Tls::Wrapper(parameters) => Some(parameters.clone()),
@@ -104,9 +146,6 @@ impl SmtpRelay {
                 connection.starttls(parameters.clone(), &self.greeting).await?;
             }
             Tls::None | Tls::Opportunistic(_) | Tls::Wrapper(_) => {}
-        }
-        if let Some(credentials) = &self.credentials {
-            connection.auth(DEFAULT_MECHANISMS, credentials).await?;
         }
         Ok(connection)
     }

@@ -7,6 +7,7 @@ use secrecy::{ExposeSecret, SecretString};
 
 use super::MailTransport;
 use super::greeting::ehlo_name;
+use super::oauth::TokenSource;
 use crate::config::Config;
 
 /// The transport and sender address for outgoing email.
@@ -29,6 +30,8 @@ pub enum MailConfigError {
     /// The message leaves out the URL, because it can contain a password.
     #[error("{}", t!(settings.mail_url_invalid, why = .0))]
     InvalidServerUrl(String),
+    #[error("{0}")]
+    InvalidLogin(&'static str),
     #[error("{}", t!(settings.mail_password_unreadable, file = .file.display(), why = .why))]
     UnreadablePasswordFile { file: PathBuf, why: String },
 }
@@ -47,7 +50,13 @@ impl Mailer {
         let password = settings.smtp_password_file.as_ref().map(read_password_file).transpose()?;
         let transport =
             MailTransport::from_url(url.expose_secret(), password.as_ref(), ehlo_name(&config.public_url(), &from));
-        let transport = transport.map_err(MailConfigError::InvalidServerUrl)?;
+        let mut transport = transport.map_err(MailConfigError::InvalidServerUrl)?;
+        if let MailTransport::Smtp(relay) = &mut transport {
+            let tokens = TokenSource::from_config(config).map_err(MailConfigError::InvalidLogin)?;
+            relay
+                .set_login(tokens, config.public_url().trim_end_matches('/'))
+                .map_err(MailConfigError::InvalidLogin)?;
+        }
         Ok(Some(Self { transport, from }))
     }
 }

@@ -251,18 +251,20 @@ async fn migrate(database: &DatabaseConnection) -> Result<(), DbErr> {
 /// Returns whether [`up`] would change existing data at `url`: some migrations have run there, but not all. Read-only.
 /// Fails if a newer release migrated the database.
 pub async fn is_outdated(url: &str) -> Result<bool, DbErr> {
+    Ok((1..Migrator::migrations().len()).contains(&applied_count(url).await?))
+}
+
+/// Returns the number of migrations that have run at `url`. Read-only. Fails if a newer release migrated the database.
+pub async fn applied_count(url: &str) -> Result<usize, DbErr> {
     let database = connect(url).await?;
     let pending = pending_count_in_time(&database).await?;
     database.close().await?;
-    Ok((1..Migrator::migrations().len()).contains(&pending))
+    Ok(Migrator::migrations().len() - pending)
 }
 
 /// Returns whether no migration has run at `url`. Read-only.
 pub async fn is_empty(url: &str) -> Result<bool, DbErr> {
-    let database = connect(url).await?;
-    let pending = pending_count_in_time(&database).await?;
-    database.close().await?;
-    Ok(pending == Migrator::migrations().len())
+    Ok(applied_count(url).await? == 0)
 }
 
 /// Gives up on a connection that has fallen silent. On SQLite, the count can wait for another process's migration.

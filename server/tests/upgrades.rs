@@ -107,3 +107,56 @@ async fn failed_backup_blocks_migration_unless_backups_are_skipped() {
     assert!(!is_outdated(folder.join("data/countersign.db")).await);
     assert_eq!(backup_names(folder), [""; 0]);
 }
+
+/// Runs the real program, and returns what it prints.
+fn output_of(folder: &Path, args: &[&str]) -> String {
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_server"));
+    let output = command.current_dir(folder).env_clear().args(args).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
+#[tokio::test]
+async fn going_back_names_the_release_and_what_is_set_aside() {
+    let folder = first_release_folder();
+    let folder = folder.path();
+    let database = folder.join("data/countersign.db");
+    let upgraded = output_of(folder, &["admin", "record-restore"]);
+    assert!(upgraded.contains(&format!("Migrated the database from release 0.1.0 to {RELEASE}")), "{upgraded}");
+    assert!(!output_of(folder, &["migrate"]).contains("migrated"));
+    // Only root can give a file away.
+    let _ = std::os::unix::fs::chown(&database, Some(4321), Some(4321));
+    let owner = database.metadata().unwrap().uid();
+
+    let restored = output_of(folder, &["restore", "--force", &format!("data/{}", first_backup_name())]);
+    for part in
+        ["from release 0.1.0. Its newest event is from 2026-", "of the replaced database", "start release 0.1.0 now"]
+    {
+        assert!(restored.contains(part), "{restored}");
+    }
+    assert!(!restored.contains("migrated the database") && !restored.contains("\n0 events"), "{restored}");
+    assert_eq!(database.metadata().unwrap().uid(), owner);
+}
+
+#[test]
+fn each_released_database_is_named_after_its_release() {
+    for format in 1..=5 {
+        let folder = tempfile::tempdir().unwrap();
+        let backup = format!("{}/tests/released/{format}/demo.db", env!("CARGO_MANIFEST_DIR"));
+        let restored = output_of(folder.path(), &["restore", &backup]);
+        assert!(restored.contains(&format!("from release 0.{format}.0.")), "{restored}");
+    }
+}
+
+#[tokio::test]
+async fn compacting_gives_unused_space_back() {
+    let folder = tempfile::tempdir().unwrap();
+    run(folder.path(), &["migrate"]).await.unwrap();
+    let database = folder.path().join("data/countersign.db");
+    let connection = connect(database.clone()).await;
+    connection.execute_unprepared("CREATE TABLE spare AS SELECT zeroblob(5000000); DROP TABLE spare").await.unwrap();
+    connection.close().await.unwrap();
+    let before = database.metadata().unwrap().len();
+    run(folder.path(), &["admin", "compact"]).await.unwrap();
+    assert!(database.metadata().unwrap().len() + 4_000_000 < before);
+}

@@ -4,7 +4,7 @@ use service::accounts::providers::{self, login_link};
 use service::accounts::{factors, organizations, recovery, setup};
 use service::policies;
 
-use super::{CommandError, database, to_command_error};
+use super::{CommandError, database, to_command_error, upgrade};
 use crate::config::Config;
 
 /// Prints a new one-time setup link, and invalidates older links. Fails if the installation is already set up.
@@ -99,7 +99,11 @@ pub async fn reset_secrets(config: &Config) -> Result<(), CommandError> {
 
 /// Does what `server restore` does after a restore by other means.
 pub async fn record_restore(config: &Config) -> Result<(), CommandError> {
+    let earlier = upgrade::find_earlier_release(&config.database_url).await?;
     database::with_system(config, async |system| {
+        if let Some(from) = earlier {
+            println!("{}", t!(commands.migrated_backup, from, to = env!("CARGO_PKG_VERSION")));
+        }
         service::restores::record(system).await.map_err(to_command_error)?;
         let count = service::restores::count_held(system).await.map_err(to_command_error)?;
         println!("{}", t!(commands.restore_recorded, database = database::describe(&config.database_url), count));
@@ -107,4 +111,15 @@ pub async fn record_restore(config: &Config) -> Result<(), CommandError> {
         Ok(())
     })
     .await
+}
+
+/// Gives SQLite's unused space back to the disk.
+pub async fn compact(config: &Config) -> Result<(), CommandError> {
+    let file = database::sqlite_path(&config.database_url).ok_or(t!(commands.compact_needs_sqlite))?;
+    let megabytes = || file.metadata().map(|found| format!("{:.1}", found.len() as f64 / 1e6));
+    let before = megabytes()?;
+    database::with_system(config, async |system| service::retention::compact(system).await.map_err(to_command_error))
+        .await?;
+    println!("{}", t!(commands.compacted, before, after = megabytes()?));
+    Ok(())
 }

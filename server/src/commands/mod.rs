@@ -71,6 +71,7 @@ async fn dispatch(config: Config, command: Command) -> Result<(), CommandError> 
         Command::Admin(AdminCommand::RemoveFactors { email }) => admin::remove_factors(&config, &email).await,
         Command::Admin(AdminCommand::ResetSecrets { .. }) => admin::reset_secrets(&config).await,
         Command::Admin(AdminCommand::RecordRestore) => admin::record_restore(&config).await,
+        Command::Admin(AdminCommand::Compact) => admin::compact(&config).await,
         Command::Audit(AuditCommand::Key) => audit::print_public_key(&config).await,
         Command::Backup { file } => backup::run(&config, &file).await,
         Command::Restore { file, force } => restore::run(&config, &file, force).await,

@@ -5,6 +5,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read};
+use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
 
 use migration::Migrator;
@@ -13,11 +14,14 @@ use service::clock::{Clock, SystemClock};
 use service::store::Store;
 
 use super::database::{self, DatabaseLockMode, append_suffix};
-use super::{CommandError, to_command_error};
+use super::{CommandError, to_command_error, upgrade};
 use crate::config::Config;
 
 /// The first bytes of every SQLite database file.
 const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
+
+/// With fewer migrations, a backup is from a release before 0.4.0, which holds no approvals.
+const FIRST_HOLDING_MIGRATION: usize = 54;
 
 /// Restores the backup at `from`. An existing database is only replaced with `force`, and never while a server uses it.
 pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), CommandError> {
@@ -34,26 +38,38 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
     database::remove(&copy)?;
     database::remove(&validated)?;
     let validation = async {
-        let is_current = validate_backup(from, &copy, &validated).await?;
+        let applied = validate_backup(from, &copy, &validated).await?;
         if to.exists() {
             let started = try_start(config, &copy).await;
             started.map_err(|why| t!(commands.backup_would_not_start, why, path = to.display()))?;
         }
-        Ok::<_, CommandError>(is_current)
+        Ok::<_, CommandError>(applied)
     };
     let validation = validation.await;
     database::remove(&copy)?;
-    let is_current = match validation {
-        Ok(is_current) => is_current,
+    let applied = match validation {
+        Ok(applied) => applied,
         Err(failure) => return database::remove(&validated).and(Err(failure)),
     };
     File::open(&validated)?.sync_all()?;
     let kept = if to.exists() { Some(keep_replaced(&to).await?) } else { None };
+    let contents = service::restores::inspect_backup(&validated, kept.as_deref()).await;
+    if let Ok(replaced) = to.metadata()
+        && let Err(error) = chown(&validated, Some(replaced.uid()), Some(replaced.gid()))
+    {
+        tracing::warn!(%error, "the restored file doesn't have the owner of the replaced one");
+    }
     database::remove_journal(&to)?;
     fs::rename(&validated, &to)?;
     database::sync_folder_of(&to)?;
     println!("{}", t!(commands.restored, backup = from.display(), database = database::describe(&config.database_url)));
+    let release = upgrade::release_for(applied);
+    match contents.newest_event {
+        Some(at) => println!("{}", t!(commands.backup_contents, release, when = at.format("%Y-%m-%d %H:%M:%S UTC"))),
+        None => println!("{}", t!(commands.backup_without_events, release)),
+    }
     if let Some(kept) = kept {
+        contents.set_aside.iter().for_each(|count| println!("{}", t!(commands.events_set_aside, count = *count)));
         println!("{}", t!(commands.replaced_is_kept, path = kept.display()));
     } else if force {
         println!("{}", t!(commands.nothing_replaced));
@@ -62,7 +78,10 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
         println!("{}", t!(commands.no_log_beside_copy, path = from.display()));
     }
     println!("{}", t!(commands.restore_holds));
-    if !is_current {
+    if applied < Migrator::migrations().len() {
+        println!("{}", t!(commands.start_earlier_release, release));
+    }
+    if applied < FIRST_HOLDING_MIGRATION {
         println!("{}", t!(commands.earlier_release_holds_nothing));
     }
     Ok(())
@@ -71,6 +90,8 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
 /// Migrates a copy of the backup, and reads its secrets with the current settings.
 async fn try_start(config: &Config, copy: &Path) -> Result<(), CommandError> {
     let config = Config { database_url: database::sqlite_url(copy), skip_migration_backup: true, ..config.clone() };
+    // Otherwise the log would speak of migrating the database.
+    upgrade::migrate(&config.database_url).await?;
     let system = database::open_unchecked(&config).await?;
     let result = database::apply_secret_keys(&config, &system).await;
     system.store.close().await.map_err(to_command_error)?;
@@ -103,8 +124,8 @@ fn copy_file(from: &Path, to: &Path) -> Result<File, CommandError> {
 }
 
 /// Copies `from` to `copy`, checks that it's a fully readable Countersign database, and saves it as `validated`.
-/// Returns whether it's from this release.
-async fn validate_backup(from: &Path, copy: &Path, validated: &Path) -> Result<bool, CommandError> {
+/// Returns the number of its migrations.
+async fn validate_backup(from: &Path, copy: &Path, validated: &Path) -> Result<usize, CommandError> {
     let invalid_backup = |why: &dyn std::fmt::Display| t!(commands.not_a_backup, path = from.display(), why);
     copy_file(from, copy)?;
     // In a snapshot of a running or killed server, the newest data is in the write-ahead log.
@@ -131,5 +152,5 @@ async fn validate_backup(from: &Path, copy: &Path, validated: &Path) -> Result<b
     let path = validated.to_str().ok_or(t!(commands.database_name_not_utf8))?;
     store.backup(path).await.map_err(|error| invalid_backup(&to_command_error(error)))?;
     store.close().await.map_err(to_command_error)?;
-    Ok(pending == 0)
+    Ok(Migrator::migrations().len() - pending)
 }

@@ -6,22 +6,48 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
 
+use migration::{Migrator, MigratorTrait};
+
 use super::database::{self, append_suffix};
 use super::{CommandError, backup};
 use crate::config::Config;
 
+/// The earlier releases, by the number of their migrations.
+const RELEASES: [(usize, &str); 5] = [(23, "0.1.0"), (43, "0.2.0"), (53, "0.3.0"), (60, "0.4.0"), (68, "0.5.0")];
+
+/// Returns the oldest release that can open a database with this many migrations.
+pub(super) fn release_for(applied: usize) -> &'static str {
+    RELEASES.iter().find(|(count, _)| applied <= *count).map_or(env!("CARGO_PKG_VERSION"), |(_, release)| release)
+}
+
+/// Returns the release of a database that has data and lacks migrations.
+pub(super) async fn find_earlier_release(url: &str) -> Result<Option<&'static str>, CommandError> {
+    let applied = migration::applied_count(url).await.map_err(migration_error)?;
+    Ok((1..Migrator::migrations().len()).contains(&applied).then(|| release_for(applied)))
+}
+
 /// Migrates the database, which must exist. Nothing is migrated if the backup or a migration fails.
 pub async fn run(config: &Config) -> Result<(), CommandError> {
     let url = &config.database_url;
+    let earlier = find_earlier_release(url).await?;
     let mut upgrade_lock = None;
-    if let Some(database) = database::sqlite_path(url).filter(|_| !config.skip_migration_backup)
-        && migration::is_outdated(url).await.map_err(migration_error)?
-    {
+    if let Some(database) = database::sqlite_path(url).filter(|_| earlier.is_some() && !config.skip_migration_backup) {
         upgrade_lock = Some(back_up(url, &database).await.map_err(backup_error)?);
     }
-    let result = migration::up(url).await.map_err(migration_error);
+    migrate(url).await?;
     drop(upgrade_lock);
-    result
+    if let Some(from) = earlier {
+        tracing::warn!(
+            from,
+            to = env!("CARGO_PKG_VERSION"),
+            "migrated the database, so the earlier release can't open it"
+        );
+    }
+    Ok(())
+}
+
+pub(super) async fn migrate(url: &str) -> Result<(), CommandError> {
+    migration::up(url).await.map_err(migration_error)
 }
 
 fn migration_error(why: impl Display) -> CommandError {

@@ -2,6 +2,7 @@
 //!
 //! A file belongs here if it serves every subject alike. The queries of one subject go into that subject's folder.
 
+pub(crate) mod backup_files;
 pub mod cache;
 pub(super) mod cancellation;
 pub(super) mod changes;

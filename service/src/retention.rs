@@ -148,4 +148,11 @@ pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Er
     Ok(())
 }
 
+/// Shrinks a SQLite file to its current rows. Writers wait meanwhile. A failure is logged.
+#[operation]
+pub async fn compact(system: &System) -> Result<(), Error> {
+    system.store.rebuild_file().await;
+    Ok(())
+}
+
 pub use crate::deprecated::retention::*;

@@ -319,6 +319,8 @@ fn with_sqlite_settings(sqlite: SqliteConnectOptions) -> SqliteConnectOptions {
         .busy_timeout(Duration::from_secs(15))
         .pragma("journal_mode", "WAL")
         .pragma("synchronous", "FULL")
+        // A long read lets the log grow. Without a limit, it would keep that size until a restart.
+        .pragma("journal_size_limit", "33554432")
         // Overwrites deleted content, such as payloads that retention removes.
         .pragma("secure_delete", "ON")
         // Keeps each writer's savepoint in memory instead of a temporary file.

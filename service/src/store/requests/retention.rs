@@ -9,7 +9,6 @@ use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::wire::privacy::{PayloadRemoved, Retention};
 use governance::{StateName, Timestamp};
-use messages::webhooks::DeliveryState;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, Condition, EntityTrait, IntoActiveModel, JoinType, QueryFilter, QueryOrder,
@@ -63,8 +62,8 @@ pub async fn payload_json(tx: &Tx, id: RequestId) -> Result<Option<String>, Erro
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
-/// Deletes payloads with their summaries and comparisons, and clears the bodies of their requests' finished webhook
-/// deliveries. Returns the number of deleted payloads.
+/// Deletes payloads with their summaries and comparisons, and clears the bodies of their requests' webhook deliveries.
+/// One that still waits builds its body again. Returns the number of deleted payloads.
 pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
     let removed = payloads::Entity::delete_many().filter(payloads::Column::RequestId.is_in(ids()));
@@ -90,10 +89,8 @@ pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: 
         .select_only()
         .column(events::Column::Id)
         .filter(events::Column::RequestId.is_in(ids().chain(quoting)));
-    let sent = Condition::all()
-        .add(deliveries::Column::State.ne(DeliveryState::Waiting.key()))
-        .add(deliveries::Column::EventId.in_subquery(request_events.into_query()));
-    crate::store::outgoing::deliveries::clear_bodies(tx, sent).await?;
+    let about_them = Condition::all().add(deliveries::Column::EventId.in_subquery(request_events.into_query()));
+    crate::store::outgoing::deliveries::clear_bodies(tx, about_them).await?;
     Ok(removed)
 }
 

@@ -151,6 +151,24 @@ async fn retention_removes_the_comparisons_with_a_removed_payload() {
 }
 
 #[tokio::test]
+async fn retention_reaches_a_chat_message_that_is_still_unsent() {
+    use service::outbox::{Outbox, Webhooks};
+    let scene = Releases::new().await;
+    let system = scene.system();
+    scene.deploy("1.0").await;
+    let hook = json!({ "name": "Chat", "url": "https://chat.example.com/hook", "format": "slack", "events": ["*"] });
+    service::webhooks::create(system, &scene.cast.di, body(hook), None).await.unwrap();
+    scene.deploy("7.7").await;
+    let first = Webhooks.lease_due(system, &[]).await.unwrap().remove(0);
+    assert!(first.body.contains("7.7"), "{}", first.body);
+    scene.world.clock.advance(TimeDelta::days(40));
+    retention::change(system, &scene.cast.di, Retention { payload_months: 1 }).await.unwrap();
+    retention::remove(system, &retention::next_expired_batch(system).await.unwrap().unwrap()).await.unwrap();
+    let again = Webhooks.lease_due(system, &[]).await.unwrap().remove(0);
+    assert!(again.id == first.id && !again.body.contains("7.7"), "{}", again.body);
+}
+
+#[tokio::test]
 async fn mail_has_the_comparison_and_an_earlier_rejection() {
     let mut scene = Releases::new().await;
     let base = scene.deploy("1.0").await;

@@ -110,6 +110,7 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/proxies.md" => t!(manual.proxies),
         "docs/compatibility.md" => t!(manual.compatibility),
         "CHANGELOG.md" => t!(manual.changelog),
+        "docs/changed-results.md" => t!(manual.changed_results),
         "docs/performance.md" => t!(manual.performance),
     }
     t!(manual.group_reference) => {

@@ -205,8 +205,9 @@ impl Trust<'_> {
         let kind = if self.is_for_people { "group" } else { "user" };
         let users: String =
             self.subjects.iter().map(|subject| format!(" \\\n  --{kind} countersign:{subject}")).collect();
+        let role = if self.is_for_people { "view" } else { "edit" };
         let binding = format!(
-            "kubectl create rolebinding {} --namespace \"$NAMESPACE\" \\\n  --clusterrole edit{users}",
+            "kubectl create rolebinding {} --namespace \"$NAMESPACE\" \\\n  --clusterrole {role}{users}",
             self.name
         );
         let login = "kubectl config set users.countersign.tokenFile \"$KUBE_TOKEN_FILE\"\n\

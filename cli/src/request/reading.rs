@@ -6,6 +6,7 @@ use crate::output::{DIM, GREEN, RED, YELLOW, reveal_controls, sanitize};
 use crate::progress::change_lines;
 use anstyle::Style;
 use governance::StateName;
+use governance::change_summary::PayloadFormat;
 use governance::comparison::Comparison;
 use governance::payload::{BoundFile, BoundInputs};
 use governance::request::ACCESS_MEDIA_TYPE;
@@ -55,7 +56,13 @@ impl Reading {
         }
         lines.extend(self.bound.iter().cloned());
         if request.payload.media_type.as_deref().is_some_and(|media_type| media_type != ACCESS_MEDIA_TYPE) {
-            lines.push(format!("{DIM}{}{DIM:#}", t!(requests.read_it, number = request.number)));
+            let is_script = request
+                .payload
+                .summary
+                .as_ref()
+                .is_none_or(|summary| matches!(summary.format, PayloadFormat::Text | PayloadFormat::Sql));
+            let flag = if is_script && compared.is_none() { "--payload" } else { "--diff" };
+            lines.push(format!("{DIM}{}{DIM:#}", t!(requests.read_it, number = request.number, flag)));
         }
         lines
     }

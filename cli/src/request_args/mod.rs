@@ -25,7 +25,7 @@ pub struct RequestArgs {
     action: Action,
     #[arg(help = t!(help.new_request_access))]
     #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME", conflicts_with = "payload")]
-    access: Option<Duration>,
+    pub(crate) access: Option<Duration>,
     #[arg(help = t!(help.new_request_allow))]
     #[arg(long, value_name = "ACTIONS", value_parser = ActionParser, value_delimiter = ',', requires = "access", hide_possible_values = true)]
     allow: Vec<Action>,

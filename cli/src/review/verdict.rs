@@ -90,8 +90,14 @@ fn prepare_approval(
         Ok(reading) => reading,
         Err(status) => return Ok(Some(status)),
     };
-    // The server says why it refuses.
+    // The server will refuse, with fewer words.
     if !reading.request.can_approve.eligible && args.on_behalf_of.is_none() {
+        reading
+            .request
+            .can_approve
+            .reason
+            .iter()
+            .try_for_each(|reason| writeln!(streams.err, "{}", sanitize(reason)))?;
         return Ok(None);
     }
     match show_and_ask(&reading, !args.yes, client, streams)? {

@@ -5,7 +5,7 @@ use super::command::CommandResult;
 use super::credentials::TokenFiles;
 use super::renewal::Renewal;
 use crate::exit;
-use crate::output::OutputFormat;
+use crate::output::{OutputFormat, format_duration};
 use crate::request_args::RecheckResult;
 use governance::wire::credentials::Credential;
 use rustix::process::{Pid, Signal, kill_process};
@@ -36,12 +36,14 @@ impl RunContext<'_> {
             return CommandResult::interrupted_before_start(signal);
         }
         self.progress.log(&t!(run.claimed, program = program.display()));
-        let role = self.request.as_ref().zip(tokens.as_ref()).filter(|_| self.args.request.is_role());
-        let renewal =
-            role.map(|(request, tokens)| Renewal::start(self.client.clone(), request.id, tokens.folder.clone()));
+        let renewal = self.start_renewal(tokens.as_ref());
         let ended =
             self.spawn(program, args, tokens.as_ref()).and_then(|child| self.wait_for_child(child, renewal.as_ref()));
         match ended {
+            // A shell ends with the status of its last command, which says nothing about the access.
+            Ok(status) if renewal.is_some() => {
+                CommandResult { succeeded: true, ..CommandResult::from_exit_status(program, status) }
+            }
             Ok(status) => CommandResult::from_exit_status(program, status),
             Err(error) => {
                 let ended = CommandResult::from_spawn_error(program, &error);
@@ -49,6 +51,14 @@ impl RunContext<'_> {
                 ended
             }
         }
+    }
+
+    /// Returns `None` unless the tokens are for a person's access.
+    fn start_renewal(&mut self, tokens: Option<&TokenFiles>) -> Option<Renewal> {
+        let folder = tokens?.folder.clone();
+        let length = self.args.request.access?;
+        self.progress.log(&t!(run.access_lasts, duration = format_duration(length)));
+        Some(Renewal::start(self.client.clone(), self.request.as_ref()?.id, folder, length))
     }
 
     /// Reads the payload and bound files once more, because a claim can take minutes while the server is unavailable.

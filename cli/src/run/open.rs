@@ -13,6 +13,7 @@ use crate::request::list_without_approvers;
 use governance::StateName;
 use governance::ids::RequestId;
 use governance::request::ACCESS_MEDIA_TYPE;
+use governance::wire::break_glass::SessionWithContext;
 use governance::wire::requests::{NewRequestBody, RequestView, RequestWithContext};
 
 impl RunContext<'_> {
@@ -33,8 +34,21 @@ impl RunContext<'_> {
         {
             request = self.find_or_open(format!("{}#{}", self.key, request.number), first)?;
         }
+        let hint = self.find_break_glass_gap(&request);
         self.handle_opened(request);
+        hint.iter().for_each(|hint| self.progress.log(hint));
         Ok(())
+    }
+
+    /// A person who has started break-glass for the role alone would otherwise wait without knowing why.
+    fn find_break_glass_gap(&self, request: &RequestView) -> Option<String> {
+        if !self.args.request.is_role() || request.state != StateName::Pending {
+            return None;
+        }
+        let sessions: Vec<SessionWithContext> =
+            self.client.list("/break-glass-sessions", &[("status", "active")]).ok()?;
+        let has_session = sessions.iter().any(|session| session.holder.id == request.requester.id);
+        has_session.then(|| t!(run.break_glass_lacks_access, YELLOW, action = request.action))
     }
 
     /// A person can close the terminal while they wait. Running the command again then uses the approval.

@@ -8,7 +8,7 @@ use governance::wire::credentials::RenewedTokens;
 use serde_json::json;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 /// A token lasts 5 minutes, so it outlives a restart of the server.
 const INTERVAL: Duration = Duration::from_secs(120);
@@ -29,11 +29,17 @@ enum Attempt {
 }
 
 impl Renewal {
-    pub fn start(client: Client, id: RequestId, folder: TokenFolder) -> Self {
+    pub fn start(client: Client, id: RequestId, folder: TokenFolder, length: Duration) -> Self {
         let (stop, stopped) = channel();
         let (sender, messages) = channel();
         let attempt = move || renew(&client, id, &folder);
-        thread::spawn(move || repeat(attempt, |time| wait(&stopped, time), |message| drop(sender.send(message))));
+        let end = Instant::now() + length;
+        // An attempt at the end tells the person on time.
+        let until_end =
+            move |time: Duration| end.checked_duration_since(Instant::now()).map_or(time, |left| left.min(time));
+        thread::spawn(move || {
+            repeat(attempt, |time| wait(&stopped, until_end(time)), |message| drop(sender.send(message)))
+        });
         Self { _stop: stop, messages }
     }
 

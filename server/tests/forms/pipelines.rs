@@ -76,7 +76,7 @@ async fn trusting_a_pipeline_shows_its_recipe_and_then_its_first_request() {
     owner.fill("Service accounts that sync", "no one");
     owner.press("Save gate").await;
     owner.field("Service accounts that sync").assert_described("service account is \"no one\"");
-    owner.fill("Service accounts that sync", &account.to_string());
+    owner.fill("Service accounts that sync", &account.clone());
     owner.press("Save gate").await;
     assert_eq!(acme.rest.get("/clusters/eu-1/gate").await["syncAccounts"].as_array().unwrap().len(), 1);
     owner.open(&recipe_page).await;

@@ -58,7 +58,7 @@ fn sync_with(further: &[Value], edit: impl FnOnce(&mut Value)) -> Value {
     edited("argocd-real-sync", |request| {
         let deployment = json!({ "group": "apps", "kind": "Deployment", "namespace": "shop", "name": "checkout", "status": "Synced" });
         for side in ["object", "oldObject"] {
-            request[side]["status"]["resources"] = [&[deployment.clone()], further].concat().into();
+            request[side]["status"]["resources"] = [std::slice::from_ref(&deployment), further].concat().into();
         }
         request["oldObject"]["status"]["operationState"]["syncResult"]["resources"] = json!([]);
         request["object"]["operation"]["sync"]["prune"] = true.into();

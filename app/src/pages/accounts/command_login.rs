@@ -30,7 +30,7 @@ async fn load() -> Result<CommandLoginData, AppError> {
 }
 
 fn render(CommandLoginData { member, link, secret }: CommandLoginData) -> impl IntoView {
-    let command = || view! { <Code>"countersign login --browser"</Code> };
+    let command = || view! { <Code>"countersign login"</Code> };
     let content = match (link, secret) {
         (Some(link), _) => view! {
             <p class="text-muted">{rich!(command_login.text, member = <strong>{member}</strong>, command = command())}</p>

@@ -46,6 +46,7 @@ pub struct CommentView {
     /// The author's name.
     pub by: String,
     pub text: String,
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
 }
 
@@ -53,7 +54,7 @@ impl DiscussionView {
     pub fn new(request: &RequestView, timeline: &[EventView]) -> Self {
         let view = |event: &EventView| CommentView {
             by: event.actor_name(),
-            text: to_plain_text(event.kind, event.text.as_deref().unwrap_or_default()).to_string(),
+            text: to_plain_text(event.kind, event.text.as_deref().unwrap_or_default()),
             at: event.at,
         };
         let latest = timeline.iter().rfind(|event| event.kind == Some(EventKind::RequestCommented));

@@ -19,7 +19,7 @@ use utoipa_axum::routes;
 
 use super::common::created;
 use super::extract::{Authenticated, Json};
-use super::problem::Problem;
+use super::problem::{Problem, kinds};
 use crate::id_tokens::JobTokenVerifier;
 use crate::state::AppState;
 
@@ -142,7 +142,10 @@ async fn sign_in_command(
     visit: Visit,
     Json(body): Json<CommandCode>,
 ) -> Result<Response, Problem> {
-    visit.log_in_command(&body.code, &body.verifier).await?;
+    visit.log_in_command(&body.code, &body.verifier).await.map_err(|error| match error {
+        Error::Invalid(_) => Problem::new(&kinds::BAD_CREDENTIALS, t!(problems.bad_command_code)),
+        other => other.into(),
+    })?;
     Ok(created("/session", Session::for_caller(&system, &visit.caller().await?).await?))
 }
 

@@ -21,7 +21,7 @@ async fn copy_code(browser: &Page) -> String {
 async fn exchange(acme: &Installation, code: &str, verifier: &str) -> Option<TestServer> {
     let command = acme.site.browser();
     let response = command.post("/api/v1/session/command").json(&json!({ "code": code, "verifier": verifier })).await;
-    assert!([201, 422].contains(&response.status_code().as_u16()), "{}", response.text());
+    assert!([201, 401].contains(&response.status_code().as_u16()), "{}", response.text());
     (response.status_code() == 201).then_some(command)
 }
 

@@ -174,6 +174,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         ("POST", "/invitations") => json!({ "email": "gus@example.com" }),
         ("POST", "/invitations/{secret}/acceptance") => json!({ "name": "Gus", "password": "correct horse" }),
         ("POST", "/session") => json!({ "email": "gus@example.com", "password": "correct horse" }),
+        ("POST", "/session/command") => json!({ "code": "x", "verifier": "y" }),
         ("POST", "/session/confirmation") => json!({ "code": "081804" }),
         _ => return None,
     })

@@ -342,6 +342,7 @@ async fn request_covers_no_application_of_another_environment() {
         let elsewhere = sync_with(&[], |request| {
             for side in ["object", "oldObject"] {
                 request[side]["spec"]["destination"]["namespace"] = namespace.into();
+                request[side]["status"]["resources"][0]["namespace"] = namespace.into();
             }
         });
         let denial = scene.try_sync(release(&[checkout(2)]), &elsewhere).await;

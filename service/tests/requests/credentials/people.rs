@@ -74,10 +74,10 @@ impl Scene {
         id
     }
 
-    /// Di starts a session of 15 minutes.
+    /// Di starts a session of 30 minutes.
     async fn break_glass(&self, actions: &[&str]) -> BreakGlassSessionId {
         let actions = actions.iter().map(ToString::to_string).collect();
-        let start = StartBody { actions, minutes: 15, ..one_hour_session() };
+        let start = StartBody { actions, minutes: 30, ..one_hour_session() };
         expect_active(break_glass::start(self.system(), &self.cast.di, &start, None).await.unwrap()).id
     }
 
@@ -106,25 +106,27 @@ async fn token_names_the_member_and_matches_no_trust_of_a_pipeline() {
 async fn only_the_requester_opens_claims_and_renews_and_only_in_person() {
     let scene = protected().await;
     let cast = &scene.cast;
-    let own_token = scene.world.token(&cast.cy, &["requests.open", "requests.read", "requests.claim"]).await;
+    let own_token = scene.world.token(&cast.di, &["requests.open", "requests.read", "requests.claim"]).await;
     let job = scene.api_token("ci").await.caller;
     for opener in [&own_token, &job] {
         assert!(violation(scene.ask(opener).await).contains("API tokens get no access"));
     }
-    let id = scene.approved_access().await;
-    let others = [&own_token, &job, &cast.di, &cast.ana];
+    let admin = scene.world.join(&cast.di, "admin@example.com", &["owner"]).await;
+    let id = scene.ask(&cast.di).await.unwrap();
+    approve(scene.system(), &cast.ana, id).await.unwrap();
+    let others = [&own_token, &job, &admin, &cast.ana];
     for other in others {
         assert!(scene.start(other, id).await.is_err());
     }
     let other_audience = json!({ "payloadDigest": scene.view(id).await.payload.digest, "audiences": ["aws"] });
     let call = ClaimCall::new(body(other_audience), None);
-    let refused = requests::claim_with_credentials(scene.system(), &cast.cy, id, call, None).await;
+    let refused = requests::claim_with_credentials(scene.system(), &cast.di, id, call, None).await;
     assert!(violation(refused).contains("the audience aws isn't part"));
-    scene.start(&cast.cy, id).await.unwrap();
+    scene.start(&cast.di, id).await.unwrap();
     for other in others {
         assert!(scene.renew(other, id).await.is_err());
     }
-    scene.renew(&cast.cy, id).await.unwrap();
+    scene.renew(&cast.di, id).await.unwrap();
 }
 
 #[tokio::test]
@@ -156,10 +158,10 @@ async fn access_names_no_artifact_that_staging_first_could_count() {
     let scene = protected().await;
     let text = json!({ "actions": [ROLE], "minutes": 30, "audiences": ["vault"] }).to_string();
     let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": text });
-    let request =
-        json!({ "action": ROLE, "target": { "environment": "api/production" }, "payload": payload, "artifact": "1.2" });
+    let request = body(json!({ "action": ROLE, "target": { "environment": "api/production" }, "payload": payload }));
+    let options = governance::options::OptionsBody { artifact: Some("1.2".to_owned()), ..Default::default() };
     let refused =
-        requests::submit(scene.system(), &scene.cast.cy, requests::Submission::new(body(request)), None).await;
+        requests::open_with_options(scene.system(), &scene.cast.cy, request, &Default::default(), &options, None).await;
     assert!(matches!(refused, Err(Error::Invalid(errors)) if errors.0[0].field == "artifact"));
 }
 
@@ -178,16 +180,14 @@ async fn token_lasts_five_minutes_and_never_past_the_access() {
     let id = scene.approved_access().await;
     scene.pass(90);
     assert_eq!(scene.minutes_left(&scene.start(cy, id).await.unwrap()), 5);
+    let claim = requests::detail(scene.system(), cy, id).await.unwrap().timeline.pop().unwrap().detail.to_string();
+    assert!(claim.contains("person_approved:") && claim.contains("vault"), "{claim}");
     let events = scene.world.audit_lines(&scene.cast.di).await;
-    assert!(events.last().unwrap().contains("person_approved:"), "{events:?}");
     for (minutes, left) in [(2, 5), (26, 2)] {
         scene.pass(minutes);
         assert_eq!(scene.minutes_left(&scene.renew(cy, id).await.unwrap()), left);
     }
-    assert_eq!(
-        scene.world.audit_lines(&scene.cast.di).await.iter().filter(|line| line.contains("person_approved:")).count(),
-        1
-    );
+    assert_eq!(scene.world.audit_lines(&scene.cast.di).await, events);
     scene.pass(2);
     assert!(violation(scene.renew(cy, id).await).starts_with("access-ended"));
     requests::upkeep::run(scene.system()).await.unwrap();
@@ -199,6 +199,7 @@ async fn break_glass_gives_the_role_only_while_its_session_lasts() {
     let scene = protected().await;
     let di = &scene.cast.di;
     let session = scene.break_glass(&[ROLE, "token.issue"]).await;
+    scene.pass(15);
     let id = scene.ask(di).await.unwrap();
     let token = scene.start(di, id).await.unwrap();
     assert_eq!(token["sub"], format!("person_break_glass:{}:people:{ROLE}", scene.cast.production));
@@ -216,7 +217,7 @@ async fn break_glass_covers_a_role_without_a_policy() {
     let id = scene.ask(di).await.unwrap();
     assert_eq!(scene.start(di, id).await.unwrap()["review"], "person_break_glass");
     let late = scene.ask(di).await.unwrap();
-    scene.pass(15);
+    scene.pass(30);
     assert!(scene.start(di, late).await.is_err());
 }
 
@@ -259,7 +260,7 @@ async fn report_lists_who_had_access_until_it_ended() {
     assert_eq!(row.access_until, Some(start + TimeDelta::minutes(7)));
     assert_eq!(row.check, governance::report::CheckResult::Passed);
     let (cells, _) = report.access_section().unwrap().rows.next().unwrap();
-    assert!(cells[0].contains("Read the database") && cells[1] == "Cy" && cells[4] == "Ana", "{cells:?}");
+    assert!(cells[0].contains(ROLE) && cells[1] == "Cy" && cells[4] == "Ana", "{cells:?}");
 }
 
 /// Binds up to two policies, of which some ask no one else. Di, who requests, can be a delegate and can have one.

@@ -156,7 +156,8 @@ async fn retention_reaches_a_chat_message_that_is_still_unsent() {
     let scene = Releases::new().await;
     let system = scene.system();
     scene.deploy("1.0").await;
-    let hook = json!({ "name": "Chat", "url": "https://chat.example.com/hook", "format": "slack", "events": ["*"] });
+    let hook =
+        json!({ "name": "Chat", "url": "https://chat.example.com/hook", "format": "slack", "events": ["request.*"] });
     service::webhooks::create(system, &scene.cast.di, body(hook), None).await.unwrap();
     scene.deploy("7.7").await;
     let first = Webhooks.lease_due(system, &[]).await.unwrap().remove(0);

@@ -8,7 +8,7 @@ import { addVirtualAuthenticator } from "../support/authenticator";
 import { card, choices, expectNotice, field, main } from "../support/locators";
 import { Provider } from "../support/provider";
 import { Rest } from "../support/rest";
-import { EMPTY, BOOTSTRAPPED, OWNER } from "../support/server";
+import { EMPTY, BOOTSTRAPPED, OWNER, type Server } from "../support/server";
 
 const test = base.extend<{ provider: Provider; newSsoPage: () => Promise<Page> }>({
   provider: async ({}, use) => {
@@ -81,10 +81,52 @@ test("people join through a provider, whose groups map to teams", async ({ owner
   await expect(fi.getByText("Sign-out Success")).toBeVisible();
 });
 
-test("a member links an account with a different email address, without creating a duplicate", async ({ owner, newSsoPage, provider, rest, join, visit }) => {
+/** Turns passwords off. The provider's account then logs the command in, approves a request and starts break-glass. */
+async function workFromTerminal(page: Page, account: string, server: Server, rest: Rest) {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  const { id, number } = await rest.post("/requests", { action: "release.deploy", target: { environment: "api/production" } });
+  await server.killAndRestart({ COUNTERSIGN_DISABLE_PASSWORDS: "true" });
+  const program = process.env.COUNTERSIGN_COMMAND ?? "";
+  const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: test.info().outputPath("config"), COUNTERSIGN_URL: server.url, BROWSER: "true" };
+  const run = (args: string, input = "") => spawnSync(program, args.split(" "), { env, input, encoding: "utf8" });
+  expect(run(`login --email ${OWNER.email}`, OWNER.password).stderr).toContain("countersign login --browser");
+
+  const login = spawn(program, ["login", "--browser"], { env });
+  const ended = once(login, "exit");
+  let printed = "";
+  login.stderr.on("data", (text) => (printed += text));
+  await expect.poll(() => printed).toContain("--no-browser");
+  const link = printed.match(/http\S+/)?.[0] ?? "";
+  try {
+    await page.goto(link);
+    await continueAs(page, account);
+    await page.getByRole("button", { name: "Log in the command" }).click();
+    await expect(page.getByText("The command is logged in.")).toBeVisible();
+    expect(await ended).toEqual([0, null]);
+  } finally {
+    login.kill();
+  }
+
+  expect(run(`approve ${number}`).status).toBe(0);
+  expect((await rest.get(`/requests/${id}`)).state).toBe("approved");
+  const started = run("break-glass start --reason Checkout-is-down --action release.deploy --environment api/production --for 30m --understood");
+  expect(started.status, started.stderr).toBe(0);
+
+  const used = new URL(page.url()).searchParams.get("code") ?? "";
+  expect(run("login --no-browser", used).status).toBe(13);
+  await page.goto(link.replace(/&port=.*/, ""));
+  await page.getByRole("button", { name: "Log in the command" }).click();
+  // Each run has a verifier of its own.
+  expect(run("login --no-browser", (await page.locator("pre").innerText()).trim()).status).toBe(13);
+  await page.goto(link.replace(/&port=\d+/, "$&@other.example"));
+  await expect(page.getByRole("button", { name: "Log in the command" })).toHaveCount(0);
+}
+
+test("a member links an account with a different email address, and then needs no password, also in a terminal", async ({ owner, newSsoPage, provider, rest, join, visit, server }) => {
   const rules = await owner.request.put("/api/v1/single-sign-on", { data: { joining: [{ domain: "acme.example", orgRole: "member" }] } });
   expect(rules.status()).toBe(200);
-  await join({ name: "Ana" });
+  await join({ name: "Ana", orgRoles: ["owner"] });
   const members = (await rest.get("/members")).items.length;
   const ana = await newSsoPage();
   await signIn(ana, { email: "ana@acme.example", password: OWNER.password });
@@ -106,6 +148,8 @@ test("a member links an account with a different email address, without creating
   await continueAs(later, "ana.lopez");
   await expect(card(later, "Profile")).toContainText("ana@acme.example");
   expect((await rest.get("/members")).items).toHaveLength(members);
+
+  await workFromTerminal(await newSsoPage(), "ana.lopez", server, rest);
 });
 
 /** Creates and copies a SCIM token, and returns a function that sends SCIM requests with it. */
@@ -186,46 +230,4 @@ test.describe("the full provisioning workflow", () => {
     await visit(owner, "/audit");
     await expect(main(owner)).toContainText("removed Fi's access");
   });
-});
-
-test("without passwords, the command logs in through the browser, approves and starts break-glass", async ({ newSsoPage, rest, server }, info) => {
-  await createApiProject(rest);
-  await createBoundPolicy(rest, { ...ONE_APPROVAL, requesterCanApprove: true }, { environment: "api/production" });
-  const { id, number } = await rest.post("/requests", { action: "release.deploy", target: { environment: "api/production" } });
-  await server.killAndRestart({ COUNTERSIGN_DISABLE_PASSWORDS: "true" });
-  const program = process.env.COUNTERSIGN_COMMAND ?? "";
-  const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: info.outputPath("config"), COUNTERSIGN_URL: server.url, BROWSER: "true" };
-  const run = (args: string, input = "") => spawnSync(program, args.split(" "), { env, input, encoding: "utf8" });
-  expect(run(`login --email ${OWNER.email}`, OWNER.password).stderr).toContain("countersign login --browser");
-
-  const login = spawn(program, ["login", "--browser"], { env });
-  const ended = once(login, "exit");
-  let printed = "";
-  login.stderr.on("data", (text) => (printed += text));
-  await expect.poll(() => printed).toContain("--no-browser");
-  const link = printed.match(/http\S+/)?.[0] ?? "";
-  const page = await newSsoPage();
-  try {
-    await page.goto(link);
-    await continueAs(page, "olivia");
-    await page.getByRole("button", { name: "Log in the command" }).click();
-    await expect(page.getByText("The command is logged in.")).toBeVisible();
-    expect(await ended).toEqual([0, null]);
-  } finally {
-    login.kill();
-  }
-
-  expect(run(`approve ${number}`).status).toBe(0);
-  expect((await rest.get(`/requests/${id}`)).state).toBe("approved");
-  const started = run("break-glass start --reason Checkout-is-down --action release.deploy --environment api/production --for 30m --understood");
-  expect(started.status, started.stderr).toBe(0);
-
-  const used = new URL(page.url()).searchParams.get("code") ?? "";
-  expect(run("login --no-browser", used).status).toBe(13);
-  await page.goto(link.replace(/&port=.*/, ""));
-  await page.getByRole("button", { name: "Log in the command" }).click();
-  // Each run has a verifier of its own.
-  expect(run("login --no-browser", (await page.locator("pre").innerText()).trim()).status).toBe(13);
-  await page.goto(link.replace(/&port=\d+/, "$&@other.example"));
-  await expect(page.getByRole("button", { name: "Log in the command" })).toHaveCount(0);
 });

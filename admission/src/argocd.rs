@@ -1,7 +1,7 @@
 //! Argo CD's Applications. A sync starts when `operation` is set, and ends when the controller removes it.
 
+use crate::application::{LAST_SYNCED, one_or_many, prunable_objects, repeats, revisions, sources};
 use crate::change::{Change, Classified, Obstacle, Sync, Tool, object_key};
-use crate::classify::Context;
 use crate::create::describe_new_object;
 use crate::generated::mask_confirmation;
 use crate::json::{digest, get, get_mut, items, remove, remove_if_empty, set, text};
@@ -9,17 +9,15 @@ use crate::removals::DEFINITION_KIND;
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::sync_history::SyncHistory;
-use crate::sync_plan::prunable_objects;
 use crate::update;
 use governance::resources::GateSettings;
-use governance::{Action, Digest};
+use governance::{Action, Digest, Timestamp};
 use serde_json::{Value, json};
 
 const OPERATION_STATE: &[&str] = &["status", "operationState"];
 const REFRESH_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/refresh", "argocd.argoproj.io/hydrate"];
 const NOTIFIED_ANNOTATION: &str = "notified.notifications.argoproj.io";
 const AUTOMATED: &[&str] = &["spec", "syncPolicy", "automated"];
-pub(crate) const LAST_SYNCED: &[&str] = &["status", "operationState", "syncResult", "resources"];
 const STARTED_AT: &[&str] = &["status", "operationState", "startedAt"];
 pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 /// The login that `argocd cluster add` creates in another cluster.
@@ -71,8 +69,14 @@ impl ArgoCdAccounts {
 }
 
 /// Returns `None` unless the review creates or updates an Application.
-pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -> Option<Classified> {
-    let Context { argocd: accounts, secret_key: key, .. } = context;
+pub(crate) fn classify(
+    review: &Review,
+    change: &Change,
+    accounts: &ArgoCdAccounts,
+    key: &SecretKey,
+    has_sync_tolerances: bool,
+    now: Timestamp,
+) -> Option<Classified> {
     if !change.is_application() || !matches!(review.operation, Operation::Create | Operation::Update) {
         return None;
     }
@@ -111,8 +115,8 @@ pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -
             remove_if_empty(application, &AUTOMATED[..2]);
         }
     }
-    if context.has_sync_tolerances {
-        mask_confirmation(&mut change, context.now);
+    if has_sync_tolerances {
+        mask_confirmation(&mut change, now);
     }
     let rest = describe_write(review, change);
     let change = Change { old: whole_old, new: whole_new, ..rest };
@@ -124,7 +128,7 @@ pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -
         return Some(change.finish());
     }
     let started_by = operation["initiatedBy"]["username"].as_str().filter(|_| review.user() == accounts.server);
-    let action = SyncHistory::new(&change).action(context.has_sync_tolerances);
+    let action = SyncHistory::new(&change).action(has_sync_tolerances);
     Some(describe_sync(change, operation.clone(), started_by, is_controller).with_action(action))
 }
 
@@ -347,31 +351,6 @@ pub(crate) fn pruned_objects(change: &Change) -> Vec<&Value> {
     let is_same = |one: &Value, other: &Value| one["kind"] == other["kind"] && one["name"] == other["name"];
     let is_chosen = |object: &&Value| chosen.is_empty() || chosen.iter().any(|one| is_same(one, object));
     prunable_objects(change, false).filter(|object| object["requiresPruning"] == true).filter(is_chosen).collect()
-}
-
-/// Returns a test for whether an entry of the history has the revisions and the sources of this sync.
-pub(crate) fn repeats<'a>(sync: &'a Value, spec: &'a Value) -> impl Fn(&Value) -> bool + 'a {
-    let (synced, sources) = (revisions(sync), sources(sync, spec));
-    move |entry| synced == revisions(entry) && sources == one_or_many(entry, "source", "sources")
-}
-
-pub(crate) fn sources<'a>(sync: &'a Value, spec: &'a Value) -> &'a [Value] {
-    match one_or_many(sync, "source", "sources") {
-        [] => one_or_many(spec, "source", "sources"),
-        own => own,
-    }
-}
-
-/// Returns the revision of each source of a sync or of an entry of the history.
-pub(crate) fn revisions(sync: &Value) -> Vec<&str> {
-    one_or_many(sync, "revision", "revisions").iter().map(|revision| revision.as_str().unwrap_or_default()).collect()
-}
-
-pub(crate) fn one_or_many<'a>(parent: &'a Value, one: &str, many: &str) -> &'a [Value] {
-    match (items(parent, &[many]), parent.get(one)) {
-        ([], Some(one)) => std::slice::from_ref(one),
-        (many, _) => many,
-    }
 }
 
 /// Whether each source has a revision that can't move: a commit, an image's digest, or one version of a chart.

@@ -35,8 +35,8 @@ pub fn classify(review: &Review, context: Context<'_>) -> Classified {
     if let Some(hook) = argocd::classify_hook(review, &change, context.argocd) {
         return hook;
     }
-    if let Some(classified) =
-        helm::classify(review, &change, key, context.allowance).or_else(|| argocd::classify(review, &change, context))
+    if let Some(classified) = helm::classify(review, &change, key, context.allowance)
+        .or_else(|| argocd::classify(review, &change, context.argocd, key, context.has_sync_tolerances, context.now))
     {
         let ends_nothing = review.dry_run && matches!(classified, Classified::Finished { .. });
         return if ends_nothing { Classified::Exempt } else { classified };

@@ -16,6 +16,7 @@ extern crate words;
 
 words::track!();
 
+mod application;
 mod argocd;
 mod change;
 mod classify;

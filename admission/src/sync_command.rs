@@ -1,6 +1,6 @@
 //! Reads the sync that a request's bound command names, and compares an Application's operation with it.
 
-use crate::argocd::{revisions, sources};
+use crate::application::{revisions, sources};
 use crate::change::Change;
 use crate::json::{items, remove, text};
 use governance::Action;

@@ -1,6 +1,6 @@
 //! Tells a rollback from a sync. Nothing marks one, so it's read from the Application's history.
 
-use crate::argocd::repeats;
+use crate::application::repeats;
 use crate::change::Change;
 use crate::json::items;
 use governance::Action;

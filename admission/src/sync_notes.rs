@@ -1,9 +1,7 @@
 //! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
 
-use crate::argocd::{
-    Uncompared, extraneous_objects, is_hash, last_hooks, one_or_many, pruned_objects, revisions, sources,
-    uncompared_parts,
-};
+use crate::application::{one_or_many, revisions, sources};
+use crate::argocd::{Uncompared, extraneous_objects, is_hash, last_hooks, pruned_objects, uncompared_parts};
 use crate::change::{Change, Sync};
 use crate::json::{items, text};
 use crate::sync_history::SyncHistory;

@@ -3,7 +3,8 @@
 //! Argo CD compares only the newest commit with the cluster. An approved one can be older, so its objects come from the
 //! payload, and the Application's status only says what is in the cluster.
 
-use crate::argocd::{LAST_SYNCED, was_compared};
+use crate::application::{Key, prunable_objects, status_key};
+use crate::argocd::was_compared;
 use crate::change::Change;
 use crate::json::{items, text};
 use crate::manifest::Manifest;
@@ -13,13 +14,7 @@ use crate::sync_notes::object_name;
 use governance::ids::ClusterId;
 use governance::{Directory, Target};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
-
-/// The result that Argo CD gives an object with the option `Prune=false`.
-const NEVER_PRUNED: &str = "ignored (no prune)";
-
-/// An object's group, kind, namespace and name.
-type Key<'a> = (&'a str, &'a str, &'a str, &'a str);
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -77,22 +72,6 @@ fn default_namespace(change: &Change) -> &str {
     text(&change.new, &["spec", "destination", "namespace"])
 }
 
-/// Returns the Application's objects that a sync deletes if its commit lacks them.
-///
-/// An object that a later commit adds is listed as out of sync, although no sync has created it. It's left out if
-/// `can_rule_out` says that the last sync would have listed it otherwise.
-pub(crate) fn prunable_objects(change: &Change, can_rule_out: bool) -> impl Iterator<Item = &Value> {
-    let last_results = BTreeMap::from_iter(items(&change.old, LAST_SYNCED).iter().map(|one| (status_key(one), one)));
-    items(&change.old, &["status", "resources"]).iter().filter(move |object| {
-        let last = last_results.get(&status_key(object));
-        let was_created = last.is_some_and(|result| result["status"] != "Pruned");
-        let looks_new = object["status"] == "OutOfSync" && object["requiresPruning"] != true && !was_created;
-        let is_missing = object["health"]["status"] == "Missing" || (can_rule_out && looks_new);
-        let is_protected = last.is_some_and(|result| result["message"] == NEVER_PRUNED);
-        object["hook"] != true && !is_missing && !is_protected
-    })
-}
-
 /// Whether the last sync has a result for each of the Application's objects.
 fn was_last_sync_complete(change: &Change) -> bool {
     let state = &change.old["status"]["operationState"];
@@ -100,10 +79,6 @@ fn was_last_sync_complete(change: &Change) -> bool {
     state["phase"] == "Succeeded"
         && items(sync, &["resources"]).is_empty()
         && !items(sync, &["syncOptions"]).contains(&"ApplyOutOfSyncOnly=true".into())
-}
-
-fn status_key(object: &Value) -> Key<'_> {
-    (text(object, &["group"]), text(object, &["kind"]), text(object, &["namespace"]), text(object, &["name"]))
 }
 
 /// A manifest doesn't say which kinds have no namespace, so each object is listed with and without one.

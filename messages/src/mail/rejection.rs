@@ -8,8 +8,18 @@ const CLIENT_REJECTION_PHRASES: [&str; 8] =
     ["helo", "client host", "client address", "relay access", "relaying", "to relay", "authenticat", "reverse dns"];
 
 /// Phrases that show a limit or a block of the sender, which a later attempt can pass.
-const SENDER_LIMIT_PHRASES: [&str; 8] =
-    ["quota", "daily", "sending limit", "rate limit", "too many", "threshold", "throttl", "sender"];
+const SENDER_LIMIT_PHRASES: [&str; 10] = [
+    "quota",
+    "daily",
+    "per hour",
+    "per day",
+    "sending limit",
+    "rate limit",
+    "too many",
+    "threshold",
+    "throttl",
+    "sender",
+];
 
 impl SmtpOutcome {
     /// Classifies an SMTP rejection. A 55x status is permanent if it concerns the email's recipient or content (RFC 5321
@@ -71,6 +81,7 @@ mod tests {
             (550, "5.1.8 Access denied, bad outbound sender", false),
             (550, "5.1.90 You've reached your daily limit for message recipients", false),
             (550, "5.7.705 Access denied, tenant has exceeded threshold", false),
+            (550, "Domain example.com has exceeded the max emails per hour", false),
             (550, "Hourly quota exceeded", false),
             (550, "5.5.2 Protocol error", false),
             (550, "5.3.2 System not accepting network messages", false),

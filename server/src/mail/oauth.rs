@@ -83,7 +83,10 @@ impl TokenSource {
         let (status, answer) = self.call(secret).await.map_err(|why| t!(email.token_endpoint_failed, why))?;
         let Some(token) = answer.access_token.map(SecretString::from) else {
             let why = answer.error_description.or(answer.error).unwrap_or_default();
-            return Err(t!(email.no_token, status, why = one_line(&why.replace(secret.expose_secret(), "…"), 400)));
+            // An endpoint can quote the form that it got.
+            let encoded: String = form_urlencoded::byte_serialize(secret.expose_secret().as_bytes()).collect();
+            let why = why.replace(&encoded, "…").replace(secret.expose_secret(), "…");
+            return Err(t!(email.no_token, status, why = one_line(&why, 400)));
         };
         let seconds = answer.expires_in.as_u64().or_else(|| answer.expires_in.as_str()?.parse().ok()).unwrap_or(0);
         let life = Duration::from_secs(seconds.min(MAX_LIFE_SECONDS)).saturating_sub(EXPIRY_MARGIN);

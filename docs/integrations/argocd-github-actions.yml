@@ -1,10 +1,8 @@
 # GitHub Actions: .github/workflows/sync.yml
-name: Sync
 on:
   # Name the Application's folder, so that a commit to another one replaces no request.
   push: { branches: [main], paths: ["api/**"] }
   workflow_dispatch: { inputs: { LIVE: { type: boolean, description: Compare with the live objects } } }
-permissions: { contents: read }
 
 jobs:
   sync:
@@ -29,6 +27,7 @@ jobs:
           render="./argocd app manifests $APP --revision $GITHUB_SHA"
           $render > release.yaml
           ./argocd app manifests "$APP" --source live > live.yaml
+          grep -q '^  namespace:' release.yaml || sed -i '/^  namespace:/d' live.yaml
           # The approved command syncs only if the commit still renders what approvers saw.
           exec ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
             --timeout 2h --payload release.yaml ${LIVE:+--before live.yaml} --bind-command -- \

@@ -25,6 +25,7 @@ sync:
     - $render > release.yaml
     # To compare with the live objects, start a pipeline with the variable LIVE.
     - ./argocd app manifests "$APP" --source live > live.yaml
+    - grep -q '^  namespace:' release.yaml || sed -i '/^  namespace:/d' live.yaml
     # The approved command syncs only if the commit still renders what approvers saw.
     - |
       ./countersign run --ci="$APP" --action release.deploy --project api --environment production \

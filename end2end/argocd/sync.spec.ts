@@ -104,6 +104,7 @@ test("a first release that prunes needs the live objects, as its denial says", a
     const running = argocd.run("ci", `export COUNTERSIGN_URL=${site.rest.url} COUNTERSIGN_TOKEN=${token}
       argocd app manifests ${shop.name} --revision ${commit} > release.yaml
       argocd app manifests ${shop.name} --source live > live.yaml
+      grep -q '^  namespace:' release.yaml || sed -i '/^  namespace:/d' live.yaml
       countersign run --action release.deploy --environment api/production --triggered-by ana@acme.example --payload release.yaml ${flags} \\
         --bind-command -- argocd app sync ${shop.name} --revision ${commit} --prune`);
     await site.review("cy", (await site.pending())[0]!);

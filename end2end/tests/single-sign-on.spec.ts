@@ -126,7 +126,9 @@ async function workFromTerminal(page: Page, account: string, server: Server, res
 test("a member links an account with a different email address, and then needs no password, also in a terminal", async ({ owner, newSsoPage, provider, rest, join, visit, server }) => {
   const rules = await owner.request.put("/api/v1/single-sign-on", { data: { joining: [{ domain: "acme.example", orgRole: "member" }] } });
   expect(rules.status()).toBe(200);
-  await join({ name: "Ana", orgRoles: ["owner"] });
+  const onCall = await owner.request.post("/api/v1/org-roles", { data: { name: "on-call", permissions: ["break_glass.initiate"] } });
+  expect(onCall.status()).toBe(201);
+  await join({ name: "Ana", orgRoles: ["member", "on-call"] });
   const members = (await rest.get("/members")).items.length;
   const ana = await newSsoPage();
   await signIn(ana, { email: "ana@acme.example", password: OWNER.password });

@@ -227,17 +227,25 @@ async fn sync_may_add_only_empty_fields_to_the_status() {
 }
 
 #[tokio::test]
-async fn live_object_matches_its_rendering_without_a_namespace() {
+async fn tracking_id_hides_no_removal_in_another_namespace() {
     let scene = Scene::new().await;
     let mut rendered = claim();
     rendered["metadata"]["annotations"] =
-        json!({ "argocd.argoproj.io/tracking-id": "shop:/PersistentVolumeClaim:shop/data" });
+        json!({ "argocd.argoproj.io/tracking-id": "shop:/PersistentVolumeClaim:hooked/data" });
     let mut live = rendered.clone();
-    live["metadata"]["namespace"] = "shop".into();
+    live["metadata"]["namespace"] = "hooked".into();
     let mut sent = release(&[checkout(2), rendered]);
     sent["payload"]["before"] = text(&[checkout(1), live]).into();
-    let run = scene.start(sent).await;
-    assert!(scene.gate.request(run.id).await.payload.dangers.is_empty());
+    let run = scene.start(sent.clone()).await;
+    assert!(!scene.gate.request(run.id).await.payload.dangers.is_empty());
+    scene.fail(run).await;
+
+    // The recipes remove the namespaces from the live objects, if the rendering names none.
+    sent["payload"]["before"] = text(&[checkout(1), claim()]).into();
+    let mut elsewhere = listed("PersistentVolumeClaim", "data", "Synced");
+    elsewhere["namespace"] = "hooked".into();
+    let denial = scene.try_sync(sent, &sync_with(&[elsewhere], move_on)).await;
+    assert!(denial.contains("prunes PersistentVolumeClaim hooked/data"), "{denial}");
 }
 
 #[tokio::test]

@@ -15,6 +15,7 @@ const STATES = ["pending", "approved", "executing", "succeeded", "failed", "reje
 const ROUTES_TESTED_ELSEWHERE = [
   "/",
   "/login",
+  "/login/command",
   "/login/forgot-password",
   "/login/reset-password/:secret",
   "/login/link/:secret",
@@ -23,6 +24,8 @@ const ROUTES_TESTED_ELSEWHERE = [
   "/account/recovery-codes",
   "/setup/:secret",
   "/invitations/:secret",
+  // It needs a key for tokens, which the demo lacks. The tests of forms save it for axe.
+  "/settings/actions/:key/credentials",
 ];
 
 /** An item of any REST list. */

@@ -20,14 +20,15 @@ sync:
     - curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
     - curl -fsS --retry 5 -o argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64"
     - chmod +x countersign argocd
-    - ./argocd app get "$APP" --refresh
+    - namespace=$(./argocd app get "$APP" --refresh | awk '/^Namespace:/ { print $2 }')
     - render="./argocd app manifests $APP --revision $CI_COMMIT_SHA"
     - $render > release.yaml
     # To compare with the live objects, start a pipeline with the variable LIVE.
     - ./argocd app manifests "$APP" --source live > live.yaml
-    - grep -q '^  namespace:' release.yaml || sed -i '/^  namespace:/d' live.yaml
+    # An object is the same whether or not it names the Application's own namespace.
+    - sed -i.full "/^metadata:/,/^[^ ]/{/^  namespace:.$namespace\$/d;}" release.yaml live.yaml
     # The approved command syncs only if the commit still renders what approvers saw.
     - |
       ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
         --timeout 2h --payload release.yaml ${LIVE:+--before live.yaml} --bind-command -- \
-        sh -c "$render | cmp - release.yaml && ./argocd app sync $APP --revision $CI_COMMIT_SHA --prune"
+        sh -c "$render | cmp - release.yaml.full && ./argocd app sync $APP --revision $CI_COMMIT_SHA --prune"

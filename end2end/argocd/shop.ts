@@ -16,15 +16,17 @@ export function deployment(version: string): string {
   return JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "checkout" }, spec: { selector: { matchLabels: labels }, template } });
 }
 
-export function volumeClaim(annotations: object = {}): string {
+export function volumeClaim(metadata: object = {}): string {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  return JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", annotations }, spec });
+  return JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", ...metadata }, spec });
 }
 
 export class Shop {
   private readonly folder: string;
   private repository!: Repository;
   private runs = 0;
+  /** The jobs' variables. */
+  readonly variables: Record<string, string> = { ARGOCD_SERVER };
 
   /** `name` is that of the Application and of its namespace. */
   constructor(
@@ -36,17 +38,19 @@ export class Shop {
   }
 
   /** Commits and syncs these files before the gate enforces. */
-  async setUp(host: Host, files: Record<string, string>): Promise<Run> {
-    const recipe = (await this.site.recipe(host, { kind: "argocd" })).replace('APP: "api"', `APP: ${this.name}`);
+  async setUp(host: Host, files: Record<string, string>, environment = "production"): Promise<Run> {
+    const printed = await this.site.recipe(host, { kind: "argocd" });
+    const recipe = printed.replace('APP: "api"', `APP: ${this.name}`).replace("--environment production", `--environment ${environment}`);
     appendFileSync(this.site.authority, readFileSync(clusterFile("ca.crt")));
-    this.repository = new Repository(this.site, host, recipe, { ARGOCD_SERVER, ARGOCD_AUTH_TOKEN: this.argocd.tokens.ci });
+    this.variables.ARGOCD_AUTH_TOKEN = this.argocd.tokens.ci;
+    this.repository = new Repository(this.site, host, recipe, this.variables);
     this.git("init", "-qb", "main");
     const first = this.commit("Open the shop", { ...files, [RECIPE_PATHS[host]]: recipe });
     const source = `--repo file://${this.folder} --revision main --path api`;
     const destination = `--dest-server https://kubernetes.default.svc --dest-namespace ${this.name}`;
     await succeeds(`kubectl create namespace ${this.name}`);
     await this.passes(`argocd app create ${this.name} ${source} ${destination}; argocd app sync ${this.name}`);
-    await this.connectGate();
+    await this.connectGate(environment);
     return first;
   }
 
@@ -94,14 +98,14 @@ export class Shop {
     return this.read("deployment/checkout", ".spec.template.spec.containers[0].image");
   }
 
-  private async connectGate() {
+  private async connectGate(environment: string) {
     const { rest, url, authority } = this.site;
     await rest.post("/clusters", { slug: "eu-1", name: "Europe" });
     const policy = { ...ONE_APPROVAL, name: "Cluster", actions: [...CLUSTER_ACTIONS, "release.deploy"], conditions: { unknownTrigger: "allow" } };
     await createBoundPolicy(rest, policy, { environment: "api/production" });
     await rest.post("/service-accounts", { name: "Argo CD", scopes: ["requests.open"] });
     const users = { ci: "Deployments", ana: "ana@acme.example", "system:serviceaccount:argocd:*": "Argo CD" };
-    const namespaces = { [this.name]: "api/production", staging: "api/staging" };
+    const namespaces = { [this.name]: `api/${environment}`, production: "api/production", staging: "api/staging" };
     await rest.patch("/clusters/eu-1/gate", { namespaces, users, trustedUsers: ["admin"], syncAccounts: ["Deployments"] });
     const connect = `countersign cluster connect eu-1 --enforce --gate-url ${url} --ca-file ${authority} | kubectl apply -f -`;
     await succeeds(connect, { COUNTERSIGN_URL: rest.url, COUNTERSIGN_TOKEN: OWNER_TOKEN });

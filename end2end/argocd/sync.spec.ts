@@ -95,24 +95,39 @@ test("an Application that is edited after the rendering isn't synced", async ({ 
   expect(await shop.image()).toBe("shop:1.0.0");
 });
 
-test("a first release that prunes needs the live objects, as its denial says", async ({ site, shop, argocd }) => {
-  await shop.setUp("github", FILES);
-  const { commit } = shop.commit("Drop the volume", { "api/data.json": null });
-  const account = (await site.rest.get("/service-accounts")).items.find(({ name }: { name: string }) => name === "Deployments");
-  const token = (await site.rest.post(`/service-accounts/${account.id}/tokens`, { name: "shell" })).secret;
-  const sync = async (flags: string) => {
-    const running = argocd.run("ci", `export COUNTERSIGN_URL=${site.rest.url} COUNTERSIGN_TOKEN=${token}
-      argocd app manifests ${shop.name} --revision ${commit} > release.yaml
-      argocd app manifests ${shop.name} --source live > live.yaml
-      grep -q '^  namespace:' release.yaml || sed -i '/^  namespace:/d' live.yaml
-      countersign run --action release.deploy --environment api/production --triggered-by ana@acme.example --payload release.yaml ${flags} \\
-        --bind-command -- argocd app sync ${shop.name} --revision ${commit} --prune`);
-    await site.review("cy", (await site.pending())[0]!);
-    return running;
-  };
-  expect((await sync("")).output).toContain(`prunes PersistentVolumeClaim ${shop.name}/data`);
-  expect(await sync("--before live.yaml")).toMatchObject({ status: 0 });
+test("a first release that prunes needs LIVE, which shows no other object as destroyed", async ({ site, shop }) => {
+  await shop.setUp("gitlab", { ...FILES, "api/logs.json": volumeClaim({ name: "logs", namespace: shop.name }) });
+  const run = shop.commit("Drop the volume", { "api/data.json": null });
+  const { job, id } = await open(site, shop, run);
+  await site.review("cy", id);
+  await expectExit(job, 1, `prunes PersistentVolumeClaim ${shop.name}/data`);
+
+  shop.variables.LIVE = "true";
+  const { lines } = (await release(site, shop, run)).payload.summary;
+  const destroying = lines.filter(({ dangers }: { dangers?: string[] }) => dangers?.includes("destroy"));
+  expect(destroying).toMatchObject([{ text: expect.stringContaining("PersistentVolumeClaim data") }]);
   await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
+});
+
+test("an object that a finalizer keeps holds up no later release", async ({ site, shop }) => {
+  const files = { "api/checkout.json": deployment("1.0.0"), "api/data.json": volumeClaim({ finalizers: ["acme.example/backup"] }) };
+  await release(site, shop, await shop.setUp("github", files));
+  await release(site, shop, shop.commit("Drop the volume", { "api/data.json": null }));
+  for (const version of ["1.1.0", "1.2.0"]) {
+    await release(site, shop, shop.commit("New cart", { "api/checkout.json": deployment(version) }));
+    expect(await shop.image()).toBe(`shop:${version}`);
+  }
+  expect(await shop.read("pvc/data", ".metadata.deletionTimestamp")).not.toBe("");
+});
+
+test("beside production, staging needs no approval after a newer commit", async ({ shop }) => {
+  await shop.setUp("github", FILES, "staging");
+  const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
+  const stray = shop.commit("Stray claim", { "api/stray.json": volumeClaim({ namespace: "production" }) });
+  shop.commit("Remove the stray claim", { "api/stray.json": null });
+  await expectExit(await shop.start(update), 0, "Succeeded");
+  expect(await shop.image()).toBe("shop:1.1.0");
+  await expectExit(await shop.start(stray), 1, "can reach api / production");
 });
 
 test("by hand, a rollback names its Application, and a confirmed deletion finishes", async ({ site, shop }) => {
@@ -122,7 +137,7 @@ test("by hand, a rollback names its Application, and a confirmed deletion finish
     await shop.passes(script);
     return request;
   };
-  await shop.setUp("github", { ...FILES, "api/data.json": volumeClaim({ "argocd.argoproj.io/sync-options": "Prune=confirm" }) });
+  await shop.setUp("github", { ...FILES, "api/data.json": volumeClaim({ annotations: { "argocd.argoproj.io/sync-options": "Prune=confirm" } }) });
   const sync = `argocd app get ${shop.name} --refresh; argocd app sync ${shop.name} --prune`;
   shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
   await approveAndRepeat(sync);

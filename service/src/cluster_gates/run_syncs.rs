@@ -78,10 +78,6 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
     if !step.gate.settings.sync_accounts().contains(&account) {
         return Some(t!(cluster_gate.sync_not_allowed, number, name = step.facts.roster.member_name(account)));
     }
-    if request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed {
-        let reason = t!(cluster_gate.sync_not_approved, number, refresh = syncs::refresh_hint(&step.asked.change));
-        return Some(reason.trim_end().to_owned());
-    }
     command.difference(&step.asked.change).map(|path| t!(cluster_gate.sync_differs, number, path))
 }
 
@@ -101,6 +97,15 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
         let other = facts.directory.name(other);
         return Ok(RunVerdict::denied(t!(cluster_gate.sync_elsewhere, number, target = request.target_name, other)));
     }
+
+    let comparison = run.read_comparison().await?;
+    let mut assessment = assess_with_removals(request.assessment, comparison.as_ref());
+    assessment.dangers |= Dangers::when(plan.prunes(), Danger::Destroy);
+    let needed = ask(assessment);
+    if request.gate == Gate::Allowed && needed.gate != Gate::Allowed {
+        return Ok(RunVerdict::denied(t!(cluster_gate.sync_not_approved, number)));
+    }
+
     let is_own_application = named.is_none() || targets.iter().any(|target| target.environment == named);
     let for_payload = ask(Assessment::certain(request.assessment.dangers));
     if let Some(refusal) = run.refuse(request, &targets, &for_payload, is_own_application) {
@@ -108,10 +113,6 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
     }
 
     let application = one_line(&asked.change.object.name, 253);
-    let comparison = run.read_comparison().await?;
-    let mut assessment = assess_with_removals(request.assessment, comparison.as_ref());
-    assessment.dangers |= Dangers::when(plan.prunes(), Danger::Destroy);
-    let needed = ask(assessment);
     if let Some(policy) = missing_policy(request, &needed, &targets, facts) {
         return Ok(RunVerdict::denied(t!(cluster_gate.sync_lacks_policy, number, policy, application)));
     }

@@ -240,7 +240,7 @@ async fn tracking_id_hides_no_removal_in_another_namespace() {
     assert!(!scene.gate.request(run.id).await.payload.dangers.is_empty());
     scene.fail(run).await;
 
-    // The recipes remove the namespaces from the live objects, if the rendering names none.
+    // An object without a namespace stands only for the one in the Application's own.
     sent["payload"]["before"] = text(&[checkout(1), claim()]).into();
     let mut elsewhere = listed("PersistentVolumeClaim", "data", "Synced");
     elsewhere["namespace"] = "hooked".into();
@@ -386,6 +386,67 @@ async fn sync_prunes_only_what_approvers_saw_removed() {
 
     scene.deploy(&[checkout(1), claim()]).await;
     assert_eq!(scene.try_sync(release(&[checkout(2)]), &pruning).await, "");
+}
+
+#[tokio::test]
+async fn object_that_a_finalizer_keeps_is_not_pruned_again() {
+    let scene = Scene::new().await;
+    scene.deploy(&[checkout(1)]).await;
+    let mut kept = listed("PersistentVolumeClaim", "data", "OutOfSync");
+    kept["requiresPruning"] = true.into();
+    for (result, health, was_dry_run, passes) in [
+        ("Pruned", "Progressing", false, true),
+        ("Pruned", "Degraded", false, true),
+        ("Pruned", "Healthy", false, false),
+        ("Pruned", "Progressing", true, false),
+        ("PruneSkipped", "Progressing", false, false),
+    ] {
+        let sync = sync_with(std::slice::from_ref(&kept), |request| {
+            for side in ["object", "oldObject"] {
+                request[side]["status"]["health"]["status"] = health.into();
+            }
+            let last = &mut request["oldObject"]["status"]["operationState"];
+            last["operation"]["sync"]["dryRun"] = was_dry_run.into();
+            last["syncResult"]["resources"] = json!([listed("PersistentVolumeClaim", "data", result)]);
+        });
+        let denial = scene.try_sync(release(&[checkout(2)]), &sync).await;
+        let is_right = if passes { denial.is_empty() } else { denial.contains("prunes PersistentVolumeClaim") };
+        assert!(is_right, "{result}, {health}, {was_dry_run}: {denial}");
+    }
+}
+
+#[tokio::test]
+async fn unprotected_release_syncs_only_its_own_environment_after_a_newer_commit() {
+    let scene = Scene::new().await;
+    let to_staging = |objects: &[Value]| {
+        let mut sent = release(objects);
+        sent["target"]["environment"] = "api/staging".into();
+        sent
+    };
+    let staging_sync = |further: &[Value]| {
+        sync_with(further, |request| {
+            move_on(request);
+            for side in ["object", "oldObject"] {
+                request[side]["spec"]["destination"]["namespace"] = "staging".into();
+                request[side]["status"]["resources"][0]["namespace"] = "staging".into();
+            }
+        })
+    };
+    assert_eq!(scene.try_sync(to_staging(&[checkout(2)]), &staging_sync(&[])).await, "");
+
+    let mut stray = claim();
+    stray["metadata"]["namespace"] = "shop".into();
+    for (objects, sync) in [
+        (vec![checkout(2), stray], staging_sync(&[])),
+        (vec![checkout(2)], staging_sync(&[listed("PersistentVolumeClaim", "data", "Synced")])),
+        (vec![checkout(2)], sync_with(&[], move_on)),
+    ] {
+        let denial = scene.try_sync(to_staging(&objects), &sync).await;
+        assert!(denial.contains("can reach api / production"), "{denial}");
+    }
+
+    scene.gate.protect("Cluster", &["cluster.sync"], json!({})).await;
+    assert!(scene.try_sync(to_staging(&[checkout(2)]), &staging_sync(&[])).await.contains("needed no approval"));
 }
 
 #[tokio::test]

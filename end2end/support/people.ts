@@ -34,9 +34,11 @@ export async function checkPerson(site: IssuingSite, flag: string, read: string)
   const opened = await shell(`${run} --no-wait -- true`, env);
   expect(opened.status, opened.output).toBe(20);
   const path = `/requests/${opened.output.match(/\/approvals\/([0-9a-f-]{36})/)?.[1]}`;
+  const repeated = await shell(`${run} --no-wait -- true`, env);
+  expect(repeated.output, "a second run opens no second request").toContain(path.replace("/requests/", "/approvals/"));
   const request = await site.ben.post(`${path}/reviews`, { verdict: "approve" });
 
-  // The second run continues the approved request. Its command stands for a shell that stays open.
+  // This run continues the approved request. Its command stands for a shell that stays open.
   const session = shell(`${run} -- sh -c 'ln -s "$${variable}" ${name}.token; until [ -e ${name}.stop ]; do sleep 1; done' 2> ${name}.log`, env);
   const file = `${name}.token`;
   try {

@@ -21,8 +21,9 @@ impl RunContext<'_> {
     ///
     /// A lost connection is safe: a retry with the same key returns the request that was already opened.
     pub(super) fn open(&mut self) -> Result<(), u8> {
-        if let Some(approved) = self.find_approved_role() {
-            self.handle_opened(approved);
+        if let Some(earlier) = self.find_open_role() {
+            self.progress.log(&t!(run.continuing, number = earlier.number));
+            self.handle_opened(earlier);
             return Ok(());
         }
         let mut request = self.find_or_open(self.key.clone(), None)?;
@@ -45,27 +46,42 @@ impl RunContext<'_> {
         if !self.args.request.is_role() || request.state != StateName::Pending {
             return None;
         }
-        let sessions: Vec<SessionWithContext> =
-            self.client.list("/break-glass-sessions", &[("status", "active")]).ok()?;
-        let has_session = sessions.iter().any(|session| session.holder.id == request.requester.id);
-        has_session.then(|| t!(run.break_glass_lacks_access, YELLOW, action = request.action))
+        self.has_break_glass(request).then(|| t!(run.break_glass_lacks_access, YELLOW, action = request.action))
     }
 
-    /// A person can close the terminal while they wait. Running the command again then uses the approval.
-    fn find_approved_role(&self) -> Option<RequestWithContext> {
-        let wanted = &self.args.request;
-        if !wanted.is_role() || wanted.has_idempotency_key() {
+    /// Whether the requester holds a break-glass session.
+    fn has_break_glass(&self, request: &RequestView) -> bool {
+        let sessions: Vec<SessionWithContext> =
+            self.client.list("/break-glass-sessions", &[("status", "active")]).unwrap_or_default();
+        sessions.iter().any(|session| session.holder.id == request.requester.id)
+    }
+
+    /// A person can close the terminal while they wait. Running the command again then continues that request.
+    fn find_open_role(&self) -> Option<RequestWithContext> {
+        if !self.args.request.is_role() || self.args.request.has_idempotency_key() {
             return None;
         }
-        let query =
-            Vec::from_iter([("status", "approved"), ("requester", "me")].into_iter().chain(wanted.target_filters()));
+        // Pending ones are read first, so that an approval between the two calls can't hide a request.
+        let pending = self.find_own(StateName::Pending);
+        if let Some(approved) = self.find_own(StateName::Approved) {
+            return Some(approved);
+        }
+        // Someone who gave up waiting and started break-glass needs a new request, which that session covers.
+        pending.filter(|request| !self.has_break_glass(request))
+    }
+
+    /// Finds the caller's request in this state that asks for the same as this run.
+    fn find_own(&self, state: StateName) -> Option<RequestWithContext> {
+        let wanted = &self.args.request;
+        let mut query = vec![("status", state.word()), ("requester", "me")];
+        query.extend(wanted.target_filters());
         // Opening reports any failure.
-        let approved = list_without_approvers(&self.client, &query).ok()?.items;
+        let found = list_without_approvers(&self.client, &query).ok()?.items;
         let is_same = |request: &RequestWithContext| {
             let digest = request.payload.digest;
             wanted.is_same_kind(request) && self.inputs.recheck(digest).is_ok_and(|own| own.digest == digest)
         };
-        approved.into_iter().find(|request| request.blocked_by.is_empty() && is_same(request))
+        found.into_iter().find(|request| request.blocked_by.is_empty() && is_same(request))
     }
 
     fn find_or_open(&mut self, key: String, resubmission_of: Option<RequestId>) -> Result<RequestWithContext, u8> {

@@ -2,6 +2,7 @@
 
 use super::Scene;
 use crate::break_glass::{expect_active, one_hour_session};
+use crate::organization::private_requests::private_to;
 use crate::organization::resource_access::{approve, body, restricted_to, set, violation};
 use crate::support::world_with_cast;
 use chrono::TimeDelta;
@@ -140,6 +141,20 @@ async fn access_is_refused_unless_someone_else_approves() {
     assert!(violation(scene.ask(cy).await).starts_with("no-other-approver"));
     scene.bind(json!({ "name": "Tokens", "actions": ["token.issue"] }), "enforce").await;
     scene.running_access().await;
+}
+
+#[tokio::test]
+async fn access_in_a_private_project_is_for_its_team_alone() {
+    let scene = protected().await;
+    let cast = &scene.cast;
+    set(scene.system(), &cast.di, cast.api, private_to(&["SRE"])).await;
+    assert!(scene.ask(&cast.cy).await.is_err());
+    let id = scene.ask(&cast.ana).await.unwrap();
+    assert!(requests::show(scene.system(), &cast.cy, id).await.is_err());
+    assert!(approve(scene.system(), &cast.cy, id).await.is_err());
+    approve(scene.system(), &cast.bo, id).await.unwrap();
+    scene.start(&cast.ana, id).await.unwrap();
+    assert_eq!(scene.renew(&cast.ana, id).await.unwrap()["review"], "person_approved");
 }
 
 #[tokio::test]

@@ -26,6 +26,8 @@ pub fn open(url: &str) -> bool {
 
 /// Does what `--web` asks. It prints the URL too, because a browser can fail after it has started.
 pub fn show(url: &str, streams: &mut Streams) -> io::Result<u8> {
-    open(url);
+    if !open(url) {
+        writeln!(streams.err, "{}", t!(connection.no_browser_started))?;
+    }
     writeln!(streams.out, "{url}").map(|()| exit::SUCCESS)
 }

@@ -127,6 +127,11 @@ pub fn quote_line(line: &str) -> String {
     format!("  | {line}").trim_end().to_owned()
 }
 
+/// Reads the answer to a question that ends with "[y/N]".
+pub fn is_yes(answer: &str) -> bool {
+    matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,9 +1,23 @@
-//! Prints rows in aligned columns, for a terminal.
+//! Prints rows in aligned columns that fit the terminal.
 
 use crate::output::{DIM, sanitize};
 use anstyle::Style;
 use governance::visible::cut;
 use std::io::{self, Write};
+
+const GAP: usize = 2;
+/// The width for a pipe, and for a terminal that doesn't tell its own.
+const DEFAULT_WIDTH: usize = 120;
+
+/// The way in which a column gives up room.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Fit {
+    Whole,
+    /// Can be cut to this width.
+    Cut(usize),
+    /// Like `Cut`, and is left out if cutting isn't enough. The last such column goes first.
+    Optional(usize),
+}
 
 pub struct Cell {
     text: String,
@@ -11,9 +25,9 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// Sanitizes the text, and cuts it to `max_chars`.
-    pub fn new(text: &str, max_chars: usize) -> Self {
-        Self { text: cut(&sanitize(text), max_chars), style: Style::new() }
+    /// Sanitizes the text.
+    pub fn new(text: &str) -> Self {
+        Self { text: sanitize(text), style: Style::new() }
     }
 
     pub fn styled(self, style: Style) -> Self {
@@ -25,23 +39,65 @@ impl Cell {
     }
 }
 
-/// Leaves out the columns that are empty in every row.
-pub fn print<const N: usize>(titles: [&str; N], rows: &[[Cell; N]], out: &mut dyn Write) -> io::Result<()> {
-    let header = titles.map(|title| Cell::new(title, usize::MAX).styled(DIM));
-    let used = (0..N).filter(|column| rows.iter().any(|row| row[*column].width() > 0));
-    let all = || [&header].into_iter().chain(rows);
-    let columns = Vec::from_iter(used.map(|column| (column, all().map(|row| row[column].width()).max().unwrap_or(0))));
-    for row in all() {
-        let mut line = String::new();
-        let mut gap = 0;
-        for &(column, width) in &columns {
-            let cell @ Cell { text, style } = &row[column];
-            if !text.is_empty() {
-                line += &format!("{}{style}{text}{style:#}", " ".repeat(std::mem::take(&mut gap)));
-            }
-            gap += width - cell.width() + 2;
+struct Column {
+    index: usize,
+    fit: Fit,
+    width: usize,
+}
+
+impl Column {
+    fn min_width(&self) -> usize {
+        match self.fit {
+            Fit::Whole => self.width,
+            Fit::Cut(min) | Fit::Optional(min) => min.min(self.width),
         }
-        writeln!(out, "{line}")?;
+    }
+}
+
+/// Leaves out the columns that are empty in every row.
+pub fn print<const N: usize>(titles: [(&str, Fit); N], rows: &[[Cell; N]], out: &mut dyn Write) -> io::Result<()> {
+    let header = titles.map(|(title, _)| Cell::new(title).styled(DIM));
+    let mut columns = Vec::new();
+    for (index, (_, fit)) in titles.into_iter().enumerate() {
+        let widest = rows.iter().map(|row| row[index].width()).max().unwrap_or(0);
+        if widest > 0 {
+            columns.push(Column { index, fit, width: widest.max(header[index].width()) });
+        }
+    }
+    shrink(&mut columns, terminal_width());
+    for row in [&header].into_iter().chain(rows) {
+        let mut line = String::new();
+        for column in &columns {
+            let Cell { text, style } = &row[column.index];
+            let text = cut(text, column.width);
+            if !text.is_empty() {
+                line += &format!("{style}{text}{style:#}");
+            }
+            line += &" ".repeat(column.width - text.chars().count() + GAP);
+        }
+        writeln!(out, "{}", line.trim_end())?;
     }
     Ok(())
+}
+
+fn terminal_width() -> usize {
+    match rustix::termios::tcgetwinsize(io::stdout()) {
+        Ok(size) if size.ws_col > 0 => size.ws_col.into(),
+        _ => DEFAULT_WIDTH,
+    }
+}
+
+fn shrink(columns: &mut Vec<Column>, line_width: usize) {
+    // The last column needs no gap.
+    let room = line_width + GAP;
+    while columns.iter().map(|column| column.min_width() + GAP).sum::<usize>() > room {
+        let Some(last) = columns.iter().rposition(|column| matches!(column.fit, Fit::Optional(_))) else { break };
+        columns.remove(last);
+    }
+    let needed: usize = columns.iter().map(|column| column.width + GAP).sum();
+    for _ in room..needed {
+        let cuttable = columns.iter_mut().filter(|column| column.width > column.min_width());
+        let Some(widest) = cuttable.max_by_key(|column| column.width) else { break };
+        widest.width -= 1;
+    }
 }

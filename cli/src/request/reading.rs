@@ -25,13 +25,19 @@ pub struct Reading {
 
 impl Reading {
     pub fn fetch(client: &Client, request: RequestWithContext) -> Result<Self, CliFailure> {
-        let discussion = match client.get(&format!("/requests/{}/discussion", request.id), &[]) {
+        let bound = bound_lines(client, &request);
+        let mut reading = Self { request: without_advice(request), discussion: DiscussionView::default(), bound };
+        reading.reload_discussion(client)?;
+        Ok(reading)
+    }
+
+    pub fn reload_discussion(&mut self, client: &Client) -> Result<(), CliFailure> {
+        self.discussion = match client.get(&format!("/requests/{}/discussion", self.request.id), &[]) {
             // The server is too old, or the token lacks the scope.
             Err(CliFailure::Refused(_)) => DiscussionView::default(),
             other => other?,
         };
-        let bound = bound_lines(client, &request);
-        Ok(Self { request: without_advice(request), discussion, bound })
+        Ok(())
     }
 
     pub fn print(&self, client: &Client, out: &mut dyn Write) -> io::Result<()> {
@@ -83,11 +89,9 @@ impl Reading {
         for other in &context.unfinished {
             notes.push(t!(requests.unfinished, number = other.number, state = super::human::state_word(other.state)));
         }
-        let job = context
-            .job
-            .as_ref()
-            .filter(|_| self.request.state == StateName::Pending && self.request.executor.is_none());
-        match job {
+        let is_for_job = self.request.state == StateName::Pending && self.request.executor.is_none();
+        match &context.job {
+            _ if !is_for_job => {}
             Some(job) if job.automatic_rerun => notes.push(t!(requests.job_is_rerun).to_owned()),
             Some(job) if job.waiting => notes.push(t!(requests.job_waits).to_owned()),
             Some(_) => warnings.push(t!(requests.job_ended).to_owned()),
@@ -111,7 +115,8 @@ pub fn bound_lines(client: &Client, request: &RequestView) -> Vec<String> {
 
 pub fn print_text(payload: &PayloadText, out: &mut dyn Write) -> io::Result<()> {
     for line in reveal_controls(&payload.text).lines() {
-        let style = match line.as_bytes().first().filter(|_| payload.is_diff) {
+        let style = match line.as_bytes().first() {
+            _ if !payload.is_diff => Style::new(),
             Some(b'+') => GREEN,
             Some(b'-') => RED,
             Some(b'@') => DIM,

@@ -2,7 +2,7 @@
 
 use super::human::{state_colour, state_word};
 use crate::output::{BOLD, DIM, RED, format_duration};
-use crate::table::{self, Cell};
+use crate::table::{self, Cell, Fit};
 use governance::Timestamp;
 use governance::wire::requests::RequestWithContext;
 use std::io::{self, Write};
@@ -16,27 +16,30 @@ pub fn print_table(requests: &[RequestWithContext], now: Option<Timestamp>, out:
         let age = now.and_then(|now| (now - request.created_at).to_std().ok()).map(format_duration).unwrap_or_default();
         // The largest unit is enough.
         let age = Vec::from_iter(age.split(' ').take(2)).join(" ");
-        let gist = comparison.filter(|_| request.reason.is_empty()).map(|found| found.gist());
+        let reason = match comparison {
+            Some(comparison) if request.reason.is_empty() => comparison.gist(),
+            _ => request.reason.clone(),
+        };
         [
-            Cell::new(&format!("#{}", request.number), 20).styled(BOLD),
-            Cell::new(state, 20).styled(state_colour(request.state)),
-            Cell::new(request.action.key(), 30),
-            Cell::new(&request.target.name, 36),
-            Cell::new(&request.requester.name, 18),
-            Cell::new(&age, 10).styled(DIM),
-            Cell::new(&marks(request).join(", "), 40).styled(RED),
-            Cell::new(gist.as_ref().unwrap_or(&request.reason), 40),
+            Cell::new(&format!("#{}", request.number)).styled(BOLD),
+            Cell::new(state).styled(state_colour(request.state)),
+            Cell::new(request.action.key()),
+            Cell::new(&request.target.name),
+            Cell::new(&marks(request).join(", ")).styled(RED),
+            Cell::new(&reason),
+            Cell::new(&request.requester.name),
+            Cell::new(&age).styled(DIM),
         ]
     };
     let titles = [
-        t!(columns.number),
-        t!(columns.state),
-        t!(columns.action),
-        t!(columns.target),
-        t!(columns.requester),
-        t!(columns.age),
-        t!(columns.marks),
-        t!(columns.reason),
+        (t!(columns.number), Fit::Whole),
+        (t!(columns.state), Fit::Whole),
+        (t!(columns.action), Fit::Cut(14)),
+        (t!(columns.target), Fit::Cut(18)),
+        (t!(columns.marks), Fit::Cut(14)),
+        (t!(columns.reason), Fit::Optional(16)),
+        (t!(columns.requester), Fit::Optional(10)),
+        (t!(columns.age), Fit::Optional(10)),
     ];
     table::print(titles, &Vec::from_iter(requests.iter().map(row)), out)
 }

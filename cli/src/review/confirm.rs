@@ -1,12 +1,11 @@
-//! Shows a request before its approval, and asks once more where its page does.
+//! Asks once more before a review: where the page does, and for a rejection, which can't be undone.
 
-use crate::Streams;
-use crate::client::Client;
-use crate::output::{YELLOW, sanitize};
+use crate::output::{YELLOW, is_yes, sanitize};
 use crate::progress::superseded_notice;
 use crate::request::Reading;
 use governance::action::Risk;
-use std::io::{self, IsTerminal};
+use governance::request::Verdict;
+use std::io::{self, Write};
 
 pub(super) enum Answer {
     NotAsked,
@@ -14,30 +13,38 @@ pub(super) enum Answer {
     No,
 }
 
-pub(super) fn show_and_ask(
-    reading: &Reading,
-    can_ask: bool,
-    client: &Client,
-    streams: &mut Streams,
-) -> io::Result<Answer> {
-    reading.print(client, streams.out)?;
+pub(super) fn ask(verdict: Verdict, reading: &Reading, out: &mut dyn Write) -> io::Result<Answer> {
+    let number = reading.request.number;
+    if verdict == Verdict::Reject {
+        writeln!(out)?;
+        return read_answer(&t!(requests.confirm_rejection, number), t!(requests.not_rejected), out);
+    }
     let reasons = reasons_to_confirm(reading);
-    if reasons.is_empty() || !can_ask || !io::stdin().is_terminal() {
+    if reasons.is_empty() {
         return Ok(Answer::NotAsked);
     }
-    writeln!(streams.out)?;
-    reasons.iter().try_for_each(|reason| writeln!(streams.out, "{YELLOW}{}{YELLOW:#}", sanitize(reason)))?;
-    write!(streams.out, "{} ", t!(requests.confirm, number = reading.request.number))?;
-    streams.out.flush()?;
+    writeln!(out)?;
+    for reason in reasons {
+        writeln!(out, "{YELLOW}{}{YELLOW:#}", sanitize(&reason))?;
+    }
+    read_answer(&t!(requests.confirm, number), t!(requests.not_confirmed), out)
+}
+
+fn read_answer(question: &str, if_declined: &str, out: &mut dyn Write) -> io::Result<Answer> {
+    write!(out, "{question} ")?;
+    out.flush()?;
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
-    Ok(if matches!(line.trim().to_lowercase().as_str(), "y" | "yes") { Answer::Yes } else { Answer::No })
+    if is_yes(&line) {
+        return Ok(Answer::Yes);
+    }
+    writeln!(out, "{if_declined}")?;
+    Ok(Answer::No)
 }
 
 fn reasons_to_confirm(reading: &Reading) -> Vec<String> {
     let request = &reading.request;
-    let mut reasons = request.context.warnings.clone();
-    reasons.extend(request.context.earlier_rejection.as_ref().map(|rejection| rejection.describe()));
+    let mut reasons = request.context.reasons_to_confirm();
     reasons.extend(reading.change_request());
     reasons.extend(superseded_notice(request));
     reasons.extend((request.risk == Risk::Critical).then(|| t!(requests.confirm_critical).to_owned()));

@@ -28,6 +28,7 @@ enum Command {
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
         Command::Approve(args) => verdict::run(Verdict::Approve, args, streams),
-        Command::Reject(args) => verdict::run(Verdict::Reject, args, streams),
+        // Scripts for earlier releases can run this on a terminal, and expect no question.
+        Command::Reject(args) => verdict::run(Verdict::Reject, &args.without_question(), streams),
     }
 }

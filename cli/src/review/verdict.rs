@@ -1,6 +1,6 @@
 //! `countersign [review] approve|reject REQUEST`: submits a review. Requires a login, not an API token.
 
-use super::confirm::{Answer, show_and_ask};
+use super::confirm::{Answer, ask};
 use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::login::with_step_up;
 use crate::output::{GREEN, OutputFormat, RED, sanitize, write_json};
@@ -11,10 +11,10 @@ use governance::StateName;
 use governance::ids::RequestId;
 use governance::request::Verdict;
 use governance::wire::requests::{RequestWithContext, ReviewBody};
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 /// The arguments of `review approve` and `review reject`.
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(after_help = t!(help.review_notes))]
 pub struct Args {
     #[arg(help = t!(help.request))]
@@ -39,6 +39,12 @@ pub struct Args {
     connection: ConnectionArgs,
 }
 
+impl Args {
+    pub(super) fn without_question(&self) -> Self {
+        Self { yes: true, ..self.clone() }
+    }
+}
+
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let found = Client::for_session(&args.connection)
         .and_then(|client| Ok((resolve_request_id(&client, args.request)?, client)));
@@ -51,10 +57,9 @@ pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u
         on_behalf_of: args.on_behalf_of.clone(),
         ..ReviewBody::new(verdict, args.comment.clone())
     };
-    if verdict == Verdict::Approve
-        && streams.has_reader
+    if streams.has_reader
         && args.output == OutputFormat::Human
-        && let Some(status) = prepare_approval(args, &client, id, &mut body, streams)?
+        && let Some(status) = prepare_review(args, &client, id, &mut body, streams)?
     {
         return Ok(status);
     }
@@ -77,8 +82,8 @@ pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u
     Ok(exit::SUCCESS)
 }
 
-/// Shows the request, and asks if need be. Returns the exit status if no approval follows.
-fn prepare_approval(
+/// Shows the request, and asks if need be. Returns the exit status if no review follows.
+fn prepare_review(
     args: &Args,
     client: &Client,
     id: RequestId,
@@ -86,36 +91,43 @@ fn prepare_approval(
     streams: &mut Streams,
 ) -> io::Result<Option<u8>> {
     let fetched = client.get(&format!("/requests/{id}"), &[]).and_then(|request| Reading::fetch(client, request));
-    let reading = match value_or_status(fetched, streams)? {
+    let mut reading = match value_or_status(fetched, streams)? {
         Ok(reading) => reading,
         Err(status) => return Ok(Some(status)),
     };
+    let can_approve = &reading.request.can_approve;
     // The server will refuse, with fewer words.
-    if !reading.request.can_approve.eligible && args.on_behalf_of.is_none() {
-        reading
-            .request
-            .can_approve
-            .reason
-            .iter()
-            .try_for_each(|reason| writeln!(streams.err, "{}", sanitize(reason)))?;
+    if body.verdict == Verdict::Approve && !can_approve.eligible && args.on_behalf_of.is_none() {
+        if let Some(reason) = &can_approve.reason {
+            writeln!(streams.err, "{}", sanitize(reason))?;
+        }
         return Ok(None);
     }
-    match show_and_ask(&reading, !args.yes, client, streams)? {
-        Answer::NotAsked => return Ok(None),
-        Answer::Yes => body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number),
-        Answer::No => return writeln!(streams.out, "{}", t!(requests.not_confirmed)).map(|()| Some(exit::USAGE_OR_IO)),
-    }
-    // The question can have been open for long.
-    let again = match value_or_status(Reading::fetch(client, reading.request.clone()), streams)? {
-        Ok(again) => again,
-        Err(status) => return Ok(Some(status)),
-    };
-    let Some(new) =
-        again.change_request().filter(|_| again.discussion.change_request != reading.discussion.change_request)
-    else {
+    reading.print(client, streams.out)?;
+    if args.yes || !io::stdin().is_terminal() || reading.request.state.is_final() {
         return Ok(None);
-    };
-    writeln!(streams.out, "{} {}", t!(requests.changes_requested_meanwhile), sanitize(&new))?;
+    }
+    match ask(body.verdict, &reading, streams.out)? {
+        Answer::No => Ok(Some(exit::USAGE_OR_IO)),
+        Answer::Yes if body.verdict == Verdict::Approve => {
+            body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number);
+            stop_for_new_objection(&mut reading, client, streams)
+        }
+        Answer::Yes | Answer::NotAsked => Ok(None),
+    }
+}
+
+/// Returns an exit status if someone has requested changes while the question was open.
+fn stop_for_new_objection(reading: &mut Reading, client: &Client, streams: &mut Streams) -> io::Result<Option<u8>> {
+    let shown = reading.discussion.change_request.clone();
+    if let Err(status) = value_or_status(reading.reload_discussion(client), streams)? {
+        return Ok(Some(status));
+    }
+    if reading.discussion.change_request == shown {
+        return Ok(None);
+    }
+    let Some(objection) = reading.change_request() else { return Ok(None) };
+    writeln!(streams.out, "{} {}", t!(requests.changes_requested_meanwhile), sanitize(&objection))?;
     Ok(Some(exit::REFUSED))
 }
 

@@ -4,6 +4,7 @@ use super::interrupts::{ReceivedSignal, WaitResult};
 use super::{OnInterrupt, RunContext};
 use crate::client::Retrier;
 use crate::exit;
+use crate::output::is_yes;
 use governance::StateName;
 use governance::wire::requests::{CommentBody, RequestView, RequestWithContext};
 use signal_hook::consts::{SIGHUP, SIGINT};
@@ -42,7 +43,7 @@ impl RunContext<'_> {
         self.progress.prompt(t!(run.cancel_prompt));
         let task = self.interrupts.spawn(read_terminal_line);
         let answer = match self.interrupts.wait(&task, None, || {}) {
-            WaitResult::Done(Ok(answer)) => Some(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")),
+            WaitResult::Done(Ok(answer)) => Some(is_yes(&answer)),
             _ => None,
         };
         if answer.is_none() {

@@ -49,8 +49,16 @@ fn logged_in(stub: &Stub) -> Sandbox {
 }
 
 fn on_terminal(sandbox: &Sandbox, stub: &Stub, args: &str, typed: &str) -> FinishedProcess {
+    on_terminal_with_width(120, sandbox, stub, args, typed)
+}
+
+fn on_terminal_with_width(width: usize, sandbox: &Sandbox, stub: &Stub, args: &str, typed: &str) -> FinishedProcess {
     let mut command = Command::new("script");
-    command.args(["-qec", &format!("exec {} {args}", env!("CARGO_BIN_EXE_countersign")), "/dev/null"]);
+    command.args([
+        "-qec",
+        &format!("stty cols {width}; exec {} {args}", env!("CARGO_BIN_EXE_countersign")),
+        "/dev/null",
+    ]);
     command.env_clear().env("PATH", std::env::var_os("PATH").unwrap()).env("HOME", sandbox.path(""));
     command.envs([("COUNTERSIGN_URL", &stub.url()[..]), ("SHELL", "/bin/sh"), ("TERM", "xterm")]);
     command.stdout(std::process::Stdio::piped()).finish_with_input(typed)
@@ -91,7 +99,36 @@ fn critical_approval_is_shown_and_confirmed_only_on_a_terminal() {
     let piped = sandbox.without_token(&stub, &["approve", "42"]).finish().expect(0, &["#42 release.deploy"]);
     assert!(!unasked.stdout.contains("[y/N]") && !piped.stdout.contains("Approved #42"));
     assert_eq!(reviews(), 3);
-    on_terminal(&sandbox, &stub, "reject 42 --comment no", "").expect(0, &["Rejected #42"]);
+}
+
+#[test]
+fn rejection_is_shown_and_confirmed() {
+    let stub = server(|_| {});
+    let sandbox = logged_in(&stub);
+    on_terminal(&sandbox, &stub, "reject 42", "\n").expect(2, &["Fix checkout", "Reject #42?", "Not rejected."]);
+    assert!(stub.calls_to("POST", "/reviews").is_empty());
+    for (args, typed) in [("reject 42", "y\n"), ("reject 42 --yes", ""), ("review reject 42", "")] {
+        on_terminal(&sandbox, &stub, args, typed).expect(0, &["Rejected #42"]);
+    }
+    sandbox.without_token(&stub, &["reject", "42"]).finish().expect(0, &[]);
+    assert_eq!(stub.calls_to("POST", "/reviews").len(), 4);
+}
+
+#[test]
+fn table_fits_the_terminal() {
+    let stub = server(|request| {
+        for pointer in ["/reason", "/target/name", "/requester/name"] {
+            *request.pointer_mut(pointer).unwrap() = "long ".repeat(30).into();
+        }
+        request["payload"]["dangers"] = json!(["destroy"]);
+    });
+    let sandbox = logged_in(&stub);
+    for width in [60, 80, 120, 200] {
+        let screen = on_terminal_with_width(width, &sandbox, &stub, "inbox", "").expect(0, &["destroy"]).stdout;
+        let plain = anstream::adapter::strip_str(&screen).to_string();
+        let row = plain.lines().find(|line| line.starts_with("#42")).unwrap();
+        assert!((width - 3..=width).contains(&row.chars().count()), "{width}: {row}");
+    }
 }
 
 #[test]
@@ -118,7 +155,8 @@ fn no_text_of_a_request_controls_the_terminal() {
 fn lists_are_tables_only_on_a_terminal() {
     let stub = server(|_| {});
     let sandbox = logged_in(&stub);
-    on_terminal(&sandbox, &stub, "inbox", "").expect(0, &["REQUESTER", "release.deploy  api / production  El"]);
+    on_terminal(&sandbox, &stub, "inbox", "")
+        .expect(0, &["REQUESTER", "release.deploy  api / production  Fix checkout"]);
     assert!(
         !sandbox
             .without_token(&stub, &["inbox"])

@@ -3,7 +3,7 @@
 use governance::Risk;
 use governance::change_summary::ChangeSummary;
 use governance::wire::events::EventView;
-use governance::wire::requests::{EarlierRejection, RequestContext, RequestView};
+use governance::wire::requests::{RequestContext, RequestView};
 use leptos::prelude::*;
 use words::view;
 
@@ -35,8 +35,7 @@ pub struct ApprovalContext {
 
 /// Returns the request's warnings, and the earlier rejection of its payload.
 pub fn reasons_to_confirm(context: &RequestContext) -> Vec<String> {
-    let rejection = context.earlier_rejection.as_ref().map(EarlierRejection::describe);
-    context.warnings.iter().chain(&rejection).map(|warning| reveal_hidden(warning).0).collect()
+    context.reasons_to_confirm().iter().map(|warning| reveal_hidden(warning).0).collect()
 }
 
 #[component]

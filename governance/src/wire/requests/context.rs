@@ -122,6 +122,13 @@ pub struct RequestContext {
 }
 
 impl RequestContext {
+    /// Returns the warnings that an approver confirms, on the page and in a terminal.
+    pub fn reasons_to_confirm(&self) -> Vec<String> {
+        let mut reasons = self.warnings.clone();
+        reasons.extend(self.earlier_rejection.as_ref().map(EarlierRejection::describe));
+        reasons
+    }
+
     /// Builds the part that lists and long polls have, too.
     pub fn new(request: &Request, now: Timestamp) -> Self {
         let is_by_doubt =

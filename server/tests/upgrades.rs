@@ -160,3 +160,17 @@ async fn compacting_gives_unused_space_back() {
     run(folder.path(), &["admin", "compact"]).await.unwrap();
     assert!(database.metadata().unwrap().len() + 4_000_000 < before);
 }
+
+#[tokio::test]
+async fn compacting_fails_if_the_file_cannot_be_rebuilt() {
+    let folder = tempfile::tempdir().unwrap();
+    run(folder.path(), &["migrate"]).await.unwrap();
+    let connection = connect(folder.path().join("data/countersign.db")).await;
+    // SQLite can open a table with an unknown collation, but can't copy it.
+    let damage = "CREATE TABLE spare (a TEXT COLLATE nocase); PRAGMA writable_schema = ON; \
+        UPDATE sqlite_master SET sql = replace(sql, 'nocase', 'unknown') WHERE name = 'spare'";
+    connection.execute_unprepared(damage).await.unwrap();
+    connection.close().await.unwrap();
+    let failure = run(folder.path(), &["admin", "compact"]).await.unwrap_err().to_string();
+    assert!(failure.contains("wasn't compacted"), "{failure}");
+}

@@ -151,8 +151,7 @@ pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Er
 /// Shrinks a SQLite file to its current rows. Writers wait meanwhile. A failure is logged.
 #[operation]
 pub async fn compact(system: &System) -> Result<(), Error> {
-    system.store.rebuild_file().await;
-    Ok(())
+    system.store.try_rebuild_file().await.map_err(|why| Error::Conflict(t!(errors.cannot_compact, why)))
 }
 
 pub use crate::deprecated::retention::*;

@@ -16,19 +16,22 @@ fn vacuum_sql(database: &Path) -> String {
 impl Store {
     /// Moves the write-ahead log into the database file and empties it.
     pub(crate) async fn empty_write_ahead_log(&self) {
-        self.checkpoint(false).await;
+        log_failure(self.checkpoint(false).await);
     }
 
     /// Rebuilds the database file from its current rows. Blocks writers meanwhile, but not readers.
     pub(crate) async fn rebuild_file(&self) {
-        self.checkpoint(true).await;
+        log_failure(self.try_rebuild_file().await);
     }
 
-    /// Rebuilds the file if `rebuild` is set, then checkpoints and truncates the write-ahead log. Does nothing on PostgreSQL. A
-    /// failure is only logged, because the deletion itself is already committed.
-    async fn checkpoint(&self, rebuild: bool) {
+    pub(crate) async fn try_rebuild_file(&self) -> Result<(), sqlx::Error> {
+        self.checkpoint(true).await
+    }
+
+    /// Rebuilds the file if `rebuild` is set, then checkpoints and truncates the write-ahead log. Does nothing on PostgreSQL.
+    async fn checkpoint(&self, rebuild: bool) -> Result<(), sqlx::Error> {
         if !self.is_sqlite() || self.in_memory {
-            return;
+            return Ok(());
         }
         let store = self.clone();
         let work = async move {
@@ -49,8 +52,13 @@ impl Store {
             }
             connection.close().await
         };
-        if let Ok(Err(error)) = tokio::spawn(work).await {
-            tracing::error!(%error, "failed to remove deleted content from the database file; see docs/privacy.md");
-        }
+        tokio::spawn(work).await.unwrap_or(Err(sqlx::Error::WorkerCrashed))
+    }
+}
+
+/// The deletion itself is already committed, so its caller goes on.
+fn log_failure(result: Result<(), sqlx::Error>) {
+    if let Err(error) = result {
+        tracing::error!(%error, "failed to remove deleted content from the database file; see docs/privacy.md");
     }
 }

@@ -161,3 +161,34 @@ async fn command_and_page_point_out_an_unknown_name_and_rest_matches_nothing() {
         assert_eq!(page.await.text().contains(advice), is_unknown);
     }
 }
+
+#[tokio::test]
+async fn each_row_names_the_same_approvers_as_its_request() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let observed = api.post(&di, "/approval-policies", simple_policy("Observed")).await.expect(201);
+    let binding = json!({ "policy": id(&observed), "environment": "api/production", "mode": "observe" });
+    api.post(&di, "/policy-bindings", binding).await.expect(201);
+    let mut only_sre = simple_policy("Only SRE");
+    only_sre["approvers"] = json!({ "teams": ["SRE"] });
+    api.bind_policy(&di, only_sre).await;
+    api.bind_policy(&di, production_policy()).await;
+    // Each member is left out of some row, so the first and the last name are, too.
+    for (requester, verdict) in [("ana", "approve"), ("bo", "reject"), ("bo", ""), ("cy", "approve"), ("el", "")] {
+        let mut body = deployment();
+        body["reason"] = r#"Ends like a list: "eligible":["#.into();
+        let opened = api.post(&api.person(requester).await, "/requests", body).await.expect(201);
+        if !verdict.is_empty() {
+            let review = json!({ "verdict": verdict, "comment": "Read it" });
+            api.post(&di, &format!("/requests/{}/reviews", id(&opened)), review).await.expect(201);
+        }
+    }
+    let page = api.get(&di, "/requests?limit=5").await.expect(200);
+    assert!(page["items"][0]["observed"][0]["eligible"][1]["name"].is_string(), "{page}");
+    for row in page["items"].as_array().unwrap() {
+        let alone = api.get(&di, &format!("/requests/{}", id(row))).await.expect(200);
+        for field in ["reason", "policies", "observed"] {
+            assert_eq!(row[field], alone[field]);
+        }
+    }
+}

@@ -29,7 +29,7 @@ pub use lists::export;
 pub use lists::filter::{OpenedIn, RequestDate, RequestListFilter, RequestQuery, StatusFilter};
 pub use lists::lines::{RequestLine, lines};
 pub(crate) use lists::list::find;
-pub use lists::list::{list, list_matching, list_with_context};
+pub use lists::list::{list, list_as_json, list_matching, list_with_context};
 pub use lists::older_versions::count_on_older_versions;
 pub use lists::summaries::add_summaries;
 pub use lists::unknown_names::unknown_names;

@@ -35,10 +35,9 @@ impl RequestView {
         now: Timestamp,
     ) -> Self {
         let pool = request.approver_pool(&facts.roster);
-        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        let view = Self::without_names(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.eligible = list_outstanding_approvers(policy, request, &pool);
-            progress.away = Absence::for_policy(policy, pool.requesters(), &request.reviews, pool.roster());
         })
     }
 
@@ -52,9 +51,24 @@ impl RequestView {
         now: Timestamp,
     ) -> Self {
         let pool = request.approver_pool(&facts.roster);
-        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        let view = Self::without_names(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.eligible_count = Some(count_outstanding_approvers(policy, request, &pool));
+        })
+    }
+
+    /// Like [`Self::new`], but leaves `eligible` empty.
+    pub fn without_names(
+        request: &Request,
+        media_type: Option<String>,
+        facts: &Facts,
+        viewer: Viewer,
+        base_url: &str,
+        now: Timestamp,
+    ) -> Self {
+        let pool = request.approver_pool(&facts.roster);
+        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        view.with_each_policy(request, |progress, policy| {
             progress.away = Absence::for_policy(policy, pool.requesters(), &request.reviews, pool.roster());
         })
     }
@@ -341,17 +355,23 @@ pub(super) fn outstanding_approvers<'a>(
         .map(|(member, _)| Ref::new(member.id.0, &member.name))
 }
 
-/// Lists [`outstanding_approvers`]. Every answer about a request names them, so the roster caches who is eligible.
+/// Lists a policy's approvers for any request, ordered by ID. Every answer about a request names them, so the roster
+/// caches them.
 #[expect(clippy::disallowed_methods, reason = "the roster is a pool's")]
-fn list_outstanding_approvers(policy: &Policy, request: &Request, pool: &ApproverPool) -> Vec<Ref> {
+pub(super) fn all_approvers(policy: &Policy, pool: &ApproverPool) -> Arc<[Ref]> {
     let roster = pool.roster();
     if policy.template.quorum.asks_for_nothing() {
-        return Vec::new();
+        return Arc::default();
     }
     let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
-    let all: Arc<[Ref]> = roster.caches().recent.get_or_compute(question, |_| {
+    roster.caches().recent.get_or_compute(question, |_| {
         eligible(policy, None, roster).map(|(member, _)| Ref::new(member.id.0, &member.name)).collect()
-    });
+    })
+}
+
+/// Lists [`outstanding_approvers`].
+fn list_outstanding_approvers(policy: &Policy, request: &Request, pool: &ApproverPool) -> Vec<Ref> {
+    let all = all_approvers(policy, pool);
     let left_out = reviewers_and_barred(policy, request, pool);
     all.iter().filter(|member| !left_out.contains(&MemberId(member.id))).cloned().collect()
 }
@@ -367,7 +387,7 @@ pub(super) fn count_outstanding_approvers(policy: &Policy, request: &Request, po
 }
 
 /// Returns the members who aren't outstanding on this request, even if they are eligible for others.
-fn reviewers_and_barred(policy: &Policy, request: &Request, pool: &ApproverPool) -> BTreeSet<MemberId> {
+pub(super) fn reviewers_and_barred(policy: &Policy, request: &Request, pool: &ApproverPool) -> BTreeSet<MemberId> {
     let requesters = pool.roster().counted_requesters(pool.requesters());
     let barred = requesters.iter().filter(|_| !policy.template.requester_can_approve);
     reviewers(policy, request).chain(barred).collect()

@@ -1,5 +1,6 @@
 //! API types for requests.
 
+mod approver_names;
 mod bodies;
 mod context;
 mod conversions;

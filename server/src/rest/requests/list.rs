@@ -1,20 +1,22 @@
 //! The REST endpoint that lists requests.
 
 use axum::extract::State;
+use axum::http::header::CONTENT_TYPE;
+use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
 use governance::FieldErrors;
 use governance::action::ActionType;
 use governance::evidence::ApprovalBasis;
 use governance::request::StateName;
 use governance::wire::Page;
-use governance::wire::requests::{RequestView, RequestWithContext};
+use governance::wire::requests::RequestView;
 use serde::Deserialize;
 use service::requests::{OpenedIn, RequestListFilter, RequestQuery, StatusFilter};
 use service::{System, requests};
 use utoipa::IntoParams;
 
 use crate::rest::common::{parse_enum_param, parse_pagination};
-use crate::rest::extract::{Authenticated, Json, Query};
+use crate::rest::extract::{Authenticated, Query};
 use crate::rest::problem::Problem;
 
 /// Query parameters for listing requests.
@@ -90,7 +92,7 @@ pub(super) async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
-) -> Result<Json<Page<RequestWithContext>>, Problem> {
+) -> Result<Response, Problem> {
     let request_filter = RequestListFilter {
         status: parse_status(filter.status.as_deref())?,
         kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
@@ -116,7 +118,8 @@ pub(super) async fn list(
     if filter.strict {
         requests::unknown_names(&system, &caller, &query.filter).await?.or(())?;
     }
-    Ok(Json(requests::list_with_context(&system, &caller, &query, &seek).await?))
+    let json = requests::list_as_json(&system, &caller, &query, &seek).await?;
+    Ok(([(CONTENT_TYPE, "application/json")], json).into_response())
 }
 
 pub(super) fn parse_query(

@@ -13,7 +13,7 @@ use crate::store::requests::search::{
     self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter,
 };
 use crate::store::requests::{self, narrowed_doubts, payloads, request_history};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use governance::change_summary::ChangeSummary;
 use governance::comparison::{Comparison, Recipient};
 use governance::danger::Doubt;
@@ -21,7 +21,7 @@ use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestContext, RequestView, RequestWithContext, Viewer};
-use governance::{Action, Facts, Request, Timestamp};
+use governance::{Action, Facts, Request, Roster, Timestamp};
 use std::collections::BTreeMap;
 
 /// The short form of [`list_matching`].
@@ -52,7 +52,8 @@ pub async fn list_matching(
     query: &RequestQuery,
     seek: &PageRequest,
 ) -> Result<Page<RequestView>, Error> {
-    let Page { items, next } = load_page(system, caller, query, seek, Extras::None).await?;
+    let Page { items, next } =
+        load_page(system, caller, query, seek, Extras::None, view_builder_for(caller)).await?.page;
     Ok(Page { items: items.into_iter().map(|request| request.view).collect(), next })
 }
 
@@ -66,7 +67,43 @@ pub async fn list_with_context(
     query: &RequestQuery,
     seek: &PageRequest,
 ) -> Result<Page<RequestWithContext>, Error> {
-    load_page(system, caller, query, seek, if caller.on_page { Extras::ForRows } else { Extras::OpenComparisons }).await
+    let extras = if caller.on_page { Extras::ForRows } else { Extras::OpenComparisons };
+    Ok(load_page(system, caller, query, seek, extras, view_builder_for(caller)).await?.page)
+}
+
+/// Returns the JSON of [`list_with_context`] for REST. With many approvers, that's far faster than serializing its result.
+#[operation]
+pub async fn list_as_json(
+    system: &System,
+    caller: &Caller,
+    query: &RequestQuery,
+    seek: &PageRequest,
+) -> Result<String, Error> {
+    let LoadedPage { page, requests, roster } =
+        load_page(system, caller, query, seek, Extras::OpenComparisons, RequestView::without_names).await?;
+    if query.counts_approvers {
+        return serde_json::to_string(&page).or_internal();
+    }
+    let mut json = String::from(r#"{"items":["#);
+    for (index, (row, request)) in page.items.iter().zip(&requests).enumerate() {
+        if index > 0 {
+            json.push(',');
+        }
+        row.write_json_with_names(request, &roster, &mut json).or_internal()?;
+    }
+    json.push(']');
+    if let Some(next) = page.next {
+        json += &format!(r#","next":{}"#, serde_json::Value::from(next));
+    }
+    json.push('}');
+    Ok(json)
+}
+
+/// A page of views, with what they were built from.
+struct LoadedPage {
+    page: Page<RequestWithContext>,
+    requests: Vec<Request>,
+    roster: Roster,
 }
 
 /// The stored parts that a list adds to its views.
@@ -84,14 +121,15 @@ async fn load_page(
     query: &RequestQuery,
     seek: &PageRequest,
     extras: Extras,
-) -> Result<Page<RequestWithContext>, Error> {
+    view_of: RequestViewBuilder,
+) -> Result<LoadedPage, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
     let Page { items: found, next } = find(&tx, caller, query, seek, &facts, now).await?;
     let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
-    let view_of = if query.counts_approvers { RequestView::with_counts } else { view_builder_for(caller) };
+    let view_of = if query.counts_approvers { RequestView::with_counts } else { view_of };
     // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);
     let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
@@ -116,9 +154,10 @@ async fn load_page(
             }
             RequestWithContext::new(view, context)
         };
-        found.iter().map(build).collect()
+        let items = found.iter().map(build).collect();
+        LoadedPage { page: Page { items, next }, requests: found, roster: facts.roster.clone() }
     };
-    Ok(Page { items: blocking_if_many_members(&roster, build).await?, next })
+    blocking_if_many_members(&roster, build).await
 }
 
 /// The stored changes that the rows of a list show.

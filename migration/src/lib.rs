@@ -90,6 +90,7 @@ mod m0070_release_outlines;
 mod m0071_recorded_outages;
 mod m0072_stacks_and_bots;
 mod m0073_reruns;
+mod m0074_runs_by_project;
 mod postgres_faults;
 mod postgres_options;
 
@@ -175,6 +176,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0071_recorded_outages::Migration),
             Box::new(m0072_stacks_and_bots::Migration),
             Box::new(m0073_reruns::Migration),
+            Box::new(m0074_runs_by_project::Migration),
         ]
     }
 }

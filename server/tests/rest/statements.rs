@@ -20,9 +20,8 @@ async fn common_reads_run_few_sql_statements() {
         api.get(&reader, path).await.expect(200);
         store.statement_count() - before
     };
-    // Three of these load the context: the warnings, the artifact's runs elsewhere, and an earlier rejection.
     let one = cost(&format!("/requests/{request}")).await;
-    assert!((1..=7).contains(&one), "reading a request takes {one} statements");
+    assert!((1..=3).contains(&one), "reading a request takes {one} statements");
     let list = cost("/requests?status=pending").await;
     assert!((1..=9).contains(&list), "listing what is pending takes {list} statements");
 
@@ -33,6 +32,45 @@ async fn common_reads_run_few_sql_statements() {
     api.server.get("/approvals").add_header("cookie", cookie).await.assert_status_ok();
     let inbox = store.statement_count() - first;
     assert!((1..=15).contains(&inbox), "the inbox takes {inbox} statements, and {} at first", first - before);
+}
+
+#[tokio::test]
+async fn release_with_a_base_and_a_run_in_staging_is_read_in_four_statements() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let pipeline = api.pipeline().await;
+    let open = async |environment: &str, image: &str| {
+        let mut body = deployment();
+        body["target"]["environment"] = environment.into();
+        body["payload"] = json!({ "mediaType": "application/yaml", "text": format!("image: {image}") });
+        api.post(&pipeline, "/requests", body).await.expect(201)
+    };
+    for (environment, image) in [("production", "api:1"), ("staging", "api:2")] {
+        let request = open(environment, image).await;
+        let path = format!("/requests/{}", id(&request));
+        let digest = json!({ "payloadDigest": request["payload"]["digest"] });
+        let claimed = api.post(&pipeline, &format!("{path}/claim"), digest).await.expect(200);
+        let success = json!({ "claimId": claimed["claimId"], "status": "succeeded" });
+        api.post(&pipeline, &format!("{path}/result"), success).await.expect(200);
+    }
+    api.bind_policy(&di, simple_policy("Light")).await;
+    let path = format!("/requests/{}", id(&open("production", "api:2").await));
+    let reader = api.token(&api.cast.di, &["requests.read"]).await;
+    let store = &api.world.system.store;
+    let check = async |state: &str| {
+        // The first call warms the caches.
+        api.get(&reader, &path).await;
+        let before = store.statement_count();
+        let read = api.get(&reader, &path).await.expect(200);
+        let count = store.statement_count() - before;
+        assert_eq!(read["state"], state);
+        assert_eq!(read["runsElsewhere"][0]["environment"], "staging");
+        assert!(read["comparison"].is_object(), "{read}");
+        assert!((1..=4).contains(&count), "reading a request that is {state} takes {count} statements");
+    };
+    check("pending").await;
+    api.post(&di, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.expect(201);
+    check("approved").await;
 }
 
 #[tokio::test]

@@ -26,7 +26,11 @@ pub(in crate::requests) async fn load_warnings(
 ) -> Result<Vec<String>, Error> {
     let (request, facts) = (&current.loaded.request, &current.facts);
     let outage = current.loaded.hints.outage_record;
-    let fix = superseding::find_newer_run(tx, caller.organization, request, Some(now), outage).await?;
+    let fix = if current.loaded.hints.absent.newer_run {
+        None
+    } else {
+        superseding::find_newer_run(tx, caller.organization, request, Some(now), outage).await?
+    };
     let outdated = fix.map(|(id, number)| match facts.sessions.is_outage_record(id) {
         true => t!(requests.outdated_by_outage, number),
         false => t!(requests.outdated_by_break_glass, number),

@@ -8,7 +8,7 @@ use crate::blocking::blocking_if_many_members;
 use crate::requests::deciding::warnings::load_warnings;
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{issued_credentials, other_requests, request_history, same_run};
+use crate::store::requests::{issued_credentials, other_requests, same_run};
 use crate::{Caller, Error, System};
 use governance::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
@@ -26,7 +26,7 @@ pub async fn show_with_context(system: &System, caller: &Caller, id: RequestId) 
     let read = async || {
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
-        let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+        let current = RequestWithFacts::read_for_context(&tx, caller.reader(), id, system.now()).await?;
         Ok::<_, Error>((tx, current))
     };
     let (mut tx, mut current) = read().await?;
@@ -59,16 +59,17 @@ pub(in crate::requests) async fn load_context(
     let (reader, state) = (caller.reader(), request.state_at(now));
     let mut context = load_stored_context(tx, caller, current, current.loaded.hints.comparison()?, now).await?;
 
-    context.approval_basis = parts.history.basis;
+    let absent = current.loaded.hints.absent;
     if state == StateName::Pending {
         context.warnings = load_warnings(tx, caller, current, now).await?;
-    } else if context.approval_basis.is_none() {
-        let mut histories = request_history::load(tx, caller.organization, &[request.id]).await?;
-        context.approval_basis = histories.remove(&request.id).and_then(|history| history.basis);
+    } else {
+        context.approval_basis = current.loaded.hints.basis;
     }
 
-    let elsewhere = other_requests::runs_elsewhere(tx, reader, request, &facts.directory, now).await?;
-    context.runs_elsewhere = elsewhere.iter().map(|run| run_view(run, facts, now)).collect();
+    if !absent.runs_elsewhere {
+        let elsewhere = other_requests::runs_elsewhere(tx, reader, request, &facts.directory, now).await?;
+        context.runs_elsewhere = elsewhere.iter().map(|run| run_view(run, facts, now)).collect();
+    }
     let parts = same_run::other_parts(tx, reader, &current.loaded, now).await?;
     context.same_run = parts.iter().rev().map(|part| run_view(part, facts, now)).collect();
     context.credentials = issued_credentials::find(tx, request).await?;
@@ -78,6 +79,8 @@ pub(in crate::requests) async fn load_context(
         let mut unfinished = other_requests::unfinished_before(tx, reader, request, now).await?;
         unfinished.retain(|other| parts.iter().all(|part| part.id != other.id));
         context.unfinished = unfinished.iter().map(|other| run_view(other, facts, now)).collect();
+    }
+    if state.is_open() && !absent.rejection {
         let rejected = other_requests::find_rejected(tx, reader, request, now).await?;
         context.earlier_rejection = rejected.and_then(|rejected| EarlierRejection::new(&rejected, &facts.roster));
     }
@@ -111,7 +114,10 @@ pub(in crate::requests) async fn load_stored_context(
     context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));
     context.policy_notes = PolicyNote::for_request(request, context.comparison.as_ref());
     // "No changes" would mislead without the runs since the base.
-    if let Some(comparison) = context.comparison.as_ref().filter(|_| request.state_at(now).is_open()) {
+    if let Some(comparison) = &context.comparison
+        && request.state_at(now).is_open()
+        && !current.loaded.hints.absent.runs_since_base
+    {
         let outline = current.loaded.hints.outline()?;
         let later = other_requests::runs_since(tx, caller.reader(), request, outline.as_ref(), comparison, now).await?;
         context.later_runs = later.iter().map(|run| run_view(run, &current.facts, now)).collect();

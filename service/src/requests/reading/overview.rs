@@ -60,7 +60,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         let memory = reserve(system, caller.organization, id).await?;
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
-        let current = RequestWithFacts::read(&tx, caller.reader(), id, system.now()).await?;
+        let current = RequestWithFacts::read_for_context(&tx, caller.reader(), id, system.now()).await?;
         Ok::<_, Error>((memory, tx, current))
     };
     let (mut memory, mut tx, mut current) = read().await?;

@@ -70,7 +70,7 @@ fn finished(environment: EnvironmentId, artifact: &str, actions: &[Action]) -> S
     in_environment(environment, actions).filter(is_finished_run_of(artifact))
 }
 
-pub(in crate::store) fn is_finished_run_of(artifact: &str) -> Expr {
+fn is_finished_run_of(artifact: &str) -> Expr {
     // SQLite uses a partial index only if the query repeats its condition without parameters.
     artifact_column().eq(artifact).and(Expr::cust("state IN ('succeeded', 'failed')"))
 }

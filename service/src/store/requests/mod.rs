@@ -13,6 +13,7 @@ pub(super) mod executor_turn;
 pub mod insights;
 pub(crate) mod issued_credentials;
 pub(crate) mod narrowed_doubts;
+mod neighbours;
 pub(crate) mod nudges;
 pub(crate) mod other_requests;
 pub(crate) mod outages;
@@ -59,7 +60,7 @@ use related::{RelatedRowHints, RequestRelations};
 pub(crate) use request_with_facts::load_for_gate;
 use request_with_facts::with_newer_run;
 use sea_orm::sea_query::{Expr, LockType};
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect, QueryTrait, Select, Set};
 use search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -129,6 +130,17 @@ pub(crate) async fn read_many(tx: &Tx, reader: Reader, ids: Vec<Uuid>, now: Time
     from_rows(tx, reader, rows, now).await
 }
 
+/// Builds the requests of a query from [`related::select_whole`] that the reader can read, the newest first.
+async fn from_joined_rows(
+    tx: &Tx,
+    reader: Reader,
+    found: &[QueryResult],
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    let (rows, related) = related::parse_whole(found)?;
+    build_requests(tx, reader.limit_at(tx, now).await?.as_ref(), rows, related).await
+}
+
 /// Loads a request with a query from [`related::select_one`].
 #[boxed]
 async fn load(
@@ -139,7 +151,12 @@ async fn load(
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
     let found = query.rows(tx, [id.0.into(), reader.organization.0.into(), now.into()]).await?;
-    let (row, related, hints) = related::parse_one(&found)?;
+    build_loaded(tx, reader, &found, now).await
+}
+
+#[boxed]
+async fn build_loaded(tx: &Tx, reader: Reader, found: &[QueryResult], now: Timestamp) -> Result<LoadedRequest, Error> {
+    let (row, related, hints) = related::parse_one(found)?;
     let (organization, version) = (reader.organization, row.version);
     let related = BTreeMap::from([(row.id, related)]);
     let limit = reader.limit_at(tx, now).await?;
@@ -481,7 +498,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     let execution =
         reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &actors, facts).await?;
     let has_waited = loaded.hints.has_waited || waited_until.is_some();
-    let hints = RelatedRowHints { has_execution: execution, has_waited, ..loaded.hints.clone() };
+    let hints = RelatedRowHints { has_execution: execution, has_waited, basis: None, ..loaded.hints.clone() };
     Ok(LoadedRequest {
         request: Request { wait, ..request.clone() },
         organization,

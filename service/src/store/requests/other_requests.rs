@@ -3,9 +3,10 @@
 
 use super::comparisons::{parse_outline, summary_of_request};
 use super::queue::on_target;
-use super::read_many;
 use super::search::likely;
+use super::{from_joined_rows, read_many, related};
 use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
+use crate::store::database::prepared::{PreparedQuery, parameter};
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::entities::{change_summaries, claims, events};
 use crate::store::{Reader, Tx};
@@ -21,6 +22,7 @@ use sea_orm::sea_query::{Expr, SubQueryStatement};
 use sea_orm::{
     ColumnTrait, EntityTrait, ExprTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select,
 };
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Limits the results since the base that are looked at.
@@ -147,6 +149,12 @@ pub(crate) async fn runs_since(
     Ok(runs)
 }
 
+/// Matches the last finished run of an artifact for each action and each other environment of a project. It repeats the
+/// expression and the condition of the index `requests_project_artifact`.
+const IS_LAST_RUN: &str = "requests.organization_id = $1 AND requests.number IN (SELECT MAX(other.number) FROM requests AS other \
+    WHERE other.project_id = $2 AND COALESCE(other.artifact, other.digest) = $3 AND other.environment_id <> $4 \
+    AND other.state IN ('succeeded', 'failed') GROUP BY other.environment_id, other.action)";
+
 /// Returns the last finished run of the request's artifact in each other environment of its project.
 pub(crate) async fn runs_elsewhere(
     tx: &Tx,
@@ -155,21 +163,18 @@ pub(crate) async fn runs_elsewhere(
     directory: &Directory,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| related::select_whole(Expr::cust(IS_LAST_RUN), parameter(5)));
     let (Some(artifact), Some(own)) = (request.artifact(), request.target.environment) else { return Ok(Vec::new()) };
-    let others =
-        directory.environments().filter(|other| Some(other.project) == request.target.project && other.id != own);
-    let others: Vec<Uuid> = others.map(|other| other.id.0).collect();
-    if others.is_empty() {
-        return Ok(Vec::new());
-    }
-    let newest = with_related_action(request)
-        .expr(C::Number.max())
-        .filter(C::EnvironmentId.is_in(others))
-        .filter(super::artifacts::is_finished_run_of(&artifact))
-        .group_by(C::EnvironmentId);
-    let query = Entity::find().select_only().column(C::Id).filter(C::OrganizationId.eq(reader.organization.0));
-    let ids = query.filter(C::Number.in_subquery(newest.into_query())).into_tuple().all(&**tx).await?;
-    read_many(tx, reader, ids, now).await
+    let project = request.target.project.map(|id| id.0);
+    let values = [reader.organization.0.into(), project.into(), artifact.into(), own.0.into(), now.into()];
+    let found = QUERY.rows(tx, values).await?;
+    let mut runs = from_joined_rows(tx, reader, &found, now).await?;
+    let actions = request.related_actions();
+    runs.retain(|run| actions.contains(&run.action));
+    // The newest run comes first, so it stands for its environment.
+    let mut seen = BTreeSet::new();
+    runs.retain(|run| run.target.environment.is_some_and(|id| directory.environment(id).is_some() && seen.insert(id)));
+    Ok(runs)
 }
 
 /// Returns the newest other request with the same payload and target that was rejected, unless that payload has

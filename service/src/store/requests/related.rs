@@ -1,6 +1,7 @@
 //! Loads the data that other tables hold about requests. Uses one statement, because a round trip costs more than the
 //! joins.
 
+use super::neighbours::AbsentNeighbours;
 use super::superseding;
 use crate::Error;
 use crate::store::Tx;
@@ -13,6 +14,7 @@ use governance::Timestamp;
 use governance::change_summary::{ChangeSummary, ReleaseOutline};
 use governance::comparison::{BaseDoubt, Comparison};
 use governance::danger::Dangers;
+use governance::evidence::ApprovalBasis;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Review;
@@ -63,6 +65,9 @@ pub struct RelatedRowHints {
     pub(crate) is_comparison_due: bool,
     /// The job's repository, commit and run, as JSON.
     pub(in crate::store) origin: Option<String>,
+    /// The way that the request was approved. Known only until it's written.
+    pub(crate) basis: Option<ApprovalBasis>,
+    pub(crate) absent: AbsentNeighbours,
 }
 
 impl RelatedRowHints {
@@ -98,13 +103,30 @@ pub(in crate::store) async fn load_many(
     group_by_request(&tx.query_all(&select(ids, Expr::value(now))).await?)
 }
 
+/// Builds the query for the matching requests with their relations.
+pub(super) fn select_whole(filter: Expr, now: Expr) -> SelectStatement {
+    let others = requests::Column::iter().filter(|column| !matches!(column, requests::Column::Id));
+    select(filter, now).columns(others.map(|column| (requests::Entity, column))).take()
+}
+
+/// Reads the result of [`select_whole`]. The newest request comes first.
+pub(super) fn parse_whole(
+    found: &[QueryResult],
+) -> Result<(Vec<requests::Model>, BTreeMap<Uuid, RequestRelations>), Error> {
+    let mut by_number = BTreeMap::new();
+    for row in found {
+        by_number.insert(row.try_get_by::<i64, _>("number")?, row);
+    }
+    let rows = by_number.into_values().rev().map(|row| requests::Model::from_query_result(row, ""));
+    Ok((rows.collect::<Result<_, _>>()?, group_by_request(found)?))
+}
+
 /// Builds the query for one request with its relations and hints. Its parameters are the request, the organization and
 /// the time.
 pub(in crate::store) fn select_one() -> SelectStatement {
     use requests::Column as C;
     let is_wanted = C::Id.into_expr().eq(parameter(1)).and(C::OrganizationId.into_expr().eq(parameter(2)));
-    select(is_wanted, parameter(3))
-        .columns(C::iter().filter(|column| !matches!(column, C::Id)).map(|column| (requests::Entity, column)))
+    select_whole(is_wanted, parameter(3))
         .column((payloads::Entity, payloads::Column::MediaType))
         .column((change_summaries::Entity, change_summaries::Column::Summary))
         .column((change_summaries::Entity, change_summaries::Column::IsRelease))
@@ -148,6 +170,8 @@ pub(in crate::store) fn parse_one(
         ruled_out: ruled_out.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         skipped_turn_at: row.skipped_turn_at,
         polled_at: row.polled_at,
+        basis: row.basis.as_deref().and_then(|key| key.parse().ok()),
+        absent: AbsentNeighbours::default(),
     };
     let related = group_by_request(found)?.remove(&row.id).unwrap_or_default();
     Ok((row, related, hints))

@@ -1,7 +1,9 @@
 //! Loads a request together with all that a decision about it depends on, and keeps that current across writes.
 
-use super::{self as requests, LoadedRequest, executor_turn, queue, superseding};
+use super::neighbours::{AbsentNeighbours, add_probes};
+use super::{self as requests, LoadedRequest, executor_turn, queue, related, superseding};
 use crate::Error;
+use crate::store::database::prepared::PreparedQuery;
 use crate::store::organization::facts;
 use crate::store::{Reader, Tx};
 use governance::ids::RequestId;
@@ -27,6 +29,17 @@ impl RequestWithFacts {
     #[boxed]
     pub async fn read(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Self, Error> {
         let loaded = requests::read_loaded(tx, reader, id, now).await?;
+        Self::new(tx, loaded, facts::load(tx, reader.organization).await?, now).await
+    }
+
+    /// Like [`Self::read`], with hints that save the searches of its context. Only for a transaction that doesn't write.
+    #[boxed]
+    pub async fn read_for_context(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Self, Error> {
+        static QUERY: PreparedQuery = PreparedQuery::new(|| add_probes(related::select_one()));
+        let found = QUERY.rows(tx, [id.0.into(), reader.organization.0.into(), now.into()]).await?;
+        let mut loaded = requests::build_loaded(tx, reader, &found, now).await?;
+        loaded.hints.absent = AbsentNeighbours::from_row(&found[0])?;
+        let loaded = with_newer_run(tx, loaded).await?;
         Self::new(tx, loaded, facts::load(tx, reader.organization).await?, now).await
     }
 
@@ -64,7 +77,7 @@ pub(crate) async fn load_for_gate(
 /// Adds the run that has made an approval outdated. A pending request's row already names the one that overtook it.
 pub(in crate::store) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest) -> Result<LoadedRequest, Error> {
     let request = &loaded.request;
-    if request.state.name() != StateName::Pending {
+    if request.state.name() != StateName::Pending && !loaded.hints.absent.newer_run {
         // At an executor, a rollback can go before a release that needed no approval.
         let can_be_passed = loaded.hints.has_waited || loaded.hints.has_execution;
         let since = if can_be_passed { request.outdatable_after_wait() } else { request.outdatable_since() };

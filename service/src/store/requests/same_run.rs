@@ -47,6 +47,9 @@ pub(crate) async fn other_parts(
     loaded: &LoadedRequest,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
+    if loaded.hints.absent.other_parts {
+        return Ok(Vec::new());
+    }
     let Some(run) = loaded.hints.origin()?.and_then(|origin| origin.run_url) else { return Ok(Vec::new()) };
     let request = &loaded.request;
     let is_other_part = on_target(request.target).add(C::Action.eq(request.action.key())).add(C::Id.ne(request.id.0));

@@ -1,0 +1,78 @@
+//! Rules out the other requests that a request's context could name, in the statement that reads the request. Most have
+//! none, and each search for them would cost a round trip.
+//!
+//! A probe is a looser form of its search: it must match whenever that finds something. `||` keeps the database from
+//! using a column's index, and states are literals so that SQLite uses the partial indexes.
+
+use crate::Error;
+use sea_orm::QueryResult;
+use sea_orm::sea_query::{Expr, SelectStatement};
+
+/// For `superseding::find_newer_run`.
+const NEWER_RUN: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
+        AND other.aim = requests.aim AND other.number > requests.number) \
+    OR EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
+        AND other.waited_until >= requests.opened_at AND other.aim || '' = requests.aim)";
+
+/// For `other_requests::runs_since`.
+const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
+        AND other.state = 'executing' AND other.environment_id = requests.environment_id) \
+    OR EXISTS (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
+        AND ended.environment_id = requests.environment_id AND ended.kind || '' IN ('request.succeeded', 'request.failed') \
+        AND ended.sequence > (SELECT base.sequence FROM events AS base \
+            WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded'))";
+
+/// For `other_requests::find_rejected`.
+const REJECTION: &str =
+    "EXISTS (SELECT 1 FROM requests AS other WHERE other.digest = requests.digest AND other.state = 'rejected')";
+
+/// For `other_requests::runs_elsewhere`.
+const RUNS_ELSEWHERE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.project_id = requests.project_id \
+    AND COALESCE(other.artifact, other.digest) = COALESCE(requests.artifact, requests.digest) \
+    AND other.environment_id <> requests.environment_id AND other.state IN ('succeeded', 'failed'))";
+
+/// For `same_run::other_parts`.
+const OTHER_PARTS: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.run = requests.run AND other.id <> requests.id \
+    AND COALESCE(other.environment_id = requests.environment_id, TRUE))";
+
+/// The searches that would find nothing. The default rules out none.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct AbsentNeighbours {
+    pub newer_run: bool,
+    pub runs_since_base: bool,
+    pub rejection: bool,
+    pub runs_elsewhere: bool,
+    pub other_parts: bool,
+}
+
+/// Extends [`super::related::select_one`]. A probe runs only for the requests that need its search.
+pub(super) fn add_probes(mut query: SelectStatement) -> SelectStatement {
+    let is_open = "requests.state IN ('pending', 'approved')";
+    let only_runs_outdate = format!("{is_open} AND requests.outage_record_id IS NULL");
+    let is_compared =
+        format!("{is_open} AND change_summaries.base_id IS NOT NULL AND change_summaries.compare_at IS NULL");
+    let has_artifact =
+        format!("COALESCE(requests.artifact, requests.digest) <> '{}'", governance::payload::digest(None));
+    for (name, applies, probe) in [
+        ("no_newer_run", only_runs_outdate.as_str(), NEWER_RUN),
+        ("no_runs_since_base", is_compared.as_str(), RUNS_SINCE_BASE),
+        ("no_rejection", is_open, REJECTION),
+        ("no_runs_elsewhere", has_artifact.as_str(), RUNS_ELSEWHERE),
+        ("no_other_parts", "requests.run IS NOT NULL", OTHER_PARTS),
+    ] {
+        query.expr_as(Expr::cust(format!("CASE WHEN {applies} THEN NOT ({probe}) ELSE FALSE END")), name);
+    }
+    query
+}
+
+impl AbsentNeighbours {
+    pub(super) fn from_row(row: &QueryResult) -> Result<Self, Error> {
+        Ok(Self {
+            newer_run: row.try_get_by("no_newer_run")?,
+            runs_since_base: row.try_get_by("no_runs_since_base")?,
+            rejection: row.try_get_by("no_rejection")?,
+            runs_elsewhere: row.try_get_by("no_runs_elsewhere")?,
+            other_parts: row.try_get_by("no_other_parts")?,
+        })
+    }
+}

@@ -71,26 +71,32 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/concepts.md" => t!(manual.concepts),
         "docs/approving.md" => t!(manual.approving),
         "docs/policies.md" => t!(manual.policies),
+        "docs/policy-examples.md" => t!(manual.policy_examples),
         "docs/break-glass.md" => t!(manual.break_glass),
         "docs/audit.md" => t!(manual.audit),
     }
     t!(manual.group_use) => {
         "docs/changes.md" => t!(manual.changes),
+        "docs/people.md" => t!(manual.people),
         "docs/accounts.md" => t!(manual.accounts),
         "docs/second-factor.md" => t!(manual.second_factor),
         "docs/delegation.md" => t!(manual.delegation),
         "docs/access.md" => t!(manual.access),
         "docs/actions.md" => t!(manual.actions),
+        "docs/policies-in-git.md" => t!(manual.policies_in_git),
         "docs/schedules.md" => t!(manual.schedules),
         "docs/insights.md" => t!(manual.insights),
         "docs/notifications.md" => t!(manual.notifications),
         "docs/email.md" => t!(manual.email),
         "docs/slack-app.md" => t!(manual.slack_app),
         "docs/slack.md" => t!(manual.slack),
+        "docs/troubleshooting.md" => t!(manual.troubleshooting),
     }
     t!(manual.group_connect) => {
         "docs/integrations/README.md" => t!(manual.integrations),
         "docs/kubernetes.md" => t!(manual.kubernetes),
+        "docs/helm.md" => t!(manual.helm),
+        "docs/argo-cd.md" => t!(manual.argo_cd),
         "docs/service-accounts.md" => t!(manual.service_accounts),
         "docs/credentials.md" => t!(manual.credentials),
         "docs/no-standing-access.md" => t!(manual.no_standing_access),
@@ -102,6 +108,9 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/single-sign-on.md" => t!(manual.single_sign_on),
         "docs/scim.md" => t!(manual.scim),
         "docs/operation.md" => t!(manual.operation),
+        "docs/backups.md" => t!(manual.backups),
+        "docs/upgrades.md" => t!(manual.upgrades),
+        "docs/monitoring.md" => t!(manual.monitoring),
         "docs/outage.md" => t!(manual.outage),
         "docs/scaling.md" => t!(manual.scaling),
         "docs/security.md" => t!(manual.security),
@@ -115,12 +124,15 @@ pub const SOURCES: &[PageSource] = sources! {
     }
     t!(manual.group_reference) => {
         "docs/rules.md" => t!(manual.rules),
+        "docs/glossary.md" => t!(manual.glossary),
         "docs/cli.md" => t!(manual.cli),
         "docs/rest.md" => t!(manual.rest),
         "docs/policy-files.md" => t!(manual.policy_files),
         "docs/configuration.md" => t!(manual.configuration),
+        "docs/kubernetes-reference.md" => t!(manual.kubernetes_reference),
         "docs/audit-format.md" => t!(manual.audit_format),
         "docs/payload-digest.md" => t!(manual.payload_digest),
+        "docs/older-releases.md" => t!(manual.older_releases),
     }
 };
 
@@ -128,10 +140,14 @@ pub const SOURCES: &[PageSource] = sources! {
 pub const FILES: &[ManualAsset] = files! {
     "docs/approvals.png"
     "docs/audit.png"
+    "docs/bindings.svg"
     "docs/break-glass.png"
+    "docs/break-glass.svg"
     "docs/environments.png"
+    "docs/gate.png"
     "docs/insights.png"
     "docs/policy-editor.png"
+    "docs/workflow.svg"
     "docs/integrations/Jenkinsfile"
     "docs/integrations/argo-rollouts.yaml"
     "docs/integrations/argocd-github-actions.yml"

@@ -3,7 +3,7 @@
 /// Pairs of path prefix and manual page. The first matching prefix wins.
 const HELP_PAGES: &[(&str, &str)] = &[
     ("/", "/docs/getting-started#set-up-your-organization"),
-    ("/approvals/restore", "/docs/operation#restore"),
+    ("/approvals/restore", "/docs/backups#restore"),
     ("/approvals", "/docs/approving"),
     ("/requests/new", "/docs/concepts"),
     ("/requests/access", "/docs/kubernetes#access-for-a-limited-time"),
@@ -18,6 +18,9 @@ const HELP_PAGES: &[(&str, &str)] = &[
     ("/insights", "/docs/insights"),
     ("/notifications", "/docs/notifications"),
     ("/account", "/docs/accounts"),
+    ("/settings/members", "/docs/people"),
+    ("/settings/teams", "/docs/people#add-someone-to-a-team"),
+    ("/settings/org-roles", "/docs/people#give-someone-a-role"),
     ("/settings/projects", "/docs/concepts"),
     ("/settings/clusters", "/docs/concepts"),
     ("/settings/actions", "/docs/actions"),
@@ -52,7 +55,7 @@ mod tests {
         assert_eq!(help_url("/approval-policies/new"), "/docs/policies");
         assert_eq!(help_url("/settings/webhooks"), "/docs/webhooks");
         assert_eq!(help_url("/settings/actions/terraform.apply"), "/docs/actions");
-        assert_eq!(help_url("/settings/members"), "/docs/concepts");
+        assert_eq!(help_url("/settings/members"), "/docs/people");
         assert_eq!(help_url("/"), "/docs/getting-started#set-up-your-organization");
         assert_eq!(help_url("/auditors"), "/docs");
     }

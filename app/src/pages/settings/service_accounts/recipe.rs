@@ -164,7 +164,7 @@ fn render(data: RecipePageData) -> impl IntoView {
         RecipeKind::ArgoCd => view! { {rich!(recipe.save_argocd_as, path = file, app = <Code>"APP"</Code>, server = <Code>"ARGOCD_SERVER"</Code>, token = <Code>"ARGOCD_AUTH_TOKEN"</Code>)} }.into_any(),
     };
     let manual = if kind == RecipeKind::ArgoCd {
-        ("/docs/kubernetes#argo-cd", t!(recipe.argocd_manual))
+        ("/docs/argo-cd", t!(recipe.argocd_manual))
     } else {
         ("/docs/integrations", t!(recipe.manual))
     };

@@ -146,6 +146,7 @@ pub const FILES: &[ManualAsset] = files! {
     "docs/environments.png"
     "docs/gate.png"
     "docs/insights.png"
+    "docs/lifecycle.svg"
     "docs/policy-editor.png"
     "docs/workflow.svg"
     "docs/integrations/Jenkinsfile"

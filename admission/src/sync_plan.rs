@@ -3,7 +3,7 @@
 //! Argo CD compares only the newest commit with the cluster. An approved one can be older, so its objects come from the
 //! payload, and the Application's status only says what is in the cluster.
 
-use crate::application::{Key, LAST_SYNCED, prunable_objects, status_key};
+use crate::application::{Key, prunable_objects, status_key};
 use crate::argocd::was_compared;
 use crate::change::Change;
 use crate::json::{items, text};
@@ -32,9 +32,7 @@ impl<'a> SyncPlan<'a> {
         if change.new["operation"]["sync"]["prune"] == true {
             let kept = keys(payload, default_namespace(change));
             let listed = prunable_objects(change, has_before || was_last_sync_complete(change));
-            let terminating = terminating_objects(change);
-            let dropped = listed.filter(|object| !kept.contains(&status_key(object)));
-            pruned.extend(dropped.filter(|object| !terminating.contains(&status_key(object))));
+            pruned.extend(listed.filter(|object| !kept.contains(&status_key(object))));
         }
         Self { change, payload, pruned }
     }
@@ -63,6 +61,9 @@ impl<'a> SyncPlan<'a> {
         }
         let default = default_namespace(self.change);
         let mut found = Vec::from_iter(self.payload.objects().iter().map(|object| namespace_of(object, default)));
+        // A kind such as CloudNativePG's `Cluster` only looks as if it had no namespace.
+        let named = self.payload.objects().iter().map(|object| text(object, &["metadata", "namespace"]));
+        found.extend(named.filter(|namespace| !namespace.is_empty()));
         let compared = if was_compared(self.change) { items(&self.change.old, &["status", "resources"]) } else { &[] };
         let field = |object: &Value| if object["kind"] == "Namespace" { "name" } else { "namespace" };
         found.extend(self.pruned.iter().copied().chain(compared).map(|object| text(object, &[field(object)])));
@@ -81,19 +82,6 @@ fn was_last_sync_complete(change: &Change) -> bool {
     state["phase"] == "Succeeded"
         && items(sync, &["resources"]).is_empty()
         && !items(sync, &["syncOptions"]).contains(&"ApplyOutOfSyncOnly=true".into())
-}
-
-/// Returns the objects that the last sync has deleted already. A finalizer can keep them listed for long.
-fn terminating_objects(change: &Change) -> BTreeSet<Key<'_>> {
-    let status = &change.old["status"];
-    // A pending deletion makes the Application "Progressing" at best. In a healthy one, the object was created again.
-    let can_have_any = matches!(text(status, &["health", "status"]), "Progressing" | "Missing" | "Degraded");
-    let was_dry_run = status["operationState"]["operation"]["sync"]["dryRun"] == true;
-    if !can_have_any || was_dry_run {
-        return BTreeSet::new();
-    }
-    let results = items(&change.old, LAST_SYNCED).iter();
-    results.filter(|result| result["status"] == "Pruned").map(status_key).collect()
 }
 
 /// A manifest doesn't say which kinds have no namespace, so each object is listed with and without one.

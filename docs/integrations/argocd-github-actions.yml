@@ -17,8 +17,7 @@ jobs:
       APP: api
       LIVE: ${{ inputs.LIVE && 'true' || '' }}
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with: { persist-credentials: false }
+      - { uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd, with: { persist-credentials: false } } # v6.0.2
       - run: |
           curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
           curl -fsS --retry 5 -o argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64"
@@ -27,6 +26,8 @@ jobs:
           render="./argocd app manifests $APP --revision $GITHUB_SHA"
           $render > release.yaml
           ./argocd app manifests "$APP" --source live > live.yaml
+          # The sync prunes again what a finalizer has kept, so approvers must see that.
+          if grep -q '^  deletionTimestamp:' live.yaml; then LIVE=true; fi
           # An object is the same whether or not it names the Application's own namespace.
           sed -i.full "/^metadata:/,/^[^ ]/{/^  namespace:.$namespace\$/d;}" release.yaml live.yaml
           # The approved command syncs only if the commit still renders what approvers saw.

@@ -25,6 +25,8 @@ sync:
     - $render > release.yaml
     # To compare with the live objects, start a pipeline with the variable LIVE.
     - ./argocd app manifests "$APP" --source live > live.yaml
+    # The sync prunes again what a finalizer has kept, so approvers must see that.
+    - if grep -q '^  deletionTimestamp:' live.yaml; then LIVE=true; fi
     # An object is the same whether or not it names the Application's own namespace.
     - sed -i.full "/^metadata:/,/^[^ ]/{/^  namespace:.$namespace\$/d;}" release.yaml live.yaml
     # The approved command syncs only if the commit still renders what approvers saw.

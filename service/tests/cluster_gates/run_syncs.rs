@@ -389,30 +389,19 @@ async fn sync_prunes_only_what_approvers_saw_removed() {
 }
 
 #[tokio::test]
-async fn object_that_a_finalizer_keeps_is_not_pruned_again() {
+async fn object_that_is_back_after_a_prune_needs_its_removal_seen_again() {
     let scene = Scene::new().await;
     scene.deploy(&[checkout(1)]).await;
-    let mut kept = listed("PersistentVolumeClaim", "data", "OutOfSync");
-    kept["requiresPruning"] = true.into();
-    for (result, health, was_dry_run, passes) in [
-        ("Pruned", "Progressing", false, true),
-        ("Pruned", "Degraded", false, true),
-        ("Pruned", "Healthy", false, false),
-        ("Pruned", "Progressing", true, false),
-        ("PruneSkipped", "Progressing", false, false),
-    ] {
-        let sync = sync_with(std::slice::from_ref(&kept), |request| {
-            for side in ["object", "oldObject"] {
-                request[side]["status"]["health"]["status"] = health.into();
-            }
-            let last = &mut request["oldObject"]["status"]["operationState"];
-            last["operation"]["sync"]["dryRun"] = was_dry_run.into();
-            last["syncResult"]["resources"] = json!([listed("PersistentVolumeClaim", "data", result)]);
-        });
-        let denial = scene.try_sync(release(&[checkout(2)]), &sync).await;
-        let is_right = if passes { denial.is_empty() } else { denial.contains("prunes PersistentVolumeClaim") };
-        assert!(is_right, "{result}, {health}, {was_dry_run}: {denial}");
-    }
+    let mut restored = listed("PersistentVolumeClaim", "data", "OutOfSync");
+    restored["requiresPruning"] = true.into();
+    let sync = sync_with(&[restored], |request| {
+        let last = &mut request["oldObject"]["status"]["operationState"];
+        last["syncResult"]["resources"] = json!([listed("PersistentVolumeClaim", "data", "Pruned")]);
+    });
+    let mut sent = release(&[checkout(2)]);
+    assert!(scene.try_sync(sent.clone(), &sync).await.contains("prunes PersistentVolumeClaim"));
+    sent["payload"]["before"] = text(&[checkout(1), claim()]).into();
+    assert_eq!(scene.try_sync(sent, &sync).await, "");
 }
 
 #[tokio::test]
@@ -434,7 +423,7 @@ async fn unprotected_release_syncs_only_its_own_environment_after_a_newer_commit
     };
     assert_eq!(scene.try_sync(to_staging(&[checkout(2)]), &staging_sync(&[])).await, "");
 
-    let mut stray = claim();
+    let mut stray = object("postgresql.cnpg.io/v1", "Cluster", "orders");
     stray["metadata"]["namespace"] = "shop".into();
     for (objects, sync) in [
         (vec![checkout(2), stray], staging_sync(&[])),

@@ -13,7 +13,7 @@ const DEFAULT_WIDTH: usize = 120;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Fit {
     Whole,
-    /// Can be cut to this width.
+    /// Is cut below this width only if no optional column is left.
     Cut(usize),
     /// Like `Cut`, and is left out if cutting isn't enough. The last such column goes first.
     Optional(usize),
@@ -96,8 +96,10 @@ fn shrink(columns: &mut Vec<Column>, line_width: usize) {
     }
     let needed: usize = columns.iter().map(|column| column.width + GAP).sum();
     for _ in room..needed {
-        let cuttable = columns.iter_mut().filter(|column| column.width > column.min_width());
-        let Some(widest) = cuttable.max_by_key(|column| column.width) else { break };
+        let cuttable = columns.iter_mut().filter(|column| column.fit != Fit::Whole && column.width > 1);
+        let Some(widest) = cuttable.max_by_key(|column| (column.width > column.min_width(), column.width)) else {
+            break;
+        };
         widest.width -= 1;
     }
 }

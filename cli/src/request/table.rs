@@ -34,9 +34,9 @@ pub fn print_table(requests: &[RequestWithContext], now: Option<Timestamp>, out:
     let titles = [
         (t!(columns.number), Fit::Whole),
         (t!(columns.state), Fit::Whole),
-        (t!(columns.action), Fit::Cut(14)),
-        (t!(columns.target), Fit::Cut(18)),
-        (t!(columns.marks), Fit::Cut(14)),
+        (t!(columns.action), Fit::Cut(18)),
+        (t!(columns.target), Fit::Cut(40)),
+        (t!(columns.marks), Fit::Cut(24)),
         (t!(columns.reason), Fit::Optional(16)),
         (t!(columns.requester), Fit::Optional(10)),
         (t!(columns.age), Fit::Optional(10)),

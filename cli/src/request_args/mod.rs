@@ -125,6 +125,13 @@ impl RequestArgs {
             && (has_environment || target.cluster.is_some() == self.cluster.is_some())
     }
 
+    /// Whether the flags give no other reason or ticket than the request has.
+    pub fn adds_nothing_to(&self, request: &RequestView) -> bool {
+        let has_reason = ["", request.reason.as_str()].contains(&self.reason.trim());
+        let has_ticket = |ticket: &str| request.tickets.iter().any(|known| known.reference == ticket);
+        has_reason && self.ticket.as_deref().is_none_or(has_ticket)
+    }
+
     pub fn action_key(&self) -> &str {
         self.action.key()
     }

@@ -67,7 +67,7 @@ impl RunContext<'_> {
             return Some(approved);
         }
         // Someone who gave up waiting and started break-glass needs a new request, which that session covers.
-        pending.filter(|request| !self.has_break_glass(request))
+        pending.filter(|request| self.args.request.adds_nothing_to(request) && !self.has_break_glass(request))
     }
 
     /// Finds the caller's request in this state that asks for the same as this run.

@@ -148,7 +148,7 @@ pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Er
     Ok(())
 }
 
-/// Shrinks a SQLite file to its current rows. Writers wait meanwhile. A failure is logged.
+/// Shrinks a SQLite file to its current rows. Writers wait meanwhile.
 #[operation]
 pub async fn compact(system: &System) -> Result<(), Error> {
     system.store.try_rebuild_file().await.map_err(|why| Error::Conflict(t!(errors.cannot_compact, why)))

@@ -10,8 +10,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The members that the benchmarks log in as: approvers from two teams, the admin and the auditor.
-const PEOPLE: [&str; 5] = ["ethan", "marcus", "priya", "ruth", "sofia"];
+/// The members that the benchmarks log in as: approvers from two teams, the owner, the admin and the auditor.
+const PEOPLE: [&str; 6] = ["ethan", "marcus", "olivia", "priya", "ruth", "sofia"];
 
 /// The number of benchmark environments. Each client needs its own, because a newer request supersedes an older one for
 /// the same target.

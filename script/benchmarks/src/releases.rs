@@ -1,4 +1,5 @@
-//! Compares the latency of the next release on a target with few earlier deployments, and on one with many.
+//! Compares the latency of the next release on a target with few earlier deployments, and on one with many, whose project
+//! also has many environments.
 
 use crate::client::{Client, json_of};
 use crate::demo::{Demo, id_of};
@@ -9,19 +10,20 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::time::Instant;
 
-const DEPLOYMENTS: [usize; 2] = [5, 5_000];
+const DEPLOYMENTS: [usize; 2] = [20, 4_000];
+const PREVIEW_ENVIRONMENTS: [usize; 2] = [0, 1_000];
 const WARM_UP_ROUNDS: usize = 5;
 const ROUNDS: usize = 100;
 
 /// The goal: the maximum ratio of a call's latency after many deployments to that after few.
 const MAX_RATIO: f64 = 1.2;
 
-const CALLS: [&str; 3] = ["open (REST)", "request page", "inbox"];
+const CALLS: [&str; 5] = ["open (REST)", "read (REST)", "request page", "owner's request page", "inbox"];
 
 pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
     let [few, many] = DEPLOYMENTS.map(|count| folder.join(format!("releases_{count}.db")));
-    deploy(demo, &few, DEPLOYMENTS[0]).await?;
-    deploy(demo, &many, DEPLOYMENTS[1]).await?;
+    deploy(demo, &few, DEPLOYMENTS[0], PREVIEW_ENVIRONMENTS[0]).await?;
+    deploy(demo, &many, DEPLOYMENTS[1], PREVIEW_ENVIRONMENTS[1]).await?;
     compare(demo, "SQLite", [demo.serve(&few)?, demo.serve(&many)?]).await?;
     let Some(postgres) = postgres else { return Ok(()) };
     let servers = [demo.serve_on_postgres(&few, postgres)?, demo.serve_on_postgres(&many, postgres)?];
@@ -34,28 +36,38 @@ fn release(version: usize) -> Value {
         "action": "release.deploy",
         "target": { "project": "api", "environment": "releases" },
         "reason": "Fix checkout",
-        "artifact": format!("api:2.{version}"),
         "payload": { "mediaType": "application/yaml", "text": manifests.replace("VERSION", &format!("2.{version}")) },
     })
 }
 
-/// Creates a database with this many deployments to a new environment, and then protects that.
-async fn deploy(demo: &Demo, database: &Path, count: usize) -> Result<()> {
+/// Creates a database with this many approved deployments to a new environment.
+async fn deploy(demo: &Demo, database: &Path, count: usize, previews: usize) -> Result<()> {
     eprintln!("Deploying {count} releases");
     demo.copy(database)?;
     let server = demo.serve(database)?;
     let (mut client, admin, job) = (Client::connect(server.address).await?, demo.person("marcus"), Some(&demo.token));
     client.post("/api/v1/environments", admin, &json!({ "project": "api", "name": "releases" })).await?;
-    for version in 0..count {
-        let opened = client.post("/api/v1/requests", job, &release(version)).await?;
-        let path = format!("/api/v1/requests/{}", id_of(&opened)?);
+    let binding = json!({ "policy": "Production Deploy Gate", "environment": "api/releases", "reason": "Measuring" });
+    client.post("/api/v1/policy-bindings", admin, &binding).await?;
+    for version in 1..=count {
+        let mut body = release(version);
+        body["payload"]["before"] = release(version - 1)["payload"]["text"].take();
+        let opened = client.post("/api/v1/requests", job, &body).await?;
+        let id = id_of(&opened)?;
+        for approver in ["priya", "sofia"] {
+            demo.review(&mut client, &id, approver, "approve").await?;
+        }
+        let path = format!("/api/v1/requests/{id}");
         let claim = json!({ "payloadDigest": json_of(&opened)?["payload"]["digest"] });
         let claim = json_of(&client.post(&format!("{path}/claim"), job, &claim).await?)?;
         let result = json!({ "claimId": claim["claimId"], "status": "succeeded" });
         client.post(&format!("{path}/result"), job, &result).await?;
     }
-    let binding = json!({ "policy": "Production Deploy Gate", "environment": "api/releases", "reason": "Measuring" });
-    client.post("/api/v1/policy-bindings", admin, &binding).await?;
+    for number in 0..previews {
+        client
+            .post("/api/v1/environments", admin, &json!({ "project": "api", "name": format!("preview-{number}") }))
+            .await?;
+    }
     drop(client);
     server.stop()
 }
@@ -68,11 +80,11 @@ async fn compare(demo: &Demo, database: &str, servers: [Server; 2]) -> Result<()
     let mut samples = [Vec::new(), Vec::new()];
     for round in 0..WARM_UP_ROUNDS + ROUNDS {
         for (client, samples) in clients.iter_mut().zip(&mut samples) {
-            samples.push(time_round(demo, client, DEPLOYMENTS[1] + round).await?);
+            samples.push(time_round(demo, client, DEPLOYMENTS[1] + 1 + round).await?);
         }
     }
     let row = |(index, call): (usize, &str)| {
-        let of_call = |rounds: &Vec<[f64; 3]>| rounds.iter().skip(WARM_UP_ROUNDS).map(|round| round[index]).collect();
+        let of_call = |rounds: &Vec<[f64; 5]>| rounds.iter().skip(WARM_UP_ROUNDS).map(|round| round[index]).collect();
         let [few, many] = samples.each_ref().map(of_call).map(median);
         let goal = if many / few > MAX_RATIO { "missed" } else { "met" };
         vec![call.to_owned(), format!("{few:.1}"), format!("{many:.1}"), format!("{:.2}", many / few), goal.to_owned()]
@@ -89,15 +101,21 @@ async fn compare(demo: &Demo, database: &str, servers: [Server; 2]) -> Result<()
 }
 
 /// Returns the milliseconds of each of [`CALLS`] for one release.
-async fn time_round(demo: &Demo, client: &mut Client, version: usize) -> Result<[f64; 3]> {
+async fn time_round(demo: &Demo, client: &mut Client, version: usize) -> Result<[f64; 5]> {
     let (body, start) = (release(version), Instant::now());
     let opened = client.post("/api/v1/requests", Some(&demo.token), &body).await?;
-    let mut times = [milliseconds(start.elapsed()), 0.0, 0.0];
+    let mut times = [milliseconds(start.elapsed()), 0.0, 0.0, 0.0, 0.0];
     ensure!(json_of(&opened)?["comparison"].is_object(), "the release wasn't compared with the last deployment");
     let id = id_of(&opened)?;
-    for (time, path) in times[1..].iter_mut().zip([&format!("/approvals/{id}"), "/approvals"]) {
+    let calls = [
+        (format!("/api/v1/requests/{id}"), Some(&demo.token)),
+        (format!("/approvals/{id}"), demo.person("sofia")),
+        (format!("/approvals/{id}"), demo.person("olivia")),
+        ("/approvals".to_owned(), demo.person("sofia")),
+    ];
+    for (time, (path, caller)) in times[1..].iter_mut().zip(calls) {
         let start = Instant::now();
-        client.get(path, demo.person("sofia")).await?;
+        client.get(&path, caller).await?;
         *time = milliseconds(start.elapsed());
     }
     // Close the request, so that each round has the same inbox.

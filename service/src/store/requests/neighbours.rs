@@ -26,10 +26,17 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
 const REJECTION: &str =
     "EXISTS (SELECT 1 FROM requests AS other WHERE other.digest = requests.digest AND other.state = 'rejected')";
 
-/// For `other_requests::runs_elsewhere`.
-const RUNS_ELSEWHERE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.project_id = requests.project_id \
-    AND COALESCE(other.artifact, other.digest) = COALESCE(requests.artifact, requests.digest) \
-    AND other.environment_id <> requests.environment_id AND other.state IN ('succeeded', 'failed'))";
+/// For `other_requests::runs_elsewhere`. With two ranges, the index skips the runs in the request's own environment.
+fn runs_elsewhere() -> String {
+    let exists = |side: char| {
+        format!(
+            "EXISTS (SELECT 1 FROM requests AS other WHERE other.project_id = requests.project_id \
+             AND COALESCE(other.artifact, other.digest) = COALESCE(requests.artifact, requests.digest) \
+             AND other.environment_id {side} requests.environment_id AND other.state IN ('succeeded', 'failed'))"
+        )
+    };
+    ['<', '>'].map(exists).join(" OR ")
+}
 
 /// For `same_run::other_parts`.
 const OTHER_PARTS: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.run = requests.run AND other.id <> requests.id \
@@ -57,7 +64,7 @@ pub(super) fn add_probes(mut query: SelectStatement) -> SelectStatement {
         ("no_newer_run", only_runs_outdate.as_str(), NEWER_RUN),
         ("no_runs_since_base", is_compared.as_str(), RUNS_SINCE_BASE),
         ("no_rejection", is_open, REJECTION),
-        ("no_runs_elsewhere", has_artifact.as_str(), RUNS_ELSEWHERE),
+        ("no_runs_elsewhere", has_artifact.as_str(), runs_elsewhere().as_str()),
         ("no_other_parts", "requests.run IS NOT NULL", OTHER_PARTS),
     ] {
         query.expr_as(Expr::cust(format!("CASE WHEN {applies} THEN NOT ({probe}) ELSE FALSE END")), name);

@@ -175,6 +175,10 @@ async fn mail_is_sent_once_when_a_quota_ends() {
     let scene = Scene::new(true).await;
     scene.vendor().is_over_quota = true;
     assert!(scene.fail().await.contains("Daily user sending limit"));
+    // The alert in docs/prometheus fires on this age.
+    scene.site.clock.advance(TimeDelta::minutes(11));
+    let metrics = axum_test::TestServer::new(server::metrics::router(scene.site.state.metrics.clone()));
+    metrics.get("/metrics").await.assert_text_contains(r#"outbox_unsent_message_age_seconds{outbox="mails"} 660"#);
     scene.vendor().is_over_quota = false;
     scene.expect_one_mail_later().await;
 }

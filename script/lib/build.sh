@@ -78,7 +78,29 @@ build_static_command() {
 
 # build_first_server: builds an unoptimized server into $FIRST. It reads its site from a folder.
 build_first_server() {
-  step "Building a first server" in_root env COUNTERSIGN_SITE= cargo build --profile first-start --package server
+  COUNTERSIGN_SITE= build_server "Building a first server" first-start
+}
+
+# build_server TITLE PROFILE: shows how many of the server's crates are compiled.
+build_server() {
+  local COUNTS
+  COUNTS="$(mktemp -d)"
+  HOW_FAR=count_crates step "$1" in_root compile_server "$2"
+  rm -r "$COUNTS"
+}
+
+compile_server() {
+  cargo tree --package server --edges normal,build --prefix none >"$COUNTS/tree" &&
+    cargo build --profile "$1" --package server --message-format json-render-diagnostics >"$COUNTS/messages"
+}
+
+count_crates() {
+  [ -e "$COUNTS/messages" ] || { say "downloading crates"; return; }
+  local compiled total
+  # Cargo also reports a crate's build script, and reports twice what both macros and the server use.
+  compiled="$(awk -F '"' '$4 == "compiler-artifact" && !/"custom-build"/ && !seen[$8]++ { n++ } END { print n + 0 }' "$COUNTS/messages")"
+  total="$(awk '!seen[$1 $2]++ { n++ } END { print n }' "$COUNTS/tree")"
+  say "$compiled of $total crates"
 }
 
 # start_site: creates the temporary folder $BUILD, with the public files and the styles in $BUILD/site. Each start has its own folder,
@@ -119,7 +141,7 @@ add_wasm() {
 
 # build_optimized_server: builds an optimized server into $OPTIMIZED, with $BUILD/site inside.
 build_optimized_server() {
-  step "Building the optimized server" in_root env COUNTERSIGN_SITE="$BUILD/site" cargo build --profile serve --package server
+  COUNTERSIGN_SITE="$BUILD/site" build_server "Building the optimized server" serve
   keep_server serve "$OPTIMIZED" "$BUILD/started"
 }
 

@@ -14,10 +14,13 @@ export CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-$CACHE/target}"
 say() { printf '%s\n' "$*"; }
 fail() { printf '\n%s\n' "$*" >&2; exit 1; }
 
+product_version() { sed -n 's/^version = "\(.*\)"/\1/p' "$ROOT/Cargo.toml" | head -n 1; }
+
 # log_of TITLE: prints the path of that step's log.
 log_of() { printf '%s/%s.log' "$LOGS" "$(printf '%s' "$1" | tr -cs 'a-zA-Z0-9' '-')"; }
 
-# step TITLE COMMAND…: runs the command with a one-line status. Prints its output only if it fails.
+# step TITLE COMMAND…: runs the command with a one-line status. Prints its output only if it fails. If HOW_FAR names a
+# function, its output is shown meanwhile, also where there is no terminal.
 step() {
   local title="$1" log start took status=0 progress=
   shift
@@ -28,12 +31,15 @@ step() {
     : >"$log"
     progress "$title" "$log" &
     progress=$!
+  elif [ -n "${HOW_FAR:-}" ]; then
+    progress_lines "$title" &
+    progress=$!
   fi
   "$@" >"$log" 2>&1 || status=$?
   if [ -n "$progress" ]; then
     kill "$progress"
     wait "$progress" 2>/dev/null || true
-    printf '\r\033[K  %-58s' "$title"
+    [ ! -t 1 ] || printf '\r\033[K  %-58s' "$title"
   fi
   took=$((SECONDS - start))
   if [ "$status" = 0 ]; then
@@ -71,7 +77,18 @@ as_root() {
 progress() {
   local start=$SECONDS
   while sleep 1 && kill -0 $$ 2>/dev/null; do
-    printf '\r\033[?7l  %-58s    %4ss %.50s\033[K\033[?7h' "$1" "$((SECONDS - start))" "$(tail -n 1 "$2" | tr -d '\r')"
+    printf '\r\033[?7l  %-58s    %4ss %.50s\033[K\033[?7h' "$1" "$((SECONDS - start))" "$("${HOW_FAR:-last_line}" "$2")"
+  done
+}
+
+last_line() { tail -n 1 "$1" | tr -d '\r'; }
+
+# progress_lines TITLE: like progress, with a new line about twice a minute.
+progress_lines() {
+  local start=$SECONDS ticks=0
+  while sleep 1 && kill -0 $$ 2>/dev/null; do
+    ticks=$((ticks + 1))
+    [ $((ticks % 30)) != 5 ] || printf '    %4ss %s\n  %-58s' "$((SECONDS - start))" "$("$HOW_FAR")" "$1"
   done
 }
 

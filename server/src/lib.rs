@@ -9,6 +9,7 @@ mod admission;
 pub mod auth;
 pub mod body;
 mod code_hosts;
+mod command_help;
 pub mod commands;
 pub mod config;
 mod database_url;

@@ -3,6 +3,7 @@
 use clap::{Arg, Command, CommandFactory, FromArgMatches};
 use governance::nearest::nearest;
 
+use crate::command_help::hide_unused_settings;
 use crate::config::Cli;
 
 const PREFIX: &str = "COUNTERSIGN_";
@@ -22,7 +23,7 @@ pub fn parse_command_line() -> Cli {
         let is_empty = name.and_then(std::env::var_os).is_some_and(|value| value.is_empty());
         if is_empty { argument.env(None) } else { argument }
     };
-    let matches = Cli::command().mut_args(ignore_empty).get_matches();
+    let matches = hide_unused_settings(Cli::command().mut_args(ignore_empty)).get_matches();
     Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit())
 }
 

@@ -2,7 +2,10 @@
 //! require no new ones.
 
 use std::collections::BTreeSet;
-use std::process::Command;
+
+use clap::Parser;
+use clap::error::ErrorKind;
+use server::config::Cli;
 
 /// Splits a help fixture into the arguments and help text of each command.
 fn parse_commands(text: &str) -> Vec<(Vec<&str>, &str)> {
@@ -105,8 +108,10 @@ fn server_accepts_all_released_arguments() {
         include_str!("5/server.txt"),
     ];
     assert_backward_compatible(released, |arguments| {
-        let output = Command::new(env!("CARGO_BIN_EXE_server")).args(arguments).arg("--help").output().unwrap();
-        assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
-        String::from_utf8(output.stdout).unwrap()
+        // The program's help hides the settings that a command only accepts. This one has them all.
+        let line = ["server"].iter().chain(arguments).chain(&["--help"]);
+        let help = Cli::try_parse_from(line).unwrap_err();
+        assert_eq!(help.kind(), ErrorKind::DisplayHelp, "{arguments:?}: {help}");
+        help.to_string()
     });
 }

@@ -63,6 +63,8 @@ pub enum Command {
     Demo {
         #[arg(long, default_value = "data/demo.db", help = t!(help.demo_database))]
         database: PathBuf,
+        #[arg(long, help = t!(help.demo_allow_remote))]
+        allow_remote: bool,
     },
 }
 

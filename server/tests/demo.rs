@@ -1,11 +1,13 @@
 //! The demo organization's seed data, which must give every page something to show.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use crate::site::site;
 use governance::Gate;
-use governance::request::StateName;
+use governance::request::{StateName, Verdict};
 use governance::wire::break_glass::Debt;
+use governance::wire::requests::ReviewBody;
 use server::demo;
 use service::accounts::login;
 use service::break_glass::{self, SessionFilter};
@@ -121,4 +123,33 @@ async fn demo_can_be_seeded_at_any_time_of_the_week() {
         site.clock.advance(chrono::TimeDelta::minutes(minutes));
         demo::seed(&site.system).await.unwrap_or_else(|error| panic!("{minutes} minutes after noon: {error:?}"));
     }
+}
+
+#[tokio::test]
+async fn job_of_the_first_request_waits_and_deploys_after_the_approval() {
+    let site = site().await;
+    let system = &site.system;
+    let demo = demo::seed(system).await.unwrap();
+    let job = tokio::spawn(demo.job.run(system.clone()));
+    let log_in = async |email: &str| {
+        let signed_in = login::login(system, email, &"northwind-demo".into(), [127, 0, 0, 1].into()).await.unwrap();
+        login::caller(system, signed_in.login, None).await.unwrap()
+    };
+    let priya = log_in("priya@northwind.example").await;
+    let all = requests::list(system, &priya, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
+    let id = all.items[0].id;
+    let read = async || requests::show_with_context(system, &priya, id).await.unwrap();
+    let polls = async {
+        while !read().await.context.job.unwrap().waiting {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), polls).await.unwrap();
+    for approver in [&priya, &log_in("sofia@northwind.example").await] {
+        if read().await.state == StateName::Pending {
+            requests::review(system, approver, id, ReviewBody::new(Verdict::Approve, "")).await.unwrap();
+        }
+    }
+    tokio::time::timeout(Duration::from_secs(60), job).await.unwrap().unwrap();
+    assert_eq!(read().await.state, StateName::Succeeded);
 }

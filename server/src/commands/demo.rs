@@ -1,9 +1,11 @@
-//! `server demo`: serves a demo organization. Anyone can sign in, so it only listens on loopback.
+//! `server demo`: serves a demo organization. Anyone can sign in, so it listens on loopback unless told otherwise.
 
+use std::net::Ipv4Addr;
 use std::num::NonZeroU32;
 use std::path::Path;
 
 use service::accounts::attempts::LoginLimits;
+use service::audit;
 use service::store::database::demo::is_demo;
 
 use super::database::{self, DatabaseLockMode};
@@ -13,10 +15,16 @@ use crate::demo;
 use crate::state::AppState;
 
 /// Recreates the demo organization in the file `database`, and serves it.
-pub async fn run(mut config: Config, database: &Path) -> Result<(), CommandError> {
-    require_loopback(&config)?;
+pub async fn run(mut config: Config, database: &Path, allow_remote: bool) -> Result<(), CommandError> {
+    if !allow_remote {
+        require_loopback(&config)?;
+    }
     reject_custom_database_url(&config, database)?;
     let listener = serve::listen(&mut config).await?;
+    if config.listen.ip().is_unspecified() {
+        // The port is bound, so this only changes the links. Browsers refuse 0.0.0.0.
+        config.listen.set_ip(Ipv4Addr::LOCALHOST.into());
+    }
     config.database_url = database::sqlite_url(database);
     // The demo has no identity provider. Its users log in with the passwords that it prints.
     config.single_sign_on.disable_passwords = false;
@@ -28,10 +36,13 @@ pub async fn run(mut config: Config, database: &Path) -> Result<(), CommandError
     let system =
         database::open(&config).await?.with_login_limits(LoginLimits { account: high_limit, address: high_limit });
     let seeded = demo::seed(&system).await.map_err(to_command_error)?;
+    audit::upkeep::run(&system).await.map_err(to_command_error)?;
     drop(exclusive_lock);
     let _shared_lock = database::acquire_lock(&config.database_url, DatabaseLockMode::Shared)?;
     let note = seeded.banner();
-    serve::serve(listener, AppState::new(config, system).with_demo_logins(seeded.logins), Some(note)).await
+    let state = AppState::new(config, system.clone()).with_demo_logins(seeded.logins);
+    tokio::spawn(state.shutdown.clone().run_until_cancelled_owned(seeded.job.run(system)));
+    serve::serve(listener, state, Some(note)).await
 }
 
 fn require_loopback(config: &Config) -> Result<(), CommandError> {

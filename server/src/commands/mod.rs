@@ -76,7 +76,7 @@ async fn dispatch(config: Config, command: Command) -> Result<(), CommandError> 
         Command::Backup { file } => backup::run(&config, &file).await,
         Command::Restore { file, force } => restore::run(&config, &file, force).await,
         Command::Copy { to } => copy::run(&config, &normalize_url("--to", &to)?).await,
-        Command::Demo { database } => demo::run(config, &database).await,
+        Command::Demo { database, allow_remote } => demo::run(config, &database, allow_remote).await,
     }
 }
 

@@ -11,8 +11,10 @@ mod policies;
 mod resources;
 mod scenario;
 mod scenarios;
+mod waiting_job;
 
 pub use people::DOMAIN;
+pub use waiting_job::WaitingJob;
 
 use std::sync::Arc;
 
@@ -35,6 +37,7 @@ pub struct DemoCredentials {
     pub logins: DemoLogins,
     /// An API token for trying the REST API and the CLI.
     pub token: String,
+    pub job: WaitingJob,
 }
 
 impl DemoCredentials {
@@ -72,7 +75,8 @@ pub async fn seed(system: &System) -> Result<DemoCredentials, Error> {
     pipeline::trust(&world).await?;
     scenario::run_scenarios(&mut world, scenarios::all(&calendar)).await?;
     mark_all_read(&world, system.now() - TimeDelta::days(1)).await?;
-    Ok(DemoCredentials { logins, token })
+    let job = WaitingJob::for_newest_request(&world).await?;
+    Ok(DemoCredentials { logins, token, job })
 }
 
 /// Marks every member's notifications and alerts up to `until` as read.

@@ -41,7 +41,7 @@ impl SeedContext {
     }
 
     /// Returns the caller for a person or token. Authenticates a token on every call, which updates its last-used time.
-    async fn caller_for(&self, key: &str) -> Result<Caller, Error> {
+    pub async fn caller_for(&self, key: &str) -> Result<Caller, Error> {
         Ok(self.sign_in(key, None).await?.0)
     }
 

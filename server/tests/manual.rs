@@ -30,9 +30,11 @@ async fn everyone_can_read_and_search_the_manual() {
 async fn manual_serves_images_and_example_files() {
     let site = site().await;
     let browser = site.browser();
-    for (path, kind) in
-        [("/docs/approvals.png", "image/png"), ("/docs/integrations/github-actions.yml", "text/plain; charset=utf-8")]
-    {
+    for (path, kind) in [
+        ("/docs/approvals.png", "image/png"),
+        ("/docs/workflow.svg", "image/svg+xml"),
+        ("/docs/integrations/github-actions.yml", "text/plain; charset=utf-8"),
+    ] {
         let answer = browser.get(path).await;
         answer.assert_status_ok();
         answer.assert_header(header::CONTENT_TYPE, kind);

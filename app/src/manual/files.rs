@@ -142,7 +142,6 @@ pub const FILES: &[ManualAsset] = files! {
     "docs/audit.png"
     "docs/bindings.svg"
     "docs/break-glass.png"
-    "docs/break-glass.svg"
     "docs/environments.png"
     "docs/gate.png"
     "docs/insights.png"

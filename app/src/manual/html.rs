@@ -1,14 +1,16 @@
 //! Renders Markdown as HTML, and as plain text for search.
 //!
-//! Raw HTML in the Markdown is dropped, except for line breaks.
+//! Raw HTML in the Markdown is dropped, except for line breaks and the anchors that moved sections leave behind.
 
 use std::collections::HashSet;
 use std::mem;
 
 use html_escape::encode_double_quoted_attribute;
-use pulldown_cmark::{Alignment, BlockQuoteKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
+use pulldown_cmark::{
+    Alignment, BlockQuoteKind, CodeBlockKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd,
+};
 
-use super::{Section, links};
+use super::{Section, code, links};
 
 /// The HTML and the searchable text of a Markdown file.
 pub struct RenderedMarkdown {
@@ -49,6 +51,8 @@ struct HtmlWriter<'a> {
     heading: Option<(String, usize)>,
     /// Inside an image, its URL and its alt text.
     image: Option<(Option<String>, String)>,
+    /// Inside a code block, its language and its text so far.
+    code: Option<(String, String)>,
     /// For each open link, whether an `<a>` tag was written.
     open_links: Vec<bool>,
     table: TableState,
@@ -78,6 +82,7 @@ impl HtmlWriter<'_> {
             Event::SoftBreak => self.push_text("\n"),
             Event::HardBreak => self.line_break(),
             Event::InlineHtml(tag) if tag.starts_with("<br") => self.line_break(),
+            Event::InlineHtml(tag) => self.keep_anchor(&tag),
             Event::Rule => self.push_html("<hr>"),
             _ => {}
         }
@@ -99,10 +104,8 @@ impl HtmlWriter<'_> {
                     ));
                 }
             }
-            // The `copy-button` script copies the content of the `<pre>`.
-            Tag::CodeBlock(_) => {
-                self.push_html(r#"<copy-button class="manual-code"><pre class="code" tabindex="0"><code>"#)
-            }
+            Tag::CodeBlock(CodeBlockKind::Fenced(language)) => self.code = Some((language.to_string(), String::new())),
+            Tag::CodeBlock(CodeBlockKind::Indented) => self.code = Some(Default::default()),
             Tag::List(None) => self.push_html("<ul>"),
             Tag::List(Some(first)) => self.push_html(&format!(r#"<ol start="{first}">"#)),
             Tag::Item => self.push_html("<li>"),
@@ -140,13 +143,11 @@ impl HtmlWriter<'_> {
             }
             TagEnd::Heading(level) => self.end_heading(level),
             TagEnd::BlockQuote(_) => self.push_html("</blockquote>"),
-            TagEnd::CodeBlock => self.push_html(concat!(
-                "</code></pre>",
-                r#"<button type="button" class="btn btn-secondary btn-sm" disabled><span>"#,
-                t!(manual.copy_code),
-                "</span></button>",
-                r#"<span class="sr-only" role="status"></span></copy-button>"#
-            )),
+            TagEnd::CodeBlock => {
+                let (language, text) = self.code.take().unwrap_or_default();
+                self.push_html(&code::render(&language, &text));
+                self.plain_text().push_str(&text);
+            }
             TagEnd::List(is_ordered) => self.push_html(if is_ordered { "</ol>" } else { "</ul>" }),
             TagEnd::Item => self.push_html("</li>"),
             TagEnd::Table => self.push_html("</tbody></table></div>"),
@@ -176,10 +177,12 @@ impl HtmlWriter<'_> {
         }
     }
 
-    /// Writes text to both the HTML and the plain text, or to the alt text inside an image.
+    /// Writes text to both the HTML and the plain text, or collects it inside an image or a code block.
     fn push_text(&mut self, text: &str) {
         if let Some((_, alt)) = &mut self.image {
             alt.push_str(text);
+        } else if let Some((_, code)) = &mut self.code {
+            code.push_str(text);
         } else {
             self.html.push_str(&encode_double_quoted_attribute(text));
             self.plain_text().push_str(text);
@@ -191,6 +194,12 @@ impl HtmlWriter<'_> {
         match &mut self.heading {
             Some((heading, _)) => heading,
             None => &mut self.section.text,
+        }
+    }
+
+    fn keep_anchor(&mut self, tag: &str) {
+        if let Some(id) = tag.strip_prefix(r#"<a id=""#).and_then(|rest| rest.strip_suffix(r#"">"#)) {
+            self.push_html(&format!(r#"<span id="{}"></span>"#, links::anchor(id)));
         }
     }
 

@@ -2,11 +2,13 @@
 //!
 //! Pages are rendered once and searched in memory.
 
+mod code;
 mod files;
 mod help;
 mod html;
 mod links;
 mod search;
+mod search_terms;
 
 use std::sync::LazyLock;
 
@@ -122,6 +124,18 @@ mod tests {
             }
         }
         assert!(dead.is_empty(), "{dead:#?}");
+    }
+
+    #[test]
+    fn links_to_a_released_manual_keep_working() {
+        let mut dead = Vec::new();
+        for line in include_str!("released_anchors.txt").lines() {
+            let (name, anchors) = line.split_once(' ').unwrap();
+            let page = page(name).expect(name);
+            let exists = |id: &str| page.sections[0].anchor == id || page.html.contains(&format!(r#" id="{id}""#));
+            dead.extend(anchors.split(' ').filter(|id| !exists(id)).map(|id| format!("{name}#{id}")));
+        }
+        assert!(dead.is_empty(), "put <a id=\"…\"></a> beside a link to the new place: {dead:#?}");
     }
 
     /// Returns whether a link works in the repository, and also in the manual if that includes the target.

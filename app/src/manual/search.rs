@@ -1,12 +1,16 @@
 //! Full-text search of the manual's sections.
 //!
-//! Rare words score higher than common ones, and headings higher than body text. Terms also match by stem and by
-//! prefix: "policies" finds "policy", and "approve" finds "approval".
+//! Rare words score higher than common ones, headings higher than body text, and guides higher than the reference.
 
+use super::search_terms::{self, SearchTerm, words};
 use super::{DocPage, Section};
 
-/// Words of a query beyond this number are ignored.
-const MAX_TERMS: usize = 8;
+/// The words of a usual section. A longer one needs more matches for the same score.
+const USUAL_SECTION_WORDS: f64 = 150.0;
+/// Words in fewer sections count as about equally rare, so that a question's incidental word can't outweigh its subject.
+const RARE_SECTIONS: usize = 15;
+/// The pages about past releases, which rarely answer a question.
+const HISTORY: [&str; 3] = ["/docs/changelog", "/docs/changed-results", "/docs/older-releases"];
 const MAX_RESULTS: usize = 20;
 const EXCERPT_WORDS: usize = 36;
 const WORDS_BEFORE_MATCH: usize = 6;
@@ -23,13 +27,13 @@ pub struct ManualSearchHit<'a> {
 /// Returns the sections that match the query, best first.
 pub fn search<'a>(pages: &'a [DocPage], query: &str) -> Vec<ManualSearchHit<'a>> {
     let query = query.to_lowercase();
-    let terms: Vec<SearchTerm> = words(&query).take(MAX_TERMS).map(SearchTerm::new).collect();
+    let terms = search_terms::parse(&query);
     let sections = pages.iter().flat_map(|page| page.sections.iter().map(move |section| (page, section)));
     let weighed: Vec<_> =
         sections.map(|(page, section)| (page, section, term_weights(page, section, &terms))).collect();
     let rarity = |term: usize| {
         let matching_sections = weighed.iter().filter(|(.., weights)| weights[term] > 0.0).count();
-        (1.0 + weighed.len() as f64 / (1 + matching_sections) as f64).ln()
+        (1.0 + weighed.len() as f64 / (RARE_SECTIONS + matching_sections) as f64).ln()
     };
     let rarities: Vec<f64> = (0..terms.len()).map(rarity).collect();
 
@@ -39,61 +43,50 @@ pub fn search<'a>(pages: &'a [DocPage], query: &str) -> Vec<ManualSearchHit<'a>>
         // Multiplying by the rarity of the matched terms favours sections that contain all terms.
         matched_rarity * pairs().map(|(weight, rarity)| weight * rarity).sum::<f64>()
     };
-    let mut ranked: Vec<_> = weighed.iter().map(|(page, section, weights)| (score(weights), *page, *section)).collect();
+    let mut ranked: Vec<_> = weighed
+        .iter()
+        .map(|(page, section, weights)| {
+            (score(weights) * page_weight(page) * likeness(&section.heading, &query), *page, *section)
+        })
+        .collect();
     ranked.retain(|(score, ..)| *score > 0.0);
     ranked.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
     let best = ranked.into_iter().take(MAX_RESULTS);
     best.map(|(_, page, section)| ManualSearchHit { page, section, excerpt: excerpt(&section.text, &terms) }).collect()
 }
 
+/// Favours a heading that reads like the question, fillers included, as "I can't approve" does for "why can't I approve".
+fn likeness(heading: &str, query: &str) -> f64 {
+    let heading = heading.to_lowercase();
+    let shared = words(&heading).filter(|word| words(query).any(|other| other == *word)).count();
+    1.0 + 0.3 * shared.saturating_sub(1) as f64
+}
+
+fn page_weight(page: &DocPage) -> f64 {
+    if HISTORY.contains(&page.address.as_str()) {
+        0.2
+    } else if page.group == t!(manual.group_reference) {
+        0.7
+    } else {
+        1.0
+    }
+}
+
 /// Returns the section's relevance for each term.
 fn term_weights(page: &DocPage, section: &Section, terms: &[SearchTerm<'_>]) -> Vec<f64> {
     let text = section.text.to_lowercase();
-    let mut heading = section.heading.to_lowercase();
-    let is_page = section.level == 1;
-    if is_page {
-        heading = format!("{heading} {}", page.title.to_lowercase());
-    }
+    let text = Vec::from_iter(words(&text));
+    let heading = section.heading.to_lowercase();
+    let title = page.title.to_lowercase();
+    let title_weight = if section.level == 1 { 0.7 } else { 0.4 };
+    // As in BM25, each further match adds less.
+    let saturation = 0.4 + 0.8 * text.len() as f64 / USUAL_SECTION_WORDS;
     let weight = |term: &SearchTerm<'_>| {
-        let in_text: f64 = words(&text).map(|word| term.match_score(word)).sum();
-        let in_heading = words(&heading).map(|word| term.match_score(word)).fold(0.0, f64::max);
-        // A match in a page's heading ranks above a match in a section's heading.
-        let heading_weight = if is_page { 5.0 } else { 3.0 };
-        heading_weight * in_heading + in_text / (in_text + 2.0)
+        let best_in = |line: &str| words(line).map(|word| term.match_score(word)).fold(0.0, f64::max);
+        let in_text: f64 = text.iter().map(|word| term.match_score(word)).sum();
+        best_in(&heading) + title_weight * best_in(&title) + in_text / (in_text + saturation)
     };
     terms.iter().map(weight).collect()
-}
-
-/// A lowercase word of a query.
-struct SearchTerm<'a> {
-    word: &'a str,
-    /// The prefix that the word shares with its other forms.
-    stem: &'a str,
-}
-
-impl<'a> SearchTerm<'a> {
-    fn new(word: &'a str) -> Self {
-        const ENDINGS: [&str; 11] = ["ation", "ment", "ing", "ion", "al", "ed", "er", "or", "ie", "e", "y"];
-        let long = |rest: &&str, min_chars: usize| rest.chars().count() >= min_chars;
-        let singular = word.strip_suffix('s').filter(|rest| long(rest, 3) && !rest.ends_with('s')).unwrap_or(word);
-        let mut rests = ENDINGS.iter().filter_map(|ending| singular.strip_suffix(ending));
-        Self { word, stem: rests.find(|rest| long(rest, 4)).unwrap_or(singular) }
-    }
-
-    /// Returns 1 if `word` starts with the term, 0.5 if it only starts with the stem, and 0 otherwise.
-    fn match_score(&self, word: &str) -> f64 {
-        if word.starts_with(self.word) {
-            1.0
-        } else if word.starts_with(self.stem) {
-            0.5
-        } else {
-            0.0
-        }
-    }
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
 fn excerpt(text: &str, terms: &[SearchTerm<'_>]) -> String {
@@ -160,26 +153,25 @@ mod tests {
     }
 
     #[test]
-    fn other_forms_of_a_word_are_found() {
-        for (word, other) in [
-            ("policies", "policy"),
-            ("approve", "approvals"),
-            ("execution", "executor"),
-            ("expired", "expires"),
-            ("keys", "key"),
-            ("notification", "notifications"),
+    fn everyday_questions_find_their_guide() {
+        for (question, guide) in [
+            ("outside office hours", "/docs/policy-examples"),
+            ("deactivate member", "/docs/people"),
+            ("How do I invite my coworkers?", "/docs/people"),
+            ("freeze an environment", "/docs/schedules"),
+            ("I'm going on vacation", "/docs/delegation"),
+            ("backup and restore", "/docs/backups"),
         ] {
-            assert!(SearchTerm::new(word).match_score(other) > 0.0, "{word}: {other}");
-        }
-        for (word, other) in [("role", "rollout"), ("access", "accept"), ("key", "keep")] {
-            assert!(SearchTerm::new(word).match_score(other) == 0.0, "{word}: {other}");
+            let hits = search(crate::manual::pages(), question);
+            let first = Vec::from_iter(hits.iter().take(3).map(|hit| hit.page.address.as_str()));
+            assert!(first.contains(&guide), "{question}: {first:?}");
         }
     }
 
     #[test]
     fn excerpt_highlights_matches_with_context() {
         let text = format!("{}Here is a <quorum>. {}", "Before it. ".repeat(40), "After it. ".repeat(40));
-        let excerpt = excerpt(&text, &[SearchTerm::new("quorum")]);
+        let excerpt = excerpt(&text, &search_terms::parse("quorum"));
         assert!(excerpt.starts_with("… ") && excerpt.ends_with(" …"), "{excerpt}");
         assert!(excerpt.contains("Here is a <mark>&lt;quorum&gt;.</mark> After it."), "{excerpt}");
         assert_eq!(excerpt.split(' ').count(), EXCERPT_WORDS + 2);

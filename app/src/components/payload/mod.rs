@@ -22,7 +22,7 @@ mod rendered;
 mod resubmission;
 mod row_renderer;
 mod segments;
-mod syntax;
+pub(crate) mod syntax;
 mod view;
 
 pub use options::{PayloadLayout, ViewerOptions};

@@ -18,6 +18,7 @@ mod live;
 mod mail_logins;
 mod mails;
 mod manual;
+mod manual_examples;
 mod operation;
 mod outages;
 mod outbox;

@@ -25,7 +25,7 @@ fn is_deployment(snippet: &DocSnippet) -> bool {
 fn deployment_snippets_deploy_only_after_an_approval() {
     let texts: Vec<DocSnippet> = snippets::all().into_iter().filter(is_deployment).collect();
     // The snippets are in the README, the guides and the integration recipes.
-    assert_eq!(texts.len(), 15, "{:?}", texts.iter().map(|text| &text.location).collect::<Vec<_>>());
+    assert_eq!(texts.len(), 18, "{:?}", texts.iter().map(|text| &text.location).collect::<Vec<_>>());
     thread::scope(|scope| {
         for text in &texts {
             for options in SHELL_OPTIONS {
@@ -44,6 +44,34 @@ fn other_snippets_succeed_and_stop_at_the_first_refusal() {
             let (succeeded, output, _) = run_snippet(text, refused);
             assert!(!succeeded, "{} goes on after refusal {refused}: {output}", text.location);
         }
+    }
+}
+
+#[test]
+fn shown_commands_and_their_flags_exist() {
+    let mut commands = snippets::shown_commands();
+    commands.retain(|command| command.starts_with("countersign "));
+    assert!(commands.len() > 10, "{commands:?}");
+    for command in &commands {
+        let words = Vec::from_iter(command.split_whitespace().take_while(|word| !["--", "|", "#"].contains(word)));
+        let is_name = |word: &&str| word.starts_with(char::is_lowercase);
+        let name = words.iter().copied().take(3).take_while(is_name);
+        let mut help = Vec::new();
+        assert_eq!(cli::run(name.chain(["--help"]), &mut help, &mut Vec::new()), 0, "{command}");
+        let help = String::from_utf8(help).unwrap();
+        for flag in words.iter().filter(|word| word.starts_with("--")) {
+            assert!(help.contains(flag.split('=').next().unwrap()), "{command}: {flag}");
+        }
+    }
+}
+
+#[test]
+fn pages_show_the_recipes_as_they_are() {
+    for (page, recipe) in
+        [("integrations/README.md", "gitlab-ci.yml"), ("policies-in-git.md", "policies-gitlab-ci.yml")]
+    {
+        let recipe = snippets::read(&format!("docs/integrations/{recipe}"));
+        assert!(snippets::read(&format!("docs/{page}")).contains(&recipe), "{page} must have:\n{recipe}");
     }
 }
 

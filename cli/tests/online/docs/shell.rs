@@ -11,6 +11,7 @@ use std::process::{Child, Command, Stdio};
 const STUBBED_PROGRAMS: [&str; 11] = [
     "bin/argocd",
     "bin/cargo",
+    "bin/countersign-server",
     "bin/kubectl",
     "bin/kustomize",
     "bin/sleep",
@@ -18,7 +19,6 @@ const STUBBED_PROGRAMS: [&str; 11] = [
     "deploy.sh",
     "render.sh",
     "script/serve",
-    "script/server",
     "script/test",
 ];
 

@@ -16,12 +16,22 @@ pub struct DocSnippet {
     pub jobs: Vec<String>,
 }
 
+fn pages() -> impl Iterator<Item = String> {
+    let pages = file_names("docs").into_iter().filter(|name| name.ends_with(".md")).map(|name| format!("docs/{name}"));
+    ["README.md".to_owned(), "docs/integrations/README.md".to_owned()].into_iter().chain(pages)
+}
+
+/// Returns the commands of all `console` blocks, which show them with their output.
+pub fn shown_commands() -> Vec<String> {
+    let blocks = pages().flat_map(|page| code_blocks(&page)).filter(|block| block.language == "console");
+    let text: String = blocks.map(|block| block.text.replace("\\\n", "")).collect();
+    text.lines().filter_map(|line| line.trim_start().strip_prefix("$ ")).map(str::to_owned).collect()
+}
+
 /// Returns every snippet that contains a shell script.
 pub fn all() -> Vec<DocSnippet> {
-    let pages = file_names("docs").into_iter().filter(|name| name.ends_with(".md")).map(|name| format!("docs/{name}"));
-    let pages = ["README.md".to_owned(), "docs/integrations/README.md".to_owned()].into_iter().chain(pages);
     let mut texts: Vec<DocSnippet> =
-        pages.flat_map(|page| page_snippets(&page)).filter(|text| !text.jobs.is_empty()).collect();
+        pages().flat_map(|page| page_snippets(&page)).filter(|text| !text.jobs.is_empty()).collect();
     for name in file_names("docs/integrations").into_iter().filter(|name| name != "README.md") {
         let place = format!("docs/integrations/{name}");
         let jobs = recipe_scripts(&place);
@@ -88,7 +98,7 @@ fn code_blocks(page: &str) -> Vec<CodeBlock> {
 fn page_snippets(page: &str) -> Vec<DocSnippet> {
     let text = |block: CodeBlock| {
         let jobs = match block.language.as_str() {
-            "sh" | "bash" | "shell" | "console" => vec![block.text],
+            "sh" | "bash" | "shell" => vec![block.text],
             "yaml" => yaml_scripts(&block.text),
             _ => Vec::new(),
         };

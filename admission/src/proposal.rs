@@ -139,7 +139,8 @@ pub(crate) fn find_destination(
 pub(crate) fn namespace_of<'a>(object: &'a Value, default: &'a str) -> &'a str {
     match (text(object, &["kind"]), text(object, &["metadata", "namespace"])) {
         ("Namespace", _) => text(object, &["metadata", "name"]),
-        (kind, _) if kind.starts_with("Cluster") || CLUSTER_WIDE_KINDS.contains(&kind) => "",
+        // A plain `Cluster`, as of CloudNativePG, is in a namespace.
+        (kind, _) if (kind.starts_with("Cluster") && kind != "Cluster") || CLUSTER_WIDE_KINDS.contains(&kind) => "",
         (_, "") => default,
         (_, namespace) => namespace,
     }
@@ -329,4 +330,16 @@ impl Proposal {
 fn ordered(actions: impl Iterator<Item = Action>) -> Vec<Action> {
     let actions: BTreeSet<Action> = actions.collect();
     CLUSTER_ACTIONS.iter().copied().filter(|action| actions.contains(action)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn database_cluster_is_in_a_namespace() {
+        for (kind, namespace) in [("Cluster", "shop"), ("ClusterRole", "")] {
+            assert_eq!(namespace_of(&serde_json::json!({ "kind": kind }), "shop"), namespace);
+        }
+    }
 }

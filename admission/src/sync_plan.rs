@@ -61,7 +61,7 @@ impl<'a> SyncPlan<'a> {
         }
         let default = default_namespace(self.change);
         let mut found = Vec::from_iter(self.payload.objects().iter().map(|object| namespace_of(object, default)));
-        // A kind such as CloudNativePG's `Cluster` only looks as if it had no namespace.
+        // A kind such as `ClusterClass` only looks as if it had no namespace.
         let named = self.payload.objects().iter().map(|object| text(object, &["metadata", "namespace"]));
         found.extend(named.filter(|namespace| !namespace.is_empty()));
         let compared = if was_compared(self.change) { items(&self.change.old, &["status", "resources"]) } else { &[] };

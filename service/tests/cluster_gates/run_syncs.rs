@@ -423,7 +423,7 @@ async fn unprotected_release_syncs_only_its_own_environment_after_a_newer_commit
     };
     assert_eq!(scene.try_sync(to_staging(&[checkout(2)]), &staging_sync(&[])).await, "");
 
-    let mut stray = object("postgresql.cnpg.io/v1", "Cluster", "orders");
+    let mut stray = object("cluster.x-k8s.io/v1beta1", "ClusterClass", "orders");
     stray["metadata"]["namespace"] = "shop".into();
     for (objects, sync) in [
         (vec![checkout(2), stray], staging_sync(&[])),

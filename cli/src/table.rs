@@ -13,7 +13,7 @@ const DEFAULT_WIDTH: usize = 120;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Fit {
     Whole,
-    /// Is cut below this width only if no optional column is left.
+    /// Is cut below this width only if no optional column is left. Columns shrink in proportion to it.
     Cut(usize),
     /// Like `Cut`, and is left out if cutting isn't enough. The last such column goes first.
     Optional(usize),
@@ -46,10 +46,10 @@ struct Column {
 }
 
 impl Column {
-    fn min_width(&self) -> usize {
+    const fn fair_width(&self) -> usize {
         match self.fit {
             Fit::Whole => self.width,
-            Fit::Cut(min) | Fit::Optional(min) => min.min(self.width),
+            Fit::Cut(width) | Fit::Optional(width) => width,
         }
     }
 }
@@ -90,16 +90,14 @@ fn terminal_width() -> usize {
 fn shrink(columns: &mut Vec<Column>, line_width: usize) {
     // The last column needs no gap.
     let room = line_width + GAP;
-    while columns.iter().map(|column| column.min_width() + GAP).sum::<usize>() > room {
+    while columns.iter().map(|column| column.width.min(column.fair_width()) + GAP).sum::<usize>() > room {
         let Some(last) = columns.iter().rposition(|column| matches!(column.fit, Fit::Optional(_))) else { break };
         columns.remove(last);
     }
     let needed: usize = columns.iter().map(|column| column.width + GAP).sum();
     for _ in room..needed {
         let cuttable = columns.iter_mut().filter(|column| column.fit != Fit::Whole && column.width > 1);
-        let Some(widest) = cuttable.max_by_key(|column| (column.width > column.min_width(), column.width)) else {
-            break;
-        };
-        widest.width -= 1;
+        let Some(fullest) = cuttable.max_by_key(|column| column.width * 100 / column.fair_width()) else { break };
+        fullest.width -= 1;
     }
 }

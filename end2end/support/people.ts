@@ -38,6 +38,9 @@ export async function checkPerson(site: IssuingSite, flag: string, read: string)
   expect(repeated.output, "a second run opens no second request").toContain(path.replace("/requests/", "/approvals/"));
   const request = await site.ben.post(`${path}/reviews`, { verdict: "approve" });
 
+  const other = await shell(`${run} --reason 'Something else' --no-wait -- true`, env);
+  expect(other.status, "another reason needs its own approval").toBe(20);
+
   // This run continues the approved request. Its command stands for a shell that stays open.
   const session = shell(`${run} -- sh -c 'ln -s "$${variable}" ${name}.token; until [ -e ${name}.stop ]; do sleep 1; done' 2> ${name}.log`, env);
   const file = `${name}.token`;

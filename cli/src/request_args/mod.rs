@@ -128,8 +128,8 @@ impl RequestArgs {
     /// Whether the flags give no other reason or ticket than the request has.
     pub fn adds_nothing_to(&self, request: &RequestView) -> bool {
         let has_reason = ["", request.reason.as_str()].contains(&self.reason.trim());
-        let has_ticket = |ticket: &str| request.tickets.iter().any(|known| known.reference == ticket);
-        has_reason && self.ticket.as_deref().is_none_or(has_ticket)
+        let has_ticket = |ticket: &str| request.tickets.iter().any(|known| known.reference == ticket.trim());
+        has_reason && self.ticket.as_deref().is_none_or(|tickets| tickets.split(',').all(has_ticket))
     }
 
     pub fn action_key(&self) -> &str {

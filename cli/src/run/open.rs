@@ -67,7 +67,7 @@ impl RunContext<'_> {
             return Some(approved);
         }
         // Someone who gave up waiting and started break-glass needs a new request, which that session covers.
-        pending.filter(|request| self.args.request.adds_nothing_to(request) && !self.has_break_glass(request))
+        pending.filter(|request| !self.has_break_glass(request))
     }
 
     /// Finds the caller's request in this state that asks for the same as this run.
@@ -79,7 +79,9 @@ impl RunContext<'_> {
         let found = list_without_approvers(&self.client, &query).ok()?.items;
         let is_same = |request: &RequestWithContext| {
             let digest = request.payload.digest;
-            wanted.is_same_kind(request) && self.inputs.recheck(digest).is_ok_and(|own| own.digest == digest)
+            wanted.is_same_kind(request)
+                && wanted.adds_nothing_to(request)
+                && self.inputs.recheck(digest).is_ok_and(|own| own.digest == digest)
         };
         found.into_iter().find(|request| request.blocked_by.is_empty() && is_same(request))
     }

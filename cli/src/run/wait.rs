@@ -80,7 +80,7 @@ impl RunContext<'_> {
     }
 
     pub(super) fn say_how_to_resume(&mut self) {
-        match self.args.request.has_idempotency_key() {
+        match self.args.request.has_idempotency_key() || self.args.request.is_role() {
             true if self.has_automatic_rerun => self.progress.log(t!(run.rerun_hint)),
             true => self.progress.log(self.args.hint(t!(run.retry_hint), t!(run.ci_retry_hint))),
             false => self.progress.log(&t!(run.resume_hint, key = sanitize(&self.key))),

@@ -20,7 +20,9 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
     OR EXISTS (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
         AND ended.environment_id = requests.environment_id AND ended.kind || '' IN ('request.succeeded', 'request.failed') \
         AND ended.sequence > (SELECT base.sequence FROM events AS base \
-            WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded'))";
+            WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
+        AND (SELECT other.action FROM requests AS other WHERE other.id = ended.request_id) \
+            IN ('release.deploy', 'promotion.execute', 'rollback.execute'))";
 
 /// For `other_requests::find_rejected`.
 const REJECTION: &str =

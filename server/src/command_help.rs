@@ -9,7 +9,9 @@ const FOR_OPENING: &[&str] =
 fn is_used(command: &str, setting: &str) -> bool {
     match command {
         "serve" => true,
-        "demo" => ["listen", "public_url", "log", "downloads"].contains(&setting),
+        "demo" => !["database_", "bootstrap_", "skip_migration", "disable_passwords"]
+            .iter()
+            .any(|start| setting.starts_with(start)),
         "health" => setting == "listen",
         "backup" => setting == "database_url",
         "restore" => ["database_url", "secrets_key_file"].contains(&setting),

@@ -17,8 +17,9 @@ interface Picture {
 }
 
 const PICTURES: Picture[] = [
+  { file: "approvals.png", member: "priya", path: "/approvals", open: (page) => page.locator("#inbox .row").filter({ hasText: "1.5.0" }).first().getByRole("link").first().click() },
   {
-    file: "approvals.png",
+    file: "dangers.png",
     member: "priya",
     path: "/approvals",
     open: (page) => page.locator("#inbox .row").filter({ hasText: "Terraform" }).first().getByRole("link").first().click(),
@@ -37,7 +38,17 @@ const PICTURES: Picture[] = [
   { file: "break-glass.png", member: "ruth", path: "/break-glass" },
   { file: "audit.png", member: "ruth", path: "/audit?prominent=true" },
   { file: "insights.png", member: "ruth", path: "/insights" },
+  // Last, because it changes the demo.
+  { file: "gate.png", member: "marcus", path: "/", open: openGate },
 ];
+
+async function openGate(page: Page) {
+  const cluster = "/api/v1/clusters/eu-1";
+  const namespaces = { api: "api/production", "api-staging": "api/staging", checkout: "checkout/production" };
+  await page.request.patch(`${cluster}/gate?reason=Setup`, { data: { namespaces }, failOnStatusCode: true });
+  const { id } = await (await page.request.get(cluster, { failOnStatusCode: true })).json();
+  await page.goto(`/settings/clusters/${id}/gate`);
+}
 
 async function main(folder: string) {
   const server = await startServer(DEMO);

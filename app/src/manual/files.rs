@@ -142,6 +142,7 @@ pub const FILES: &[ManualAsset] = files! {
     "docs/audit.png"
     "docs/bindings.svg"
     "docs/break-glass.png"
+    "docs/dangers.png"
     "docs/environments.png"
     "docs/gate.png"
     "docs/insights.png"

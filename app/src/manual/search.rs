@@ -145,8 +145,8 @@ mod tests {
         assert_eq!(result_urls("Quorum"), ["/docs/policies#quorum", "/docs/break-glass#break-glass"]);
         assert_eq!(result_urls("policies")[0], "/docs/policies#policies");
         assert_eq!(result_urls("release quorum?")[0], "/docs/policies#quorum");
-        // The title in the table of contents is searched, too.
-        assert_eq!(result_urls("command line"), ["/docs/cli#countersign"]);
+        // The title in the table of contents counts for each of the page's sections.
+        assert_eq!(result_urls("command line"), ["/docs/cli#countersign", "/docs/cli#exit-status"]);
         assert_eq!(result_urls("COUNTERSIGN_URL"), ["/docs/cli#countersign"]);
         assert_eq!(result_urls("rejection"), ["/docs/cli#exit-status"]);
         assert!(result_urls("").is_empty() && result_urls("?!").is_empty() && result_urls("xylophone").is_empty());

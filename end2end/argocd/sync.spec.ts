@@ -120,14 +120,13 @@ test("an object that a finalizer keeps holds up no later release", async ({ site
   expect(await shop.read("pvc/data", ".metadata.deletionTimestamp")).not.toBe("");
 });
 
-test("beside production, staging needs no approval after a newer commit", async ({ shop }) => {
+test("beside production, staging syncs only the newest commit without approval", async ({ shop }) => {
   await shop.setUp("github", FILES, "staging");
   const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
-  const stray = shop.commit("Stray claim", { "api/stray.json": volumeClaim({ namespace: "production" }) });
-  shop.commit("Remove the stray claim", { "api/stray.json": null });
-  await expectExit(await shop.start(update), 0, "Succeeded");
+  const newest = shop.commit("Change another service", { "web/web.json": deployment("7") });
+  await expectExit(await shop.start(update), 1, "for the newest commit");
+  await expectExit(await shop.start(newest), 0, "Succeeded");
   expect(await shop.image()).toBe("shop:1.1.0");
-  await expectExit(await shop.start(stray), 1, "can reach api / production");
 });
 
 test("by hand, a rollback names its Application, and a confirmed deletion finishes", async ({ site, shop }) => {

@@ -78,6 +78,14 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
     if !step.gate.settings.sync_accounts().contains(&account) {
         return Some(t!(cluster_gate.sync_not_allowed, number, name = step.facts.roster.member_name(account)));
     }
+    if request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed {
+        // No one has read the payload, so it can't vouch for where an uncompared commit lands.
+        let was_compared = syncs::refresh_hint(&step.asked.change).is_empty();
+        return Some(match was_compared {
+            true => t!(cluster_gate.sync_not_approved, number),
+            false => t!(cluster_gate.sync_not_compared, number),
+        });
+    }
     command.difference(&step.asked.change).map(|path| t!(cluster_gate.sync_differs, number, path))
 }
 
@@ -97,15 +105,6 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
         let other = facts.directory.name(other);
         return Ok(RunVerdict::denied(t!(cluster_gate.sync_elsewhere, number, target = request.target_name, other)));
     }
-
-    let comparison = run.read_comparison().await?;
-    let mut assessment = assess_with_removals(request.assessment, comparison.as_ref());
-    assessment.dangers |= Dangers::when(plan.prunes(), Danger::Destroy);
-    let needed = ask(assessment);
-    if request.gate == Gate::Allowed && needed.gate != Gate::Allowed {
-        return Ok(RunVerdict::denied(t!(cluster_gate.sync_not_approved, number)));
-    }
-
     let is_own_application = named.is_none() || targets.iter().any(|target| target.environment == named);
     let for_payload = ask(Assessment::certain(request.assessment.dangers));
     if let Some(refusal) = run.refuse(request, &targets, &for_payload, is_own_application) {
@@ -113,6 +112,10 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
     }
 
     let application = one_line(&asked.change.object.name, 253);
+    let comparison = run.read_comparison().await?;
+    let mut assessment = assess_with_removals(request.assessment, comparison.as_ref());
+    assessment.dangers |= Dangers::when(plan.prunes(), Danger::Destroy);
+    let needed = ask(assessment);
     if let Some(policy) = missing_policy(request, &needed, &targets, facts) {
         return Ok(RunVerdict::denied(t!(cluster_gate.sync_lacks_policy, number, policy, application)));
     }

@@ -405,37 +405,28 @@ async fn object_that_is_back_after_a_prune_needs_its_removal_seen_again() {
 }
 
 #[tokio::test]
-async fn unprotected_release_syncs_only_its_own_environment_after_a_newer_commit() {
+async fn payload_that_no_one_approved_vouches_for_no_uncompared_commit() {
     let scene = Scene::new().await;
-    let to_staging = |objects: &[Value]| {
-        let mut sent = release(objects);
-        sent["target"]["environment"] = "api/staging".into();
-        sent
-    };
-    let staging_sync = |further: &[Value]| {
-        sync_with(further, |request| {
-            move_on(request);
-            for side in ["object", "oldObject"] {
-                request[side]["spec"]["destination"]["namespace"] = "staging".into();
-                request[side]["status"]["resources"][0]["namespace"] = "staging".into();
-            }
-        })
-    };
-    assert_eq!(scene.try_sync(to_staging(&[checkout(2)]), &staging_sync(&[])).await, "");
+    let mut sent = release(&[checkout(2)]);
+    sent["target"]["environment"] = "api/staging".into();
+    let sync = sync_with(&[], |request| {
+        move_on(request);
+        for side in ["object", "oldObject"] {
+            request[side]["spec"]["destination"]["namespace"] = "staging".into();
+            request[side]["status"]["resources"][0]["namespace"] = "staging".into();
+        }
+    });
+    let denial = scene.try_sync(sent, &sync).await;
+    assert!(denial.contains("for the newest commit"), "{denial}");
+}
 
+#[tokio::test]
+async fn named_namespace_counts_whatever_the_kind() {
+    let scene = Scene::new().await;
     let mut stray = object("cluster.x-k8s.io/v1beta1", "ClusterClass", "orders");
-    stray["metadata"]["namespace"] = "shop".into();
-    for (objects, sync) in [
-        (vec![checkout(2), stray], staging_sync(&[])),
-        (vec![checkout(2)], staging_sync(&[listed("PersistentVolumeClaim", "data", "Synced")])),
-        (vec![checkout(2)], sync_with(&[], move_on)),
-    ] {
-        let denial = scene.try_sync(to_staging(&objects), &sync).await;
-        assert!(denial.contains("can reach api / production"), "{denial}");
-    }
-
-    scene.gate.protect("Cluster", &["cluster.sync"], json!({})).await;
-    assert!(scene.try_sync(to_staging(&[checkout(2)]), &staging_sync(&[])).await.contains("needed no approval"));
+    stray["metadata"]["namespace"] = "staging".into();
+    let denial = scene.try_sync(release(&[checkout(2), stray]), &sync_with(&[], move_on)).await;
+    assert!(denial.contains("can reach api / staging"), "{denial}");
 }
 
 #[tokio::test]

@@ -164,6 +164,7 @@ mod tests {
             "argocd app manifests api --revision def | cmp - a && ./argocd --grpc-web app sync api --revision=abc",
             "argocd app sync api --revision abc; argocd app wait api --revision def --prune",
             "argocd app sync api --revisions abc --source-positions 1",
+            "argocd app sync api --revision abc ${COUNTERSIGN_UNPROTECTED:+--revision=$(cat newest)}",
         ] {
             assert_eq!(parse(same).as_ref(), Some(&plain), "{same}");
         }

@@ -1,6 +1,6 @@
 # GitHub Actions: .github/workflows/sync.yml
 on:
-  # Name the Application's folder, so that a commit to another one replaces no request.
+  # Name the folders that the Application reads, so that a commit to another one replaces no request.
   push: { branches: [main], paths: ["api/**"] }
   workflow_dispatch: { inputs: { LIVE: { type: boolean, description: Compare with the live objects } } }
 
@@ -30,7 +30,10 @@ jobs:
           if grep -q '^  deletionTimestamp:' live.yaml; then LIVE=true; fi
           # An object is the same whether or not it names the Application's own namespace.
           sed -i.full "/^metadata:/,/^[^ ]/{/^  namespace:.$namespace\$/d;}" release.yaml live.yaml
+          # Where no one approves, the gate accepts only the newest commit. The sync then takes that one, if it renders the same.
+          ./argocd app get "$APP" --output yaml | awk '/^    revision:/ { last = $2 } END { print last }' > newest
+          ./argocd app manifests "$APP" --revision "$(cat newest)" | cmp -s - release.yaml.full || echo "$GITHUB_SHA" > newest
           # The approved command syncs only if the commit still renders what approvers saw.
           exec ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
             --timeout 2h --payload release.yaml ${LIVE:+--before live.yaml} --bind-command -- \
-            sh -c "$render | cmp - release.yaml.full && ./argocd app sync $APP --revision $GITHUB_SHA --prune"
+            sh -c "$render | cmp - release.yaml.full && ./argocd app sync $APP --revision $GITHUB_SHA --prune \${COUNTERSIGN_UNPROTECTED:+--revision=\$(cat newest)}"

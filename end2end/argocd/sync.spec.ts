@@ -120,14 +120,23 @@ test("an object that a finalizer keeps holds up no later release", async ({ site
   expect(await shop.read("pvc/data", ".metadata.deletionTimestamp")).not.toBe("");
 });
 
-test("beside production, staging syncs only the newest commit without approval", async ({ shop }) => {
-  await shop.setUp("github", FILES, "staging");
-  const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
-  const newest = shop.commit("Change another service", { "web/web.json": deployment("7") });
-  await expectExit(await shop.start(update), 1, "for the newest commit");
-  await expectExit(await shop.start(newest), 0, "Succeeded");
-  expect(await shop.image()).toBe("shop:1.1.0");
-});
+for (const host of ["github", "gitlab"] as const) {
+  test(`${host}: beside production, staging syncs a newer commit only if it renders the same`, async ({ site, shop }) => {
+    await shop.setUp(host, FILES, "staging");
+    const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
+    shop.commit("Change another service", { "web/web.json": deployment("7") });
+    await expectExit(await shop.start(update), 0, "Succeeded");
+    // Staging first needs the job's own commit.
+    expect((await site.rest.get("/requests")).items).toMatchObject([{ status: "succeeded", artifact: update.commit }]);
+
+    const overtaken = shop.commit("Smaller checkout", { "api/checkout.json": deployment("1.2.0") });
+    const newest = shop.commit("Safer checkout", { "api/checkout.json": deployment("1.3.0") });
+    await expectExit(await shop.start(overtaken), 1, "for the newest commit");
+    expect(await shop.image()).toBe("shop:1.1.0");
+    await expectExit(await shop.start(newest), 0, "Succeeded");
+    expect(await shop.image()).toBe("shop:1.3.0");
+  });
+}
 
 test("by hand, a rollback names its Application, and a confirmed deletion finishes", async ({ site, shop }) => {
   const approveAndRepeat = async (script: string) => {

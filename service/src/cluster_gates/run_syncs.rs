@@ -12,7 +12,7 @@ use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits;
 use crate::store::requests::bound_inputs;
 use crate::store::{Reader, requests};
-use admission::{SyncCommand, SyncPlan};
+use admission::{SyncCommand, SyncPlan, Tool};
 use governance::comparison::Comparison;
 use governance::danger::{Assessment, Danger, Dangers, Doubt};
 use governance::event::Actor;
@@ -80,7 +80,7 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
     }
     if request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed {
         // No one has read the payload, so it can't vouch for where an uncompared commit lands.
-        let was_compared = syncs::refresh_hint(&step.asked.change).is_empty();
+        let was_compared = matches!(&step.asked.change.tool, Some(Tool::ArgoCd(sync)) if sync.was_compared);
         return Some(match was_compared {
             true => t!(cluster_gate.sync_not_approved, number),
             false => t!(cluster_gate.sync_not_compared, number),

@@ -214,6 +214,26 @@ async fn lost_access_hides_notifications_and_stops_queued_mail() {
 }
 
 #[tokio::test]
+async fn counting_notifications_loads_no_request_of_its_requester_or_reviewer() {
+    let (world, cast) = world_with(approvals(1)).await;
+    let system = &world.system;
+    let id = deploy(system, &cast.el, "production").await.unwrap().id;
+    approve(system, &cast.cy, id).await.unwrap();
+    requests::cancel(system, &cast.di, id, "").await.unwrap();
+    let cost = async |caller: &Caller| {
+        // The first call warms the caches.
+        notifications::unread(system, caller).await.unwrap();
+        let before = system.store.statement_count();
+        assert_eq!(notifications::unread(system, caller).await.unwrap(), 1, "{}", caller.name);
+        system.store.statement_count() - before
+    };
+    let while_open = cost(&cast.el).await;
+    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
+    // One statement lists the notifications, and one checks their requests.
+    assert_eq!([cost(&cast.el).await, cost(&cast.cy).await], [while_open + 2; 2]);
+}
+
+#[tokio::test]
 async fn a_service_account_reads_only_where_it_has_a_grant() {
     let (world, cast) = world_with(approvals(1)).await;
     let system = &world.system;

@@ -3,8 +3,9 @@
 //! notifications, goes through [`Reader::retain`].
 
 use super::from_rows;
+use super::search::{correlated_exists, select_reviews};
 use crate::store::database::cache::open_requests::with_open_requests;
-use crate::store::entities::requests;
+use crate::store::entities::{requests, reviews};
 use crate::store::organization::facts::{Snapshot, snapshot};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Caller, Error};
@@ -13,7 +14,7 @@ use governance::break_glass::Sessions;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::request::ReadLimit;
 use governance::wire::events::EventView;
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
+use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect};
 use std::collections::HashMap;
 use uuid::Uuid;
 
@@ -99,7 +100,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Answers from the cache for pending requests, and loads the others.
+    /// Answers from the cache for pending requests, and loads the others unless they are the reader's own.
     #[boxed]
     async fn check(
         self,
@@ -112,12 +113,31 @@ impl Reader {
         if tx.is_read_only() && !answers.is_empty() && !limit.has_session() {
             with_open_requests(tx, self.organization, |all| all.answer_pending(limit, &mut answers)).await?;
         }
-        let open = Vec::from_iter(answers.iter().filter(|(_, answer)| answer.is_none()).map(|(id, _)| *id));
-        for ids in open.chunks(MAX_ROWS_PER_STATEMENT) {
+        for ids in unanswered(&answers).chunks(MAX_ROWS_PER_STATEMENT) {
+            let own = requested_or_reviewed(tx, limit.member(), ids).await?;
+            answers.extend(own.into_iter().map(|id| (id, Some(true))));
+        }
+        for ids in unanswered(&answers).chunks(MAX_ROWS_PER_STATEMENT) {
             let mut rows = requests::Entity::find().filter(requests::Column::Id.is_in(ids.to_vec())).all(&**tx).await?;
             rows.retain(|row| row.organization_id == self.organization.0);
             answers.extend(from_rows(tx, self, rows, now).await?.iter().map(|request| (request.id.0, Some(true))));
         }
         Ok(answers)
     }
+}
+
+fn unanswered(answers: &HashMap<Uuid, Option<bool>>) -> Vec<Uuid> {
+    answers.iter().filter(|(_, answer)| answer.is_none()).map(|(id, _)| *id).collect()
+}
+
+/// A member can always read these. Most unread notifications are about them, and every page counts up to a hundred.
+async fn requested_or_reviewed(tx: &Tx, member: MemberId, ids: &[Uuid]) -> Result<Vec<Uuid>, Error> {
+    let own_review = select_reviews().and_where(reviews::Column::MemberId.eq(member.0)).take();
+    let is_own = Condition::any().add(requests::Column::RequesterId.eq(member.0)).add(correlated_exists(own_review));
+    let query = requests::Entity::find()
+        .select_only()
+        .column(requests::Column::Id)
+        .filter(requests::Column::Id.is_in(ids.to_vec()))
+        .filter(is_own);
+    Ok(query.into_tuple().all(&**tx).await?)
 }

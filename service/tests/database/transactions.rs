@@ -150,3 +150,18 @@ async fn cancelled_call_leaves_no_transaction_open() {
     }
     panic!("a connection stays inside a transaction");
 }
+
+#[tokio::test]
+async fn write_ahead_log_shrinks_after_a_large_write() {
+    const LIMIT: u64 = 32 << 20;
+    let database = Database::empty().await;
+    let Some(file) = database.url.strip_prefix("sqlite://").and_then(|file| file.split('?').next()) else { return };
+    let store = Store::connect(&database.url).await.unwrap();
+    let log_size = || std::fs::metadata(format!("{file}-wal")).unwrap().len();
+    let tx = store.write().await.unwrap();
+    tx.execute_unprepared("CREATE TABLE large AS SELECT zeroblob(40000000)").await.unwrap();
+    tx.commit().await.unwrap();
+    assert!(log_size() > LIMIT);
+    create_notes_table(&store).await;
+    assert!(log_size() <= LIMIT, "{}", log_size());
+}

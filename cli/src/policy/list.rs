@@ -37,6 +37,9 @@ fn print_policy(policy: &PolicyView, streams: &mut Streams) -> io::Result<()> {
     let PolicyView { body, version, quorum_says, conditions_say, bindings, infeasible, in_vain, .. } = policy;
     writeln!(streams.out, "{}", t!(policies.heading, BOLD, policy = body.name, DIM, scope = body.scope, version))?;
     writeln!(streams.out, "  {quorum_says}; {conditions_say}")?;
+    for requirement in &policy.requirements_say {
+        writeln!(streams.out, "  {requirement}")?;
+    }
     let targets: Vec<&str> = bindings.iter().map(|binding| binding.name.as_str()).collect();
     match targets.len() {
         0 => writeln!(streams.out, "  {DIM}{}{DIM:#}", t!(policies.not_in_use))?,

@@ -63,6 +63,7 @@ async fn create_sample_policies(api: &Api) {
         "timezone": "Europe/Istanbul", "timeMatch": "any", "requireReason": true
     });
     named["reminders"] = json!({ "remindAfterHours": 4, "escalateAfterHours": 24, "escalateTo": "sre" });
+    named["waitMinutes"] = json!(15);
     api.bind_policy(&di, named).await;
     let body = json!({ "name": "Wide: \"all\" #1", "description": "Two\nlines.", "scope": "organization",
         "actions": ["token.issue"], "requesterCanApprove": true });
@@ -117,6 +118,7 @@ async fn an_export_applied_to_an_empty_organization_leaves_nothing_to_plan() {
     );
     let listed = shell.policy(&zoe, &["list"]).await.expect(0);
     assert!(listed.contains("Production Deploy Gate") && listed.contains("bound to api / production"), "{listed}");
+    assert!(listed.contains("requests wait for 15 min"), "{listed}");
 }
 
 #[tokio::test]

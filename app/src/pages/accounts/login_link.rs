@@ -32,7 +32,7 @@ pub fn LoginLinkPage() -> impl IntoView {
             Some(secret) => Either::Left(view! { <LoginLinkForm secret /> }),
             None => Either::Right(view! {
                 <DeadLink text=t!(login.link_dead)>
-                    {rich!(login.link_dead_next, command = <Code>"server admin login-link"</Code>)}
+                    {rich!(login.link_dead_next, command = <Code>"countersign-server admin login-link"</Code>)}
                 </DeadLink>
             }),
         },

@@ -34,7 +34,7 @@ pub fn SetupPage() -> impl IntoView {
             Some(secret) => Either::Left(view! { <SetupForm secret /> }),
             None => Either::Right(view! {
                 <DeadLink text=t!(login.setup_dead)>
-                    {rich!(login.setup_dead_next, command = <Code>"server admin setup-link"</Code>, checkout_command = <Code>"script/server admin setup-link"</Code>)}
+                    {rich!(login.setup_dead_next, command = <Code>"countersign-server admin setup-link"</Code>, checkout_command = <Code>"script/server admin setup-link"</Code>)}
                 </DeadLink>
             }),
         },

@@ -38,7 +38,7 @@ fn SetupNeeded() -> impl IntoView {
                     text=t!(login.not_set_up_text)
                 >
                     <p class="text-sm text-muted">
-                        {rich!(login.not_set_up_lost_link, command = <Code>"server admin setup-link"</Code>, checkout_command = <Code>"script/server admin setup-link"</Code>)}
+                        {rich!(login.not_set_up_lost_link, command = <Code>"countersign-server admin setup-link"</Code>, checkout_command = <Code>"script/server admin setup-link"</Code>)}
                     </p>
                 </EmptyState>
             </Card>

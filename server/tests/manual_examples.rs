@@ -16,7 +16,8 @@ use crate::site::site;
 /// Returns the YAML blocks of a page, except for alert rules, and for pipelines, which the command's tests run.
 fn examples(page: &str) -> impl Iterator<Item = &str> {
     let blocks = page.split("```yaml\n").skip(1).filter_map(|rest| rest.split("```").next());
-    blocks.filter(|block| !["script:", "jobs:", "groups:"].iter().any(|key| block.contains(key)))
+    let is_other_file = |line: &str| ["  script:", "jobs:", "groups:"].iter().any(|key| line.starts_with(key));
+    blocks.filter(move |block| !block.lines().any(is_other_file))
 }
 
 #[tokio::test]

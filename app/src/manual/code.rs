@@ -17,7 +17,10 @@ pub fn render(language: &str, text: &str) -> String {
         match language {
             "yaml" => write_line(line, &tokenize(Language::Yaml, line, scalars.advance(line)), &mut html),
             "json" | "jsonl" => write_line(line, &tokenize(Language::Json, line, false), &mut html),
-            "sh" | "bash" | "dockerfile" | "ini" | "nginx" => write_line(line, &shell_tokens(line), &mut html),
+            "sh" | "bash" | "dockerfile" | "ini" | "nginx" | "apache" | "caddy" | "haproxy" | "python" => {
+                write_line(line, &script_tokens(line, "#"), &mut html)
+            }
+            "js" => write_line(line, &script_tokens(line, "//"), &mut html),
             "console" => write_console_line(line, &mut commands, &mut html),
             _ => write_line(line, &[], &mut html),
         }
@@ -43,7 +46,7 @@ fn write_console_line(line: &str, commands: &mut String, html: &mut String) {
     } else {
         return write_span("output", line, html);
     };
-    write_line(command, &shell_tokens(command), html);
+    write_line(command, &script_tokens(command, "#"), html);
     commands.extend([command, "\n"]);
 }
 
@@ -62,7 +65,7 @@ fn write_span(class: &str, text: &str, html: &mut String) {
 }
 
 /// Finds the comments, quoted texts, flags and variables.
-fn shell_tokens(line: &str) -> Vec<SyntaxToken> {
+fn script_tokens(line: &str, comment_mark: &str) -> Vec<SyntaxToken> {
     let mut tokens: Vec<SyntaxToken> = Vec::new();
     for (at, letter) in line.char_indices() {
         if tokens.last().is_some_and(|token| at < token.range.end) {
@@ -71,7 +74,7 @@ fn shell_tokens(line: &str) -> Vec<SyntaxToken> {
         let starts_word = at == 0 || line[..at].ends_with(' ');
         let find = |is_end: fn(char) -> bool| line[at + 1..].find(is_end).map(|length| at + 1 + length);
         let (end, kind) = match letter {
-            '#' if starts_word => (None, SyntaxTokenKind::Comment),
+            _ if starts_word && line[at..].starts_with(comment_mark) => (None, SyntaxTokenKind::Comment),
             '-' if starts_word => (find(|next| next == ' ' || next == '='), SyntaxTokenKind::Key),
             '$' => (find(|next| !next.is_alphanumeric() && next != '_'), SyntaxTokenKind::Keyword),
             '\'' => (find(|next| next == '\'').map(|quote| quote + 1), SyntaxTokenKind::Text),
@@ -93,6 +96,7 @@ mod tests {
             ("yaml", "a: 1", r#"<span class="k">a</span>: <span class="n">1</span>"#),
             ("sh", "a-b --c='# <d>' é", r#"a-b <span class="k">--c</span>=<span class="s">'# &lt;d&gt;'</span> é"#),
             ("sh", "$A/b # c", r#"<span class="w">$A</span>/b <span class="c"># c</span>"#),
+            ("js", "f('a'); // b's", r#"f(<span class="s">'a'</span>); <span class="c">// b's</span>"#),
             ("text", "a: <1>", "a: &lt;1&gt;"),
         ] {
             let html = render(language, text);

@@ -62,14 +62,18 @@ jobs:
         with: { path: built }
       - name: Collect the files and the notes
         run: |
-          mkdir release
+          mkdir dist
           # Both Linux builds have the chart and the list of crates.
-          for folder in built/*; do cp "$folder"/countersign* release/; done
-          (cd release && sha256sum countersign* > SHA256SUMS)
+          for folder in built/*; do cp "$folder"/countersign* dist/; done
+          (cd dist && sha256sum countersign* > SHA256SUMS)
           packaging/notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" > notes.md
+      # The build's container has no Helm, and this runner does.
+      - name: Try the chart
+        run: helm version && packaging/test helm
       - name: Upload
         env:
           GH_TOKEN: ${{ github.token }}
+          IS_CANDIDATE: ${{ contains(github.ref_name, '-') }}
         run: |
-          gh release create "$GITHUB_REF_NAME" release/* --repo "$GITHUB_REPOSITORY" --verify-tag \
-            --title "Countersign ${GITHUB_REF_NAME#v}" --notes-file notes.md
+          gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --verify-tag \
+            --title "Countersign ${GITHUB_REF_NAME#v}" --notes-file notes.md --prerelease="$IS_CANDIDATE"

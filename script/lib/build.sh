@@ -58,7 +58,8 @@ release() {
   started="$(mktemp)"
   [ -x "$RELEASE/server" ] || say "  The first release build takes half an hour or more on two cores."
   # It builds the site first, and server/build.rs then puts that into the server.
-  step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --split --precompress
+  step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --split --precompress \
+    --bin-cargo-args=--locked --lib-cargo-args=--locked
   keep_server release "$RELEASE" "$started"
   rm "$started"
 }
@@ -70,7 +71,7 @@ build_static_command() {
   target="$(uname -m)-unknown-linux-musl"
   if [ ! -d "$(in_root rustc --print sysroot)/lib/rustlib/$target" ] || ! command -v musl-gcc >/dev/null; then target="${target%musl}gnu"; fi
   step "Building the command for $target" in_root env RUSTFLAGS="-C target-feature=+crt-static" \
-    cargo build --release --package cli --target "$target"
+    cargo build --release --locked --package cli --target "$target"
   COMMAND="$CARGO_TARGET_DIR/$target/release/countersign"
 }
 

@@ -36,11 +36,19 @@ const PICTURES: Picture[] = [
   },
   { file: "environments.png", member: "marcus", path: "/environments" },
   { file: "break-glass.png", member: "ruth", path: "/break-glass" },
-  { file: "audit.png", member: "ruth", path: "/audit?prominent=true" },
+  { file: "audit.png", member: "ruth", path: "/audit", open: verifyLog },
   { file: "insights.png", member: "ruth", path: "/insights" },
   // Last, because it changes the demo.
   { file: "gate.png", member: "marcus", path: "/", open: openGate },
 ];
+
+async function verifyLog(page: Page) {
+  const verified = page.waitForResponse((response) => response.request().method() === "POST");
+  await page.getByRole("button", { name: "Verify now" }).click();
+  await verified;
+  await page.waitForLoadState();
+  await page.goto("/audit?prominent=true");
+}
 
 async function openGate(page: Page) {
   const cluster = "/api/v1/clusters/eu-1";

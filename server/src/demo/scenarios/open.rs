@@ -133,11 +133,11 @@ fn approved_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
         DemoScenario::request(
             calendar.minutes_ago(4 * 60),
             "ethan",
-            "rollback.execute",
+            "cluster.scale",
             production("api"),
-            "Ready to go back to 1.4.0 should refunds be wrong again",
+            "Ready to add replicas if tonight's campaign needs them",
         )
-        .with_payload(image("api", "1.4.1", "1.4.0"))
+        .with_payload(replicas("api", "1.4.1", 3, 6))
         .then(20, approve("priya", "Good to have."))
         .then(33, approve("grace", "")),
         // Claimed and still running.

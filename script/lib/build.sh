@@ -56,7 +56,7 @@ release() {
   ! is_current "$RELEASE" || return 0
   local started
   started="$(mktemp)"
-  [ -x "$RELEASE/server" ] || say "  The first release build takes half an hour or more on two cores."
+  [ -x "$RELEASE/server" ] || say "  The first release build takes about an hour on two cores."
   # It builds the site first, and server/build.rs then puts that into the server.
   step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --split --precompress \
     --bin-cargo-args=--locked --lib-cargo-args=--locked

@@ -7,6 +7,7 @@ use governance::policy::{Mode, Policy, PolicyMatch};
 use governance::request::{STALE_AFTER, StateName};
 use governance::samples::{noon, production_gate_body};
 use governance::{ActionType, Target};
+use sea_orm::sea_query::{PostgresQueryBuilder, SqliteQueryBuilder};
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryOrder, QueryTrait, Statement};
 use service::directory::members;
 use service::policies;
@@ -16,7 +17,7 @@ use service::store::entities::requests::Column;
 use service::store::organization::facts;
 use service::store::requests::search::{self, Order, RequestCriteria, RequestPageSpec, RequestStateFilter, TextQuery};
 use service::store::requests::superseding::select_superseded;
-use service::store::requests::{insights, select_due, select_referring_to, select_with_reviews};
+use service::store::requests::{insights, select_due, select_referring_to, select_with_probes, select_with_reviews};
 use service::store::{Store, Tx};
 use uuid::Uuid;
 
@@ -127,6 +128,22 @@ async fn no_page_of_the_inbox_scans_a_table_and_no_tab_sorts() {
             "{seen:#?}"
         );
     }
+}
+
+#[tokio::test]
+async fn reading_a_request_scans_no_other_requests() {
+    let (world, cast, _) = world_with_many_requests().await;
+    let tx = world.system.store.read().await.unwrap();
+    let backend = tx.get_database_backend();
+    let sql = match backend {
+        DatabaseBackend::Postgres => select_with_probes().to_string(PostgresQueryBuilder),
+        _ => select_with_probes().to_string(SqliteQueryBuilder),
+    };
+    let values = [Uuid::now_v7().into(), cast.organization.0.into(), noon().into()];
+    let mut seen = query_plan(&tx, Statement::from_sql_and_values(backend, sql, values)).await;
+    // The other tables are nearly empty here.
+    seen.retain(|line| line.contains(" other"));
+    assert!(!seen.is_empty() && !has_table_scan(&seen), "{seen:#?}");
 }
 
 #[tokio::test]

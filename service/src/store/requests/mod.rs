@@ -56,6 +56,7 @@ use governance::payload::{Digest, Payload};
 use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
+pub use neighbours::select_with_probes;
 use related::{RelatedRowHints, RequestRelations};
 pub(crate) use request_with_facts::load_for_gate;
 use request_with_facts::with_newer_run;

@@ -2,27 +2,30 @@
 //! none, and each search for them would cost a round trip.
 //!
 //! A probe is a looser form of its search: it must match whenever that finds something. `||` keeps the database from
-//! using a column's index, and states are literals so that SQLite uses the partial indexes.
+//! using a column's index, and states are literals so that SQLite uses the partial indexes. In a wide range, PostgreSQL
+//! expects an early match and would scan the table for `EXISTS`, so those probes ask for the first row in index order.
 
 use crate::Error;
 use sea_orm::QueryResult;
 use sea_orm::sea_query::{Expr, SelectStatement};
 
 /// For `superseding::find_newer_run`.
-const NEWER_RUN: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
-        AND other.aim = requests.aim AND other.number > requests.number) \
-    OR EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
-        AND other.waited_until >= requests.opened_at AND other.aim || '' = requests.aim)";
+const NEWER_RUN: &str = "(SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
+        AND other.aim = requests.aim AND other.number > requests.number ORDER BY other.number LIMIT 1) IS NOT NULL \
+    OR (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
+        AND other.waited_until >= requests.opened_at AND other.aim || '' = requests.aim \
+        ORDER BY other.waited_until LIMIT 1) IS NOT NULL";
 
 /// For `other_requests::runs_since`.
 const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
         AND other.state = 'executing' AND other.environment_id = requests.environment_id) \
-    OR EXISTS (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
+    OR (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
         AND ended.environment_id = requests.environment_id AND ended.kind || '' IN ('request.succeeded', 'request.failed') \
         AND ended.sequence > (SELECT base.sequence FROM events AS base \
             WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
         AND (SELECT other.action FROM requests AS other WHERE other.id = ended.request_id) \
-            IN ('release.deploy', 'promotion.execute', 'rollback.execute'))";
+            IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
+        ORDER BY ended.sequence LIMIT 1) IS NOT NULL";
 
 /// For `other_requests::find_rejected`.
 const REJECTION: &str =
@@ -54,8 +57,9 @@ pub(crate) struct AbsentNeighbours {
     pub other_parts: bool,
 }
 
-/// Extends [`super::related::select_one`]. A probe runs only for the requests that need its search.
-pub(super) fn add_probes(mut query: SelectStatement) -> SelectStatement {
+/// Extends `related::select_one`. A probe runs only for the requests that need its search.
+pub fn select_with_probes() -> SelectStatement {
+    let mut query = super::related::select_one();
     let is_open = "requests.state IN ('pending', 'approved')";
     let only_runs_outdate = format!("{is_open} AND requests.outage_record_id IS NULL");
     let is_compared =

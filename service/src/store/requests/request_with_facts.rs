@@ -1,7 +1,7 @@
 //! Loads a request together with all that a decision about it depends on, and keeps that current across writes.
 
-use super::neighbours::{AbsentNeighbours, add_probes};
-use super::{self as requests, LoadedRequest, executor_turn, queue, related, superseding};
+use super::neighbours::{AbsentNeighbours, select_with_probes};
+use super::{self as requests, LoadedRequest, executor_turn, queue, superseding};
 use crate::Error;
 use crate::store::database::prepared::PreparedQuery;
 use crate::store::organization::facts;
@@ -35,7 +35,7 @@ impl RequestWithFacts {
     /// Like [`Self::read`], with hints that save the searches of its context. Only for a transaction that doesn't write.
     #[boxed]
     pub async fn read_for_context(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Self, Error> {
-        static QUERY: PreparedQuery = PreparedQuery::new(|| add_probes(related::select_one()));
+        static QUERY: PreparedQuery = PreparedQuery::new(select_with_probes);
         let found = QUERY.rows(tx, [id.0.into(), reader.organization.0.into(), now.into()]).await?;
         let mut loaded = requests::build_loaded(tx, reader, &found, now).await?;
         loaded.hints.absent = AbsentNeighbours::from_row(&found[0])?;

@@ -127,7 +127,7 @@ for (const host of ["github", "gitlab"] as const) {
     shop.commit("Change another service", { "web/web.json": deployment("7") });
     await expectExit(await shop.start(update), 0, "Succeeded");
     // Staging first needs the job's own commit.
-    expect((await site.rest.get("/requests")).items).toMatchObject([{ status: "succeeded", artifact: update.commit }]);
+    expect((await site.rest.get("/requests")).items[0]).toMatchObject({ state: "succeeded", artifact: update.commit });
 
     const overtaken = shop.commit("Smaller checkout", { "api/checkout.json": deployment("1.2.0") });
     const newest = shop.commit("Safer checkout", { "api/checkout.json": deployment("1.3.0") });

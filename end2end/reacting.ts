@@ -25,6 +25,8 @@ interface MeasuredPage {
   name: string;
   from: string;
   link: string;
+  /** The name of the menu that holds the link. */
+  menu?: string;
   until: StopCondition;
 }
 
@@ -34,7 +36,7 @@ const MEASURED_PAGES: MeasuredPage[] = [
   { name: "inbox", from: "/", link: 'a[href="/approvals"]', until: "awake" },
   { name: "request", from: "/approvals", link: 'main a[href^="/approvals/"]', until: "awake" },
   { name: "audit", from: "/", link: 'a[href="/audit"]', until: "awake" },
-  { name: "verify an export", from: "/audit", link: 'a[href="/audit/verify"]', until: "awake" },
+  { name: "verify an export", from: "/audit", link: 'a[href="/audit/verify"]', menu: "Export", until: "awake" },
   { name: "new request", from: "/approvals", link: 'a[href="/requests/new"]', until: "awake" },
   { name: "new policy: takes edits", ...EDITOR, until: "listening" },
   { name: "new policy: shows an edit", ...EDITOR, until: "edited" },
@@ -117,6 +119,7 @@ async function measure(browser: Browser, url: string, target: MeasuredPage) {
   await logIn(user.page);
   await user.page.goto(target.from);
   await user.page.waitForTimeout(READING_MS);
+  if (target.menu) await user.page.getByRole("button", { name: target.menu }).click();
   const link = user.page.locator(target.link).filter({ visible: true }).first();
   const address = await link.evaluate((link: HTMLAnchorElement) => link.href);
   const byLink = await user.time(address, () => link.click());

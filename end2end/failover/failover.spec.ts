@@ -1,6 +1,7 @@
 // Two server processes under load, while PostgreSQL and the way to it fail. Run it with script/try-failover.
 import { expect, test } from "@playwright/test";
 import { execFileSync, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -51,7 +52,6 @@ class Installation {
     }
     await createApiProject(this.rest(0));
     await this.rest(0).post("/projects", { slug: "web", name: "Web" });
-    await this.rest(0).post("/environments", { project: "web", name: "production" });
     await this.rest(0).post("/executors", { project: "web", url: (await this.executor.open()).url });
     this.clients = [0, 1, 0, 1, 0, 1, 0, 1].map((at) => this.runClient(at));
     await sleep(3000);
@@ -64,7 +64,10 @@ class Installation {
     const post = (at: number, path: string, body: unknown) => this.rest(at).call("POST", path, body).catch(() => undefined);
     while (this.isLoaded) {
       const [asked, project] = [Date.now(), Math.random() < 0.1 ? "web" : "api"];
-      const opened = await post(at, "/requests", deployRequest({ target: { project, environment: "production" } }));
+      // An executor gets one request at a time for an environment, and this one reports no result.
+      const environment = project === "web" ? `preview-${randomUUID().slice(0, 8)}` : "production";
+      if (project === "web") await post(at, "/environments", { project, name: environment });
+      const opened = await post(at, "/requests", deployRequest({ target: { project, environment } }));
       if (opened?.status !== 201) {
         await sleep(200);
         continue;

@@ -3,9 +3,9 @@
 //! notifications, goes through [`Reader::retain`].
 
 use super::from_rows;
-use super::search::{correlated_exists, select_reviews};
+use super::search::{correlated_exists, reviewed_by};
 use crate::store::database::cache::open_requests::with_open_requests;
-use crate::store::entities::{requests, reviews};
+use crate::store::entities::requests;
 use crate::store::organization::facts::{Snapshot, snapshot};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Caller, Error};
@@ -132,7 +132,7 @@ fn unanswered(answers: &HashMap<Uuid, Option<bool>>) -> Vec<Uuid> {
 
 /// A member can always read these. Most unread notifications are about them, and every page counts up to a hundred.
 async fn requested_or_reviewed(tx: &Tx, member: MemberId, ids: &[Uuid]) -> Result<Vec<Uuid>, Error> {
-    let own_review = select_reviews().and_where(reviews::Column::MemberId.eq(member.0)).take();
+    let own_review = reviewed_by(member.0);
     let is_own = Condition::any().add(requests::Column::RequesterId.eq(member.0)).add(correlated_exists(own_review));
     let query = requests::Entity::find()
         .select_only()

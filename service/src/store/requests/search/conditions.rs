@@ -179,7 +179,7 @@ fn waits_for(policy_versions: &BTreeSet<PolicyVersionKey>) -> Condition {
     Condition::all().add(correlated_exists(query))
 }
 
-pub(super) fn reviewed_by(member: Uuid) -> SelectStatement {
+pub(in crate::store) fn reviewed_by(member: Uuid) -> SelectStatement {
     select_reviews().and_where(reviews::Column::MemberId.eq(member)).to_owned()
 }
 

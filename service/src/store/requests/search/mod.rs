@@ -16,7 +16,7 @@ pub mod lookup_tables;
 mod order;
 mod text;
 
-pub(in crate::store) use conditions::{containing, correlated_exists, likely, select_reviews};
+pub(in crate::store) use conditions::{containing, correlated_exists, likely, reviewed_by, select_reviews};
 pub use order::{Order, RequestCursor, risk_rank};
 pub use text::TextQuery;
 

@@ -1,6 +1,7 @@
 //! Reads the sync that a request's bound command names, and compares an Application's operation with it.
 
 use crate::application::{revisions, sources};
+use crate::argocd::is_hash;
 use crate::change::Change;
 use crate::json::{items, remove, text};
 use governance::Action;
@@ -76,6 +77,27 @@ impl SyncCommand {
         }
         let (key, _) = fields(&operation["sync"]).find(|(key, value)| !self.allows(key, value, &change.new["spec"]))?;
         Some(format!("operation.sync.{}", one_line(key, 80)))
+    }
+
+    /// Returns the flags that move this command to the commits that Argo CD has compared, unless the change syncs those.
+    /// Saved recipes read these flags from a denial, so their form must stay.
+    pub fn flags_for_compared(&self, change: &Change) -> Option<String> {
+        let compared = revisions(&change.old["status"]["sync"]);
+        let synced = revisions(&change.new["operation"]["sync"]);
+        let has_positions = !items(&change.new, &["spec", "sources"]).is_empty();
+        let mut flags = Vec::new();
+        let mut has_moved = false;
+        for (position, (commit, own)) in (1..).zip(compared.into_iter().zip(synced)) {
+            if !self.revisions.contains_key(&position) || !is_hash(commit) {
+                continue;
+            }
+            has_moved |= commit != own;
+            flags.push(match has_positions {
+                true => format!("--revisions={commit} --source-positions={position}"),
+                false => format!("--revision={commit}"),
+            });
+        }
+        has_moved.then(|| flags.join(" "))
     }
 
     /// A source that the command doesn't name must stay at the fixed revision that the Application gives it.
@@ -164,7 +186,7 @@ mod tests {
             "argocd app manifests api --revision def | cmp - a && ./argocd --grpc-web app sync api --revision=abc",
             "argocd app sync api --revision abc; argocd app wait api --revision def --prune",
             "argocd app sync api --revisions abc --source-positions 1",
-            "argocd app sync api --revision abc ${COUNTERSIGN_UNPROTECTED:+--revision=$(cat newest)}",
+            "for try in 1 2; do { argocd app sync api --revision abc $newest; } 2> sync.log && exit; done",
         ] {
             assert_eq!(parse(same).as_ref(), Some(&plain), "{same}");
         }

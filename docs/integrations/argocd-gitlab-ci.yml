@@ -29,11 +29,11 @@ sync:
     - if grep -q '^  deletionTimestamp:' live.yaml; then LIVE=true; fi
     # An object is the same whether or not it names the Application's own namespace.
     - sed -i.full "/^metadata:/,/^[^ ]/{/^  namespace:.$namespace\$/d;}" release.yaml live.yaml
-    # Where no one approves, the gate accepts only the newest commit. The sync then takes that one, if it renders the same.
-    - ./argocd app get "$APP" --output yaml | awk '/^    revision:/ { last = $2 } END { print last }' > newest
-    - ./argocd app manifests "$APP" --revision "$(cat newest)" | cmp -s - release.yaml.full || echo "$CI_COMMIT_SHA" > newest
     # The approved command syncs only if the commit still renders what approvers saw.
+    - sync="$render \$newest | cmp - release.yaml.full && ./argocd app sync $APP --revision $CI_COMMIT_SHA --prune \$newest"
+    # Where no one approves, the gate can ask for the newest commit. Its denial then has the flags for another try.
+    - read_denial="cat sync.log; newest=\$(grep -Eo -- '--(revisions?|source-positions)=[0-9a-f]+' sync.log)"
     - |
       ./countersign run --ci="$APP" --action release.deploy --project api --environment production \
         --timeout 2h --payload release.yaml ${LIVE:+--before live.yaml} --bind-command -- \
-        sh -c "$render | cmp - release.yaml.full && ./argocd app sync $APP --revision $CI_COMMIT_SHA --prune \${COUNTERSIGN_UNPROTECTED:+--revision=\$(cat newest)}"
+        sh -c "for try in 1 2 3 4 5; do { $sync; } 2> sync.log && exit; $read_denial || break; done; exit 1"

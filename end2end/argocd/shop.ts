@@ -21,6 +21,13 @@ export function volumeClaim(metadata: object = {}): string {
   return JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", ...metadata }, spec });
 }
 
+interface SetUpOptions {
+  environment?: string;
+  /** Gives the Application a second source, which stays at the first commit. */
+  pinnedFolder?: string;
+  editRecipe?: (recipe: string) => string;
+}
+
 export class Shop {
   private readonly folder: string;
   private repository!: Repository;
@@ -38,9 +45,11 @@ export class Shop {
   }
 
   /** Commits and syncs these files before the gate enforces. */
-  async setUp(host: Host, files: Record<string, string>, environment = "production"): Promise<Run> {
+  async setUp(host: Host, files: Record<string, string>, options: SetUpOptions = {}): Promise<Run> {
+    const { environment = "production", pinnedFolder, editRecipe } = options;
     const printed = await this.site.recipe(host, { kind: "argocd" });
-    const recipe = printed.replace('APP: "api"', `APP: ${this.name}`).replace("--environment production", `--environment ${environment}`);
+    const filledIn = printed.replace('APP: "api"', `APP: ${this.name}`).replace("--environment production", `--environment ${environment}`);
+    const recipe = editRecipe?.(filledIn) ?? filledIn;
     appendFileSync(this.site.authority, readFileSync(clusterFile("ca.crt")));
     this.variables.ARGOCD_AUTH_TOKEN = this.argocd.tokens.ci;
     this.repository = new Repository(this.site, host, recipe, this.variables);
@@ -49,7 +58,13 @@ export class Shop {
     const source = `--repo file://${this.folder} --revision main --path api`;
     const destination = `--dest-server https://kubernetes.default.svc --dest-namespace ${this.name}`;
     await succeeds(`kubectl create namespace ${this.name}`);
-    await this.passes(`argocd app create ${this.name} ${source} ${destination}; argocd app sync ${this.name}`);
+    await this.passes(`argocd app create ${this.name} ${source} ${destination}`);
+    if (pinnedFolder) {
+      const repoURL = `file://${this.folder}`;
+      const sources = [{ repoURL, path: pinnedFolder, targetRevision: first.commit }, { repoURL, path: "api", targetRevision: "main" }];
+      await succeeds(`kubectl patch application ${this.name} --namespace argocd --type merge --patch '${JSON.stringify({ spec: { source: null, sources } })}'`);
+    }
+    await this.passes(`argocd app sync ${this.name}`);
     await this.connectGate(environment);
     return first;
   }
@@ -68,6 +83,12 @@ export class Shop {
     this.git("clone", "-q", ".", folder);
     this.git("-C", folder, "remote", "set-url", "origin", "https://code.example/acme/api.git");
     return { id: ++this.runs, commit: this.git("rev-parse", "HEAD"), folder, attempts: 0 };
+  }
+
+  /** Commits to another folder, and lets Argo CD compare that commit. */
+  async commitElsewhere(): Promise<void> {
+    this.commit("Change another service", { "web/web.json": deployment(`${this.runs}`) });
+    await this.passes(`argocd app get ${this.name} --refresh`);
   }
 
   start(run: Run) {

@@ -1,7 +1,9 @@
 // Releases and syncs with a running Argo CD. No pods run.
 import { expect } from "@playwright/test";
+import { createServer } from "node:http";
 import { lintWorkflow, type Run } from "../engines/repository";
 import { test as base, type Site } from "../engines/site";
+import { listen } from "../support/ci-issuer";
 import { succeeds } from "../support/cluster";
 import { expectExit, waitForRequestPath } from "../support/pipeline";
 import { ArgoCd } from "./argocd";
@@ -51,8 +53,7 @@ for (const host of ["github", "gitlab"] as const) {
     expect(update.request.reason).toContain("Faster checkout");
     expect(update.request.comparison.summary.headline).toContain("1.0.0 → 1.1.0");
     expect(await site.review("ana", update.id), "the starter's own approval").toBe(403);
-    shop.commit("Change another service", { "web/web.json": deployment("7") });
-    await shop.passes(`argocd app get ${shop.name} --refresh`);
+    await shop.commitElsewhere();
     const approvedAt = Date.now();
     await site.review("cy", update.id);
     await expect.poll(() => shop.image(), { intervals: [100] }).toBe("shop:1.1.0");
@@ -122,9 +123,9 @@ test("an object that a finalizer keeps holds up no later release", async ({ site
 
 for (const host of ["github", "gitlab"] as const) {
   test(`${host}: beside production, staging syncs a newer commit only if it renders the same`, async ({ site, shop }) => {
-    await shop.setUp(host, FILES, "staging");
+    await shop.setUp(host, FILES, { environment: "staging" });
     const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
-    shop.commit("Change another service", { "web/web.json": deployment("7") });
+    await shop.commitElsewhere();
     await expectExit(await shop.start(update), 0, "Succeeded");
     // Staging first needs the job's own commit.
     expect((await site.rest.get("/requests")).items[0]).toMatchObject({ state: "succeeded", artifact: update.commit });
@@ -135,8 +136,52 @@ for (const host of ["github", "gitlab"] as const) {
     expect(await shop.image()).toBe("shop:1.1.0");
     await expectExit(await shop.start(newest), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.3.0");
+    expect(await site.pending()).toEqual([]);
+  });
+
+  test(`${host}: staging deploys although commits arrive just before its sync`, async ({ site, shop }) => {
+    let tries = 0;
+    const colleague = createServer(async (_, response) => {
+      if (++tries < 3) await shop.commitElsewhere();
+      response.end();
+    }).unref();
+    const port = await listen(colleague);
+    const editRecipe = (recipe: string) => recipe.replace("release.yaml.full && ", `$&curl -s 127.0.0.1:${port} && `);
+    await shop.setUp(host, FILES, { environment: "staging", editRecipe });
+    await expectExit(await shop.start(shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") })), 0, "Succeeded");
+    expect(await shop.image()).toBe("shop:1.1.0");
+    expect(tries).toBe(3);
+    expect(await site.pending()).toEqual([]);
+
+    const invalid = deployment("1.2.0").replace('"name":"app"', '"name":"No Name"');
+    await expectExit(await shop.start(shop.commit("Rename the container", { "api/checkout.json": invalid })), 1, "phase: Failed");
+    expect(tries, "a sync that failed isn't repeated").toBe(4);
   });
 }
+
+test.describe("with two sources", () => {
+  const files = { ...FILES, "base/logs.json": volumeClaim({ name: "logs" }) };
+  const editRecipe = (recipe: string) => recipe.replaceAll("--revision $GITHUB_SHA", "--revisions $GITHUB_SHA --source-positions 2");
+
+  test("an approval outlasts a commit to another folder", async ({ site, shop }) => {
+    await shop.setUp("github", files, { pinnedFolder: "base", editRecipe });
+    const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
+    await shop.commitElsewhere();
+    await release(site, shop, update);
+    expect(await shop.image()).toBe("shop:1.1.0");
+  });
+
+  test("staging syncs a newer commit only if it renders the same", async ({ shop }) => {
+    await shop.setUp("github", files, { environment: "staging", pinnedFolder: "base", editRecipe });
+    const overtaken = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
+    const update = shop.commit("Safer checkout", { "api/checkout.json": deployment("1.2.0") });
+    await shop.commitElsewhere();
+    await expectExit(await shop.start(overtaken), 1, "differ");
+    expect(await shop.image()).toBe("shop:1.0.0");
+    await expectExit(await shop.start(update), 0, "Succeeded");
+    expect(await shop.image()).toBe("shop:1.2.0");
+  });
+});
 
 test("by hand, a rollback names its Application, and a confirmed deletion finishes", async ({ site, shop }) => {
   const approveAndRepeat = async (script: string) => {

@@ -7,7 +7,6 @@ use super::renewal::Renewal;
 use crate::exit;
 use crate::output::{OutputFormat, format_duration};
 use crate::request_args::RecheckResult;
-use governance::gate::Gate;
 use governance::wire::credentials::Credential;
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::consts::SIGCHLD;
@@ -90,7 +89,6 @@ impl RunContext<'_> {
                 .env("COUNTERSIGN_REQUEST_ID", request.id.to_string())
                 .env("COUNTERSIGN_REQUEST_NUMBER", request.number.to_string())
                 .env("COUNTERSIGN_REQUEST_URL", &request.url)
-                .env("COUNTERSIGN_UNPROTECTED", if request.gate == Gate::Allowed { "1" } else { "" })
                 .env("COUNTERSIGN_PAYLOAD_DIGEST", request.payload.digest.to_string());
         }
         if self.args.output == OutputFormat::Json {

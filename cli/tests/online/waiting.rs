@@ -259,15 +259,3 @@ fn overtaken_request_ends_the_run_unless_older_ones_are_allowed() {
         .finish()
         .expect(0, &["Send one of them the link", "reported"]);
 }
-
-#[test]
-fn command_is_told_whether_it_is_unprotected_whatever_it_inherits() {
-    for (gate, told) in [("allowed", "1\n"), ("pending", "\n"), ("bypassed", "\n")] {
-        let server = FakeServer::reaching_state("approved");
-        server.request().view["gate"] = json!(gate);
-        let sandbox = Sandbox::new();
-        let mut command = sandbox.run(&server, &[], "echo $COUNTERSIGN_UNPROTECTED");
-        command.env("COUNTERSIGN_UNPROTECTED", "inherited");
-        assert_eq!(command.finish().expect(0, &[]).stdout, told, "{gate}");
-    }
-}

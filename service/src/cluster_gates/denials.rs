@@ -21,11 +21,13 @@ pub(super) enum Hint {
     Advice(String),
     /// Like `Advice`, for a cause that is only possible. With any other, running the command again helps.
     PossibleCause(String),
+    /// The whole denial. Its user can go on without an approval, so no request is opened.
+    Complete(String),
 }
 
 impl Hint {
     pub fn text(&self) -> &str {
-        let (Self::Reason(text) | Self::Advice(text) | Self::PossibleCause(text)) = self;
+        let (Self::Reason(text) | Self::Advice(text) | Self::PossibleCause(text) | Self::Complete(text)) = self;
         text
     }
 }
@@ -74,8 +76,8 @@ pub(super) fn new_draft(hint: &Hint, decision: &GateDecision, facts: &Facts) -> 
     let needs = needs(decision, facts);
     let ending = match (hint, needs_reason(decision)) {
         (Hint::Reason(_), _) => draft(decision, facts, false),
-        (Hint::Advice(_), true) => t!(cluster_gate.alone_needs_reason, needs),
-        (Hint::Advice(_), false) => t!(cluster_gate.alone_needs_approval, needs),
+        (Hint::Advice(_) | Hint::Complete(_), true) => t!(cluster_gate.alone_needs_reason, needs),
+        (Hint::Advice(_) | Hint::Complete(_), false) => t!(cluster_gate.alone_needs_approval, needs),
         (Hint::PossibleCause(_), true) => t!(cluster_gate.otherwise_needs_reason, needs),
         (Hint::PossibleCause(_), false) => t!(cluster_gate.otherwise_needs_approval, needs),
     };

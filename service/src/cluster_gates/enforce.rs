@@ -136,6 +136,9 @@ impl Enforcement<'_> {
             return Ok(allow());
         };
 
+        if let Some(Hint::Complete(message)) = sync_hint {
+            return Ok(Answer::Deny { message });
+        }
         let hint = manifests::release_hint(self, releases).await?.or(sync_hint).or(run_hint).or(access_hint);
         if let Some(denial) = self.refuse_request(hint.as_ref().map(Hint::text)) {
             // A release that needs no approval only goes without its permit.

@@ -2,6 +2,7 @@
 //!
 //! The gate can't render a commit. So it believes the payload only of a service account that an admin has allowed.
 
+use super::denials::Hint;
 use super::enforce::Enforcement;
 use super::manifests::{self, missing_policy};
 use super::review::ask_policies;
@@ -45,8 +46,8 @@ pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error
             continue;
         }
         let request = read_request(step, id).await?;
-        let verdict = if let Some(reason) = find_refusal(step, &request, &command) {
-            RunVerdict::denied(reason)
+        let verdict = if let Some(refusal) = find_refusal(step, &request, &command) {
+            RunVerdict::Denied { hint: Some(refusal) }
         } else if let Some(manifest) = manifests::load_manifest(step, id).await? {
             try_sync(&Run { step, id, claimed_at, manifest: &manifest }, &request).await?
         } else {
@@ -67,26 +68,30 @@ async fn read_request(step: &Enforcement<'_>, id: RequestId) -> Result<Request, 
 }
 
 /// Says why the request can't cover the sync, whatever its payload has.
-fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand) -> Option<String> {
+fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand) -> Option<Hint> {
     let number = request.number;
     let account = step.asked.member;
     // An account can also claim a member's request, whose payload that member wrote.
     let author = request.opened_by.unwrap_or(request.requester);
     if author != account || step.facts.roster.service_account(account).is_none() {
-        return Some(t!(cluster_gate.sync_of_member, number));
+        return Some(Hint::Reason(t!(cluster_gate.sync_of_member, number)));
     }
     if !step.gate.settings.sync_accounts().contains(&account) {
-        return Some(t!(cluster_gate.sync_not_allowed, number, name = step.facts.roster.member_name(account)));
+        let name = step.facts.roster.member_name(account);
+        return Some(Hint::Reason(t!(cluster_gate.sync_not_allowed, number, name)));
     }
+    let change = &step.asked.change;
     if request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed {
+        if matches!(&change.tool, Some(Tool::ArgoCd(sync)) if sync.was_compared) {
+            return Some(Hint::Reason(t!(cluster_gate.sync_not_approved, number)));
+        }
         // No one has read the payload, so it can't vouch for where an uncompared commit lands.
-        let was_compared = matches!(&step.asked.change.tool, Some(Tool::ArgoCd(sync)) if sync.was_compared);
-        return Some(match was_compared {
-            true => t!(cluster_gate.sync_not_approved, number),
-            false => t!(cluster_gate.sync_not_compared, number),
-        });
+        return Some(Hint::Complete(match command.flags_for_compared(change) {
+            Some(flags) => t!(cluster_gate.sync_not_newest, number, flags),
+            None => t!(cluster_gate.sync_not_compared, number),
+        }));
     }
-    command.difference(&step.asked.change).map(|path| t!(cluster_gate.sync_differs, number, path))
+    command.difference(change).map(|path| Hint::Reason(t!(cluster_gate.sync_differs, number, path)))
 }
 
 async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error> {

@@ -404,20 +404,75 @@ async fn object_that_is_back_after_a_prune_needs_its_removal_seen_again() {
     assert_eq!(scene.try_sync(sent, &sync).await, "");
 }
 
-#[tokio::test]
-async fn payload_that_no_one_approved_vouches_for_no_uncompared_commit() {
-    let scene = Scene::new().await;
+fn staging_release() -> Value {
     let mut sent = release(&[checkout(2)]);
     sent["target"]["environment"] = "api/staging".into();
-    let sync = sync_with(&[], |request| {
+    sent
+}
+
+/// Returns a sync to staging after Argo CD has compared a newer commit. `edit` changes the Application.
+fn late_staging_sync(edit: impl Fn(&mut Value)) -> Value {
+    sync_with(&[], |request| {
         move_on(request);
         for side in ["object", "oldObject"] {
-            request[side]["spec"]["destination"]["namespace"] = "staging".into();
-            request[side]["status"]["resources"][0]["namespace"] = "staging".into();
+            let application = &mut request[side];
+            application["spec"]["destination"]["namespace"] = "staging".into();
+            application["status"]["sync"]["comparedTo"]["destination"]["namespace"] = "staging".into();
+            application["status"]["resources"][0]["namespace"] = "staging".into();
+            edit(application);
         }
+    })
+}
+
+#[tokio::test]
+async fn unprotected_release_is_sent_to_the_compared_commit_and_asks_no_one() {
+    let scene = Scene::without_policy().await;
+    let gate = &scene.gate;
+    let policy = json!({ "scope": "environment", "conditions": { "unknownTrigger": "allow" } });
+    gate.protect("Production", &CLUSTER_ACTIONS, policy).await;
+    scene.start(staging_release()).await;
+    let newest = "e".repeat(40);
+    let advice = format!("sync with --revision={newest}.");
+    let mut sync = late_staging_sync(|_| {});
+    let stored = gate.stored().await;
+    gate.send(&sync).await.expect_denied(&advice);
+    assert!(gate.stored().await == stored, "the denial opens no request");
+
+    requests::gated::freeze(gate.system(), &gate.cast.di, gate.cast.production, "").await.unwrap();
+    gate.send(&sync).await.expect_denied(&advice);
+    sync["request"]["object"]["operation"]["sync"]["revision"] = newest.into();
+    gate.send(&sync).await.expect_allowed();
+}
+
+#[tokio::test]
+async fn payload_that_no_one_approved_vouches_for_no_commit() {
+    let scene = Scene::new().await;
+    scene.start(staging_release()).await;
+    for revision in [COMMIT, "main"] {
+        let comparison = json!({ "status": "Unknown", "revision": revision });
+        let uncompared = late_staging_sync(|application| application["status"]["sync"] = comparison.clone());
+        scene.gate.send(&uncompared).await.expect_denied("hasn't compared this commit");
+    }
+    let mut astray =
+        late_staging_sync(|application| application["status"]["resources"][0]["namespace"] = "shop".into());
+    astray["request"]["object"]["operation"]["sync"]["revision"] = "e".repeat(40).into();
+    scene.gate.send(&astray).await.expect_denied("covers no protected sync");
+}
+
+#[tokio::test]
+async fn denial_names_the_compared_commit_only_for_the_sources_of_the_command() {
+    let scene = Scene::new().await;
+    let newest = "e".repeat(40);
+    let mut sent = staging_release();
+    sent["bound"]["command"] =
+        json!(["argocd", "app", "sync", "shop", "--revisions", COMMIT, "--source-positions", "2"]);
+    let mut sync = late_staging_sync(|application| {
+        application["spec"]["sources"] = json!([{ "targetRevision": EARLIER_COMMIT }, { "targetRevision": "main" }]);
+        application["status"]["sync"]["revisions"] = json!([EARLIER_COMMIT, newest]);
     });
+    sync["request"]["object"]["operation"]["sync"] = json!({ "revisions": [EARLIER_COMMIT, COMMIT] });
     let denial = scene.try_sync(sent, &sync).await;
-    assert!(denial.contains("for the newest commit"), "{denial}");
+    assert!(denial.contains(&format!("sync with --revisions={newest} --source-positions=2.")), "{denial}");
 }
 
 #[tokio::test]

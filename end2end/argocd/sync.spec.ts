@@ -29,7 +29,9 @@ const test = base.extend<{ shop: Shop }, { argocd: ArgoCd }>({
 });
 
 const HOOK = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "migrate", annotations: { "argocd.argoproj.io/hook": "PreSync" } } });
-const FILES = { "api/checkout.json": deployment("1.0.0"), "api/data.json": volumeClaim(), "api/migrate.json": HOOK };
+/** A repository for GitOps often has folders that are named like the programs which the job downloads. */
+const OTHER_FOLDERS = { "argocd/values.yaml": "", "countersign/values.yaml": "" };
+const FILES = { ...OTHER_FOLDERS, "api/checkout.json": deployment("1.0.0"), "api/data.json": volumeClaim(), "api/migrate.json": HOOK };
 
 async function open(site: Site, shop: Shop, run: Run) {
   const job = await shop.start(run);
@@ -136,7 +138,7 @@ for (const host of ["github", "gitlab"] as const) {
     expect(await shop.image()).toBe("shop:1.1.0");
     await expectExit(await shop.start(newest), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.3.0");
-    expect(await site.pending()).toEqual([]);
+    await site.pending(0);
   });
 
   test(`${host}: staging deploys although commits arrive just before its sync`, async ({ site, shop }) => {
@@ -151,7 +153,7 @@ for (const host of ["github", "gitlab"] as const) {
     await expectExit(await shop.start(shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") })), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.1.0");
     expect(tries).toBe(3);
-    expect(await site.pending()).toEqual([]);
+    await site.pending(0);
 
     const invalid = deployment("1.2.0").replace('"name":"app"', '"name":"No Name"');
     await expectExit(await shop.start(shop.commit("Rename the container", { "api/checkout.json": invalid })), 1, "phase: Failed");

@@ -84,8 +84,11 @@ impl SnippetShell {
         // `script/try-pipelines` tests the download, which needs HTTPS.
         let download = r#"curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)""#;
         let script = script.replace(download, "ln -sf bin/countersign");
-        let download = r#"curl -fsS --retry 5 -o argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64""#;
-        let script = script.replace(download, "ln -sf bin/argocd");
+        let download = download.replace("-o countersign", "--create-dirs -o .bin/countersign");
+        let script = script.replace(&download, "mkdir -p .bin; ln -sf ../bin/countersign .bin");
+        let download =
+            r#"curl -fsS --retry 5 --create-dirs -o .bin/argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64""#;
+        let script = script.replace(download, "ln -sf ../bin/argocd .bin");
         let path = format!("{}:{}", self.0.path("bin").display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("bash");
         shell.args(options).args(["-c", &script]).current_dir(self.0.path("")).envs(ENV_VARS);

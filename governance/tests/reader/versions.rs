@@ -3,6 +3,7 @@
 use super::{YAML, payload, summary};
 use governance::Request;
 use governance::comparison::{Base, Comparison};
+use governance::danger::{Assessment, Danger};
 use governance::difference::read_changes;
 use governance::samples::{facts, noon, request_input};
 use proptest::prelude::*;
@@ -172,5 +173,20 @@ proptest! {
             let (old, new) = versions.split_once(" → ").unwrap();
             prop_assert_eq!(text.replace(new, old), before, "{}", headline);
         }
+    }
+}
+
+#[test]
+fn secret_that_argo_cd_hides_is_never_promised_to_be_the_same() {
+    let hidden = |version| chart(version).replace("stringData", "data").replace("made-up-1", "++++++++");
+    let before = hidden("1.0.0");
+    for (version, headline) in [("1.0.0", "No visible changes"), ("1.1.0", "1.0.0 → 1.1.0. No other visible changes.")]
+    {
+        let shown = compare(&before, &hidden(version)).summary;
+        assert_eq!(shown.headline, headline);
+        assert!(shown.notes[0].contains("hides the values of Secrets") && shown.dangers.is_empty(), "{shown:?}");
+
+        let judged = read_changes(&payload(YAML, Some(&before), &hidden(version))).summary().assessment();
+        assert_eq!(judged, Assessment::certain(Danger::Secret.into()));
     }
 }

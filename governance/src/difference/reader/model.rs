@@ -38,6 +38,8 @@ pub struct PayloadChanges {
     pub(super) has_before: bool,
     /// Whether the payload and `before` share an object or a top-level key.
     pub(super) has_common_part: bool,
+    /// Whether Argo CD has hidden a Secret's values, so that they can't be compared with `before`.
+    pub(super) has_hidden_values: bool,
     pub(super) outline: ReleaseOutline,
     /// Whether the `notes` are about something that wasn't read, and not only about an unknown effect.
     pub(super) is_partly_read: bool,
@@ -265,8 +267,13 @@ impl PayloadChanges {
 
     /// Returns the dangers that the payload's doubt can't concern. Empty if it has no notes.
     pub fn ruled_out(&self) -> Dangers {
-        let possible = self.in_doubt | self.dangers | Dangers::when(self.lacks_before, Danger::Destroy);
+        let possible = self.in_doubt | self.assumed_dangers() | Dangers::when(self.lacks_before, Danger::Destroy);
         if self.in_doubt.is_empty() { Dangers::NONE } else { Dangers::ALL.without(possible) }
+    }
+
+    /// Returns the dangers for policies, to which a hidden value counts as changed.
+    pub(super) fn assumed_dangers(&self) -> Dangers {
+        self.dangers | Dangers::when(self.has_hidden_values, Danger::Secret)
     }
 
     pub(super) fn add_section(&mut self, line: PayloadLine, title: &str) {

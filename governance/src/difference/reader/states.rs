@@ -29,8 +29,10 @@ pub(crate) fn compare_states(payload: &Payload) -> Option<StateChanges> {
             return None;
         }
         let Summarized { mut summary, version, change_count } = changes.summarize(Style::Usual);
+        // A Secret with hidden values isn't a new danger. Policies find it in the whole payload.
+        summary.dangers = changes.dangers;
         let has_equal_texts = changes.edited_lines.as_ref().is_some_and(Vec::is_empty);
-        if change_count == 0 && changes.notes.is_empty() && !has_equal_texts {
+        if change_count == 0 && summary.notes.is_empty() && !has_equal_texts {
             summary.headline = t!(reader.only_layout).to_owned();
         }
         Some(StateChanges {

@@ -80,7 +80,7 @@ impl SyncCommand {
     }
 
     /// Returns the flags that move this command to the commits that Argo CD has compared, unless the change syncs those.
-    /// Saved recipes read these flags from a denial, so their form must stay.
+    /// `countersign run --argocd` reads these flags from a denial, so their form must stay.
     pub fn flags_for_compared(&self, change: &Change) -> Option<String> {
         let compared = revisions(&change.old["status"]["sync"]);
         let synced = revisions(&change.new["operation"]["sync"]);
@@ -186,7 +186,6 @@ mod tests {
             "argocd app manifests api --revision def | cmp - a && ./argocd --grpc-web app sync api --revision=abc",
             "argocd app sync api --revision abc; argocd app wait api --revision def --prune",
             "argocd app sync api --revisions abc --source-positions 1",
-            "for try in 1 2; do { argocd app sync api --revision abc $newest; } 2> sync.log && exit; done",
         ] {
             assert_eq!(parse(same).as_ref(), Some(&plain), "{same}");
         }

@@ -19,7 +19,6 @@ use governance::danger::{Assessment, Danger, Dangers, Doubt};
 use governance::event::Actor;
 use governance::gate::Gate;
 use governance::ids::RequestId;
-use governance::visible::one_line;
 use governance::{Request, Target};
 use std::collections::BTreeSet;
 
@@ -76,20 +75,22 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
     if author != account || step.facts.roster.service_account(account).is_none() {
         return Some(Hint::Reason(t!(cluster_gate.sync_of_member, number)));
     }
-    if !step.gate.settings.sync_accounts().contains(&account) {
-        let name = step.facts.roster.member_name(account);
-        return Some(Hint::Reason(t!(cluster_gate.sync_not_allowed, number, name)));
-    }
     let change = &step.asked.change;
-    if request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed {
-        if matches!(&change.tool, Some(Tool::ArgoCd(sync)) if sync.was_compared) {
-            return Some(Hint::Reason(t!(cluster_gate.sync_not_approved, number)));
-        }
-        // No one has read the payload, so it can't vouch for where an uncompared commit lands.
+    let lacks_approval = request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed;
+    let was_compared = matches!(&change.tool, Some(Tool::ArgoCd(sync)) if sync.was_compared);
+    // No one has read the payload, so it can't vouch for where an uncompared commit lands.
+    if lacks_approval && !was_compared {
         return Some(Hint::Complete(match command.flags_for_compared(change) {
             Some(flags) => t!(cluster_gate.sync_not_newest, number, flags),
             None => t!(cluster_gate.sync_not_compared, number),
         }));
+    }
+    if !step.gate.settings.sync_accounts().contains(&account) {
+        let name = step.facts.roster.member_name(account);
+        return Some(Hint::Reason(t!(cluster_gate.sync_not_allowed, number, name)));
+    }
+    if lacks_approval {
+        return Some(Hint::Reason(t!(cluster_gate.sync_not_approved, number)));
     }
     command.difference(change).map(|path| Hint::Reason(t!(cluster_gate.sync_differs, number, path)))
 }
@@ -116,13 +117,12 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
         return Ok(refusal);
     }
 
-    let application = one_line(&asked.change.object.name, 253);
     let comparison = run.read_comparison().await?;
     let mut assessment = assess_with_removals(request.assessment, comparison.as_ref());
     assessment.dangers |= Dangers::when(plan.prunes(), Danger::Destroy);
     let needed = ask(assessment);
     if let Some(policy) = missing_policy(request, &needed, &targets, facts) {
-        return Ok(RunVerdict::denied(t!(cluster_gate.sync_lacks_policy, number, policy, application)));
+        return Ok(RunVerdict::denied(t!(cluster_gate.sync_lacks_policy, number, policy)));
     }
 
     let rests_on_approvals = request.session.is_none() && request.gate != Gate::Allowed;
@@ -131,7 +131,7 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
         let was_seen = |one: &&Comparison| request.reviews.iter().all(|review| one.base.deployed_at < review.at);
         let before = run.load_before(request, comparison.as_ref().filter(was_seen)).await?;
         if let Some(object) = plan.find_unseen_removal(&before) {
-            return Ok(RunVerdict::denied(t!(cluster_gate.sync_removes_unseen, object, number, application)));
+            return Ok(RunVerdict::denied(t!(cluster_gate.sync_removes_unseen, object, number)));
         }
     }
     let starts = start(run, request, targets).await?;

@@ -313,6 +313,17 @@ async fn request_needs_an_approval_and_every_policy_of_the_sync() {
 }
 
 #[tokio::test]
+async fn harmless_release_covers_no_sync_that_only_a_policy_for_dangers_protects() {
+    let scene = Scene::without_policy().await;
+    let limited = json!({ "scope": "environment", "conditions": { "changes": ["privilege"] } });
+    scene.gate.protect("Dangers", &["release.deploy", "cluster.sync"], limited).await;
+    scene.deploy(&[checkout(1)]).await;
+    assert!(scene.try_sync(release(&[checkout(2)]), &sync()).await.contains("add one for every release"));
+    scene.gate.protect("Releases", &["release.deploy"], json!({ "scope": "environment" })).await;
+    assert_eq!(scene.try_sync(release(&[checkout(2)]), &sync()).await, "");
+}
+
+#[tokio::test]
 async fn rollback_needs_the_policies_of_a_rollback() {
     let scene = Scene::new().await;
     let mut sent = release(&[checkout(1)]);
@@ -430,6 +441,7 @@ async fn unprotected_release_is_sent_to_the_compared_commit_and_asks_no_one() {
     let gate = &scene.gate;
     let policy = json!({ "scope": "environment", "conditions": { "unknownTrigger": "allow" } });
     gate.protect("Production", &CLUSTER_ACTIONS, policy).await;
+    scene.set(json!({ "syncAccounts": [] })).await.unwrap();
     scene.start(staging_release()).await;
     let newest = "e".repeat(40);
     let advice = format!("sync with --revision={newest}.");

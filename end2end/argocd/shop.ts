@@ -10,15 +10,19 @@ import { CLUSTER_ACTIONS, clusterFile, succeeds } from "../support/cluster";
 import { OWNER_TOKEN } from "../support/server";
 import { ARGOCD_SERVER, type ArgoCd } from "./argocd";
 
-export function deployment(version: string): string {
+export function deployment(version: string, metadata: object = {}): string {
   const labels = { app: "checkout" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "app", image: `shop:${version}` }] } };
-  return JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "checkout" }, spec: { selector: { matchLabels: labels }, template } });
+  return JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "checkout", ...metadata }, spec: { selector: { matchLabels: labels }, template } });
 }
 
 export function volumeClaim(metadata: object = {}): string {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   return JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", ...metadata }, spec });
+}
+
+export function secret(password: string): string {
+  return JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "db" }, stringData: { password } });
 }
 
 interface SetUpOptions {

@@ -3,11 +3,12 @@ import { expect } from "@playwright/test";
 import { createServer } from "node:http";
 import { lintWorkflow, type Run } from "../engines/repository";
 import { test as base, type Site } from "../engines/site";
+import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { listen } from "../support/ci-issuer";
 import { succeeds } from "../support/cluster";
 import { expectExit, waitForRequestPath } from "../support/pipeline";
 import { ArgoCd } from "./argocd";
-import { deployment, Shop, volumeClaim } from "./shop";
+import { deployment, secret, Shop, volumeClaim } from "./shop";
 
 const test = base.extend<{ shop: Shop }, { argocd: ArgoCd }>({
   argocd: [
@@ -94,7 +95,7 @@ test("an Application that is edited after the rendering isn't synced", async ({ 
   const edit = `--type merge --patch '{"spec":{"source":{"path":"other"}}}'`;
   await succeeds(`kubectl patch application ${shop.name} --namespace argocd ${edit}`);
   await site.review("cy", id);
-  await expectExit(job, 1, /differ|EOF/);
+  await expectExit(job, 1, "differ from those in the request");
   expect(await shop.image()).toBe("shop:1.0.0");
 });
 
@@ -110,6 +111,37 @@ test("a first release that prunes needs LIVE, which shows no other object as des
   const destroying = lines.filter(({ dangers }: { dangers?: string[] }) => dangers?.includes("destroy"));
   expect(destroying).toMatchObject([{ text: expect.stringContaining("PersistentVolumeClaim data") }]);
   await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
+});
+
+for (const isOnServer of [false, true]) {
+  test(`with LIVE and ServerSideApply=${isOnServer}, a policy for dangers applies only to a dangerous change`, async ({ site, shop }) => {
+    const annotations = { "argocd.argoproj.io/sync-options": `ServerSideApply=${isOnServer}` };
+    const checkout = (version: string) => ({ "api/checkout.json": deployment(version, { annotations }) });
+    await shop.setUp("gitlab", { ...checkout("1.0.0"), "api/data.json": volumeClaim({ annotations }) });
+    const policy = { ...ONE_APPROVAL, name: "Dangers", actions: ["release.deploy", "cluster.sync"], conditions: { changes: ["destroy", "secret"] } };
+    await createBoundPolicy(site.rest, policy, { environment: "api/production" });
+    shop.variables.LIVE = "true";
+    const dangers = expect.objectContaining({ name: "Dangers" });
+
+    const harmless = await release(site, shop, shop.commit("Faster checkout", checkout("1.1.0")));
+    expect(harmless.payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+    expect(harmless.policies).not.toContainEqual(dangers);
+    for (const files of [{ "api/data.json": null }, { "api/db.json": secret("first") }, { "api/db.json": secret("second") }] as Record<string, string | null>[]) {
+      expect((await release(site, shop, shop.commit("Move the data", files))).policies).toContainEqual(dangers);
+    }
+  });
+}
+
+test("a job waits for the sync that a cancelled one has left running", async ({ shop }) => {
+  await shop.setUp("github", { "api/checkout.json": deployment("1.0.0") }, { environment: "staging" });
+  // No pods run, so the Deployment never gets ready for this hook.
+  shop.commit("Check afterwards", { "api/check.json": HOOK.replace("PreSync", "PostSync") });
+  await shop.passes(`argocd app get ${shop.name} --refresh; argocd app sync ${shop.name} --async`);
+  const job = await shop.start(shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0"), "api/check.json": null }));
+  await expect.poll(job.output).toContain(`argocd app terminate-op ${shop.name}`);
+  await shop.passes(`argocd app terminate-op ${shop.name}`);
+  await expectExit(job, 0, "Succeeded");
+  expect(await shop.image()).toBe("shop:1.1.0");
 });
 
 test("an object that a finalizer keeps holds up no later release", async ({ site, shop }) => {
@@ -138,7 +170,6 @@ for (const host of ["github", "gitlab"] as const) {
     expect(await shop.image()).toBe("shop:1.1.0");
     await expectExit(await shop.start(newest), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.3.0");
-    await site.pending(0);
   });
 
   test(`${host}: staging deploys although commits arrive just before its sync`, async ({ site, shop }) => {
@@ -148,12 +179,11 @@ for (const host of ["github", "gitlab"] as const) {
       response.end();
     }).unref();
     const port = await listen(colleague);
-    const editRecipe = (recipe: string) => recipe.replace("release.yaml.full && ", `$&curl -s 127.0.0.1:${port} && `);
-    await shop.setUp(host, FILES, { environment: "staging", editRecipe });
+    const files = { "api/checkout.json": deployment("1.0.0"), "late.sh": `[ "$2" != sync ] || curl -s 127.0.0.1:${port}; exec .bin/argocd "$@"` };
+    await shop.setUp(host, files, { environment: "staging", editRecipe: (recipe) => recipe.replace("-- .bin/argocd", "-- sh late.sh") });
     await expectExit(await shop.start(shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") })), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.1.0");
     expect(tries).toBe(3);
-    await site.pending(0);
 
     const invalid = deployment("1.2.0").replace('"name":"app"', '"name":"No Name"');
     await expectExit(await shop.start(shop.commit("Rename the container", { "api/checkout.json": invalid })), 1, "phase: Failed");
@@ -163,7 +193,7 @@ for (const host of ["github", "gitlab"] as const) {
 
 test.describe("with two sources", () => {
   const files = { ...FILES, "base/logs.json": volumeClaim({ name: "logs" }) };
-  const editRecipe = (recipe: string) => recipe.replaceAll("--revision $GITHUB_SHA", "--revisions $GITHUB_SHA --source-positions 2");
+  const editRecipe = (recipe: string) => recipe.replace("--revision ", "--source-positions 2 --revisions ");
 
   test("an approval outlasts a commit to another folder", async ({ site, shop }) => {
     await shop.setUp("github", files, { pinnedFolder: "base", editRecipe });
@@ -178,7 +208,7 @@ test.describe("with two sources", () => {
     const overtaken = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });
     const update = shop.commit("Safer checkout", { "api/checkout.json": deployment("1.2.0") });
     await shop.commitElsewhere();
-    await expectExit(await shop.start(overtaken), 1, "differ");
+    await expectExit(await shop.start(overtaken), 1, "differ at a newer commit");
     expect(await shop.image()).toBe("shop:1.0.0");
     await expectExit(await shop.start(update), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.2.0");

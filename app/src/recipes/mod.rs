@@ -130,8 +130,7 @@ mod tests {
                 environment: Some("live".into()),
                 allow_outside_events: None,
             };
-            for (kind, max_lines) in [(RecipeKind::Release, 30), (RecipeKind::Terraform, 30), (RecipeKind::ArgoCd, 32)]
-            {
+            for kind in [RecipeKind::Release, RecipeKind::Terraform, RecipeKind::ArgoCd] {
                 let text = Recipe::new(kind, &pipeline, "https://approve.acme.test", "shop", "prod eu").text;
                 let lines = Vec::from_iter(
                     text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')),
@@ -140,7 +139,7 @@ mod tests {
                 for part in [trigger, target, r#"environment: "live""#, "https://approve.acme.test", "--proto =https"] {
                     assert!(lines.iter().any(|line| line.contains(part)), "{part}: {text}");
                 }
-                assert!(lines.len() <= max_lines && !text.contains("example.com"), "{text}");
+                assert!(lines.len() <= 30 && !text.contains("example.com"), "{text}");
                 assert!(!text.contains("APP: api") && !text.contains("api/**"), "{text}");
             }
         }

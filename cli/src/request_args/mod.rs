@@ -43,13 +43,13 @@ pub struct RequestArgs {
     reason: String,
     #[arg(help = t!(help.new_request_payload))]
     #[arg(long, value_name = "FILE")]
-    payload: Option<String>,
+    pub(crate) payload: Option<String>,
     #[arg(help = t!(help.new_request_media_type))]
     #[arg(long, value_name = "TYPE", requires = "payload")]
     media_type: Option<String>,
     #[arg(help = t!(help.new_request_before))]
     #[arg(long, value_name = "FILE", requires = "payload")]
-    before: Option<String>,
+    pub(crate) before: Option<String>,
     #[arg(help = t!(help.new_request_bind))]
     #[arg(long, value_name = "PATH")]
     bind: Vec<String>,

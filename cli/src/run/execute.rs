@@ -36,6 +36,9 @@ impl RunContext<'_> {
             return CommandResult::interrupted_before_start(signal);
         }
         self.progress.log(&t!(run.claimed, program = program.display()));
+        if let Some(release) = self.release {
+            return self.sync(release).unwrap_or_else(|stopped| stopped);
+        }
         let renewal = self.start_renewal(tokens.as_ref());
         let ended =
             self.spawn(program, args, tokens.as_ref()).and_then(|child| self.wait_for_child(child, renewal.as_ref()));
@@ -81,7 +84,7 @@ impl RunContext<'_> {
         None
     }
 
-    fn spawn(&mut self, program: &OsString, args: &[OsString], tokens: Option<&TokenFiles>) -> io::Result<Child> {
+    pub(super) fn build_command(&self, program: &OsString, args: &[OsString], tokens: Option<&TokenFiles>) -> Command {
         let mut command = Command::new(program);
         command.args(args).envs(tokens.iter().flat_map(|tokens| tokens.variables.clone()));
         if let Some(request) = &self.request {
@@ -94,6 +97,11 @@ impl RunContext<'_> {
         if self.args.output == OutputFormat::Json {
             command.stdout(io::stderr());
         }
+        command
+    }
+
+    fn spawn(&mut self, program: &OsString, args: &[OsString], tokens: Option<&TokenFiles>) -> io::Result<Child> {
+        let mut command = self.build_command(program, args, tokens);
         let Some(bytes) = self.inputs.payload.piped() else { return command.spawn() };
         let mut child = command.stdin(Stdio::piped()).spawn()?;
         if let Some(mut stdin) = child.stdin.take() {
@@ -106,7 +114,11 @@ impl RunContext<'_> {
 
     /// Waits for COMMAND to exit. Forwards only signals that a process sent, because the terminal's signals already
     /// reach COMMAND directly.
-    fn wait_for_child(&mut self, mut child: Child, renewal: Option<&Renewal>) -> io::Result<std::process::ExitStatus> {
+    pub(super) fn wait_for_child(
+        &mut self,
+        mut child: Child,
+        renewal: Option<&Renewal>,
+    ) -> io::Result<std::process::ExitStatus> {
         loop {
             if let Some(status) = child.try_wait()? {
                 return Ok(status);

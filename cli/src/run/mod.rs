@@ -3,6 +3,7 @@
 //! A run has five steps, each in its own file: open, wait, claim, execute and report. A step returns the input for the
 //! next one, or the exit status that ends the run.
 
+mod argocd;
 mod claim;
 mod command;
 mod credentials;
@@ -46,6 +47,12 @@ pub struct Args {
     #[arg(help = t!(help.run_bind_command))]
     #[arg(long, requires = "command")]
     bind_command: bool,
+    #[arg(help = t!(help.run_argocd))]
+    #[arg(long, requires = "command", conflicts_with_all = ["payload", "before", "media_type", "access", "credential"])]
+    argocd: bool,
+    #[arg(help = t!(help.run_live))]
+    #[arg(long, requires = "argocd", conflicts_with_all = ["payload", "access", "credential"])]
+    live: bool,
     #[arg(help = t!(help.run_credential))]
     #[arg(long, value_name = "VARIABLE=AUDIENCE")]
     credential: Vec<CredentialArg>,
@@ -80,8 +87,8 @@ pub struct Args {
 }
 
 impl Args {
-    /// Applies `--ci`, if it's given. Other flags win.
-    fn completed(&self) -> Result<Self, CliFailure> {
+    /// Applies `--ci` and `--argocd`, if they're given. Other flags win.
+    fn completed(&self) -> Result<(Self, Option<argocd::Release>), CliFailure> {
         let mut args = self.clone();
         args.request.audiences = self.credential.iter().map(|credential| credential.audience.clone()).collect();
         if let Some(leg) = &self.ci {
@@ -89,7 +96,13 @@ impl Args {
             args.ask_again = true;
             args.on_interrupt.get_or_insert(OnInterrupt::Leave);
         }
-        Ok(args)
+        if !self.argocd {
+            return Ok((args, None));
+        }
+        let release = argocd::Release::read(&self.command, self.live).map_err(CliFailure::InvalidInput)?;
+        release.add_payload_to(&mut args.request);
+        args.bind_command = true;
+        Ok((args, Some(release)))
     }
 
     /// Chooses between two hints. Someone who re-runs a job can't change its flags.
@@ -113,6 +126,7 @@ struct RunContext<'a> {
     flags: &'a Flags,
     client: Client,
     inputs: RequestInputs,
+    release: Option<&'a argocd::Release>,
     /// The idempotency key, by which a later run finds the request.
     key: String,
     interrupts: Interrupts,
@@ -128,8 +142,8 @@ struct RunContext<'a> {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let args = &match value_or_status(args.completed(), streams)? {
-        Ok(args) => args,
+    let (args, release) = &match value_or_status(args.completed(), streams)? {
+        Ok(completed) => completed,
         Err(status) => return Ok(status),
     };
     let connect = || {
@@ -158,6 +172,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         flags: &streams.flags,
         client,
         inputs,
+        release: release.as_ref(),
         key: args.request.idempotency_key(),
         interrupts,
         progress,

@@ -2,6 +2,7 @@
 //! real server are in `server/tests`.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
+mod argocd;
 mod ci;
 mod claiming;
 mod commands;

@@ -69,7 +69,7 @@ async fn trusting_a_pipeline_shows_its_recipe_and_then_its_first_request() {
     acme.rest.patch("/clusters/eu-1/gate", json!({ "mode": "enforce" })).await;
     owner.select("Runs", "An Argo CD sync");
     owner.press("Update recipe").await;
-    owner.main().find("pre").assert_contains("app sync $APP --revision $GITHUB_SHA --prune");
+    owner.main().find("pre").assert_contains(r#"app sync "$APP" --revision "$GITHUB_SHA" --prune"#);
     let recipe_page = format!("/settings/service-accounts/{account}");
     owner.follow("Open the gate").await;
     owner.expand("More settings");

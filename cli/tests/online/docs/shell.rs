@@ -23,7 +23,9 @@ const STUBBED_PROGRAMS: [&str; 11] = [
 ];
 
 /// Variables that snippets expect from their CI system or from earlier snippets.
-const ENV_VARS: [(&str, &str); 21] = [
+const ENV_VARS: [(&str, &str); 23] = [
+    ("APP", "api"),
+    ("GITHUB_SHA", "1fbefb3"),
     ("COUNTERSIGN_TOKEN", "csn_secret"),
     ("COUNTERSIGN_READ_TOKEN", "csn_secret"),
     ("TOKEN", "csn_secret"),

@@ -1,0 +1,74 @@
+//! Reads COMMAND as `argocd app sync`, and builds further calls of that program for the same Application.
+
+use crate::output::sanitize;
+use std::ffi::OsString;
+use std::process::Command;
+
+/// The flags that choose a commit. `app sync` and `app manifests` both take them.
+const REVISION_FLAGS: [&str; 3] = ["--revision", "--revisions", "--source-positions"];
+
+#[derive(Clone)]
+pub(super) struct SyncArgs {
+    pub program: OsString,
+    /// The words between the program and `app sync`, such as `--grpc-web`.
+    options: Vec<String>,
+    pub name: String,
+    revisions: Vec<String>,
+}
+
+impl SyncArgs {
+    pub fn parse(command: &[OsString]) -> Result<Self, String> {
+        let (program, words) = command.split_first().ok_or(t!(argocd.not_a_sync))?;
+        let words = Vec::from_iter(words.iter().map(|word| word.to_string_lossy().into_owned()));
+        let start = words.windows(2).position(|pair| pair == ["app", "sync"]).ok_or(t!(argocd.not_a_sync))?;
+        let mut rest = words[start + 2..].iter();
+        let name = rest.next().filter(|name| is_value(name)).ok_or(t!(argocd.not_a_sync))?;
+
+        let mut revisions = Vec::new();
+        while let Some(word) = rest.next() {
+            if word == "--prune" {
+                continue;
+            }
+            let (flag, value) = word.split_once('=').unwrap_or_else(|| (word, rest.next().map_or("", String::as_str)));
+            // Another flag could sync something else than was rendered.
+            if !REVISION_FLAGS.contains(&flag) {
+                return Err(t!(argocd.other_flag, flag = sanitize(flag)));
+            }
+            if !is_value(value) {
+                return Err(t!(argocd.no_value, flag));
+            }
+            revisions.push(format!("{flag}={value}"));
+        }
+        if revisions.is_empty() {
+            return Err(t!(argocd.not_a_sync).to_owned());
+        }
+        Ok(Self { program: program.clone(), options: words[..start].to_vec(), name: name.clone(), revisions })
+    }
+
+    /// Returns the commit's manifests. The flags in `newest` come last, so they win.
+    pub fn render(&self, newest: &[String]) -> Result<String, String> {
+        let flags = Vec::from_iter(self.revisions.iter().chain(newest).map(String::as_str));
+        self.read("manifests", &flags)
+    }
+
+    /// Returns the output of `argocd app VERB NAME FLAGS`.
+    pub fn read(&self, verb: &str, flags: &[&str]) -> Result<String, String> {
+        let mut command = Command::new(&self.program);
+        command.args(&self.options).args(["app", verb, &self.name]).args(flags);
+        let output = command.output().map_err(|error| t!(run.not_started, program = self.program.display(), error))?;
+        if !output.status.success() {
+            return Err(t!(argocd.call_failed, verb, error = sanitize(&String::from_utf8_lossy(&output.stderr))));
+        }
+        String::from_utf8(output.stdout).map_err(|error| t!(argocd.unreadable, error))
+    }
+}
+
+fn is_value(word: &str) -> bool {
+    !word.is_empty() && !word.starts_with('-')
+}
+
+/// Returns the flags with which a gate's denial asks for another commit.
+pub(super) fn revision_flags_in(denial: &str) -> Vec<String> {
+    let is_flag = |word: &&str| word.split_once('=').is_some_and(|(flag, _)| REVISION_FLAGS.contains(&flag));
+    denial.split([' ', '.']).filter(is_flag).map(str::to_owned).collect()
+}

@@ -1,0 +1,105 @@
+//! Tests of `run --argocd`, with a script in place of `argocd`. `script/try-argocd` runs the real one.
+
+use crate::fake_server::FakeServer;
+use crate::process::{FinishedProcess, RunToCompletion, Sandbox};
+use serde_json::{Value, json};
+
+/// `$last` is the last flag. A sync runs the file `on-sync`.
+const ARGOCD: &str = r#"for last; do :; done
+case "$2 $last" in
+  get*) echo '{ "spec": { "destination": { "namespace": "shop" } } }' ;;
+  'manifests --revision=bad') echo 'kind: Other' ;;
+  manifests*) echo '{ kind: Pod, metadata: { name: api, namespace: shop } }'; cat edit 2>/dev/null || true ;;
+  wait*) touch waited ;;
+  sync*) echo "$last" >> syncs; . ./on-sync ;;
+esac"#;
+
+const SYNC: &str = "app sync api --revision abc --prune";
+
+struct Job {
+    server: FakeServer,
+    sandbox: Sandbox,
+}
+
+impl Job {
+    fn new(gate: &str, on_sync: &str) -> Self {
+        let server = FakeServer::new(|call, request| {
+            let body: Value = serde_json::from_str(&call.body).ok()?;
+            request.digest = body["payloadDigest"].as_str()?.to_owned();
+            None
+        });
+        server.request().view["state"] = json!("approved");
+        server.request().view["gate"] = json!(gate);
+        let sandbox = Sandbox::new();
+        sandbox.write_file("argocd", ARGOCD);
+        sandbox.write_file("on-sync", on_sync);
+        Self { server, sandbox }
+    }
+
+    fn run(&self, arguments: &str) -> FinishedProcess {
+        let line =
+            format!("run --action release.deploy --environment api/production --argocd -- sh argocd {arguments}");
+        self.sandbox.with_token(&self.server.stub, &Vec::from_iter(line.split(' '))).finish()
+    }
+
+    fn syncs(&self) -> Vec<String> {
+        self.sandbox.read("syncs").unwrap_or_default().lines().map(str::to_owned).collect()
+    }
+}
+
+/// Returns a script that denies each sync whose flags don't end with this commit.
+fn asking_for(commit: &str) -> String {
+    format!(
+        "[ $last = --revision={commit} ] || {{ echo 'denied: sync with --revision={commit}. Otherwise' >&2; exit 20; }}"
+    )
+}
+
+#[test]
+fn only_an_unprotected_release_takes_the_commit_that_the_gate_names() {
+    let job = Job::new("allowed", &asking_for("def"));
+    let done = job.run(SYNC).expect(0, &["at a newer commit that renders the same: --revision=def"]);
+    assert!(!done.stderr.contains("denied"), "{done:#?}");
+    assert_eq!(job.syncs(), ["--prune", "--revision=def"]);
+
+    for gate in ["pending", "bypassed"] {
+        let job = Job::new(gate, &asking_for("def"));
+        job.run(SYNC).expect(20, &["denied"]);
+        assert_eq!(job.syncs(), ["--prune"], "{gate}");
+    }
+}
+
+#[test]
+fn sync_is_repeated_only_while_nothing_has_started_or_changed() {
+    let busy = "[ -e waited ] || { echo 'another operation is already in progress' >&2; exit 20; }";
+    for (on_sync, status, message, count) in [
+        ("echo deprecated >&2", 0, "deprecated", 1),
+        ("echo 'phase: Failed' >&2; exit 20", 20, "phase: Failed", 1),
+        ("kill $$", 143, "argocd app terminate-op api", 1),
+        (&asking_for("bad"), 13, "differ at a newer commit", 1),
+        (&asking_for("$$"), 13, "not synced in 5 tries", 5),
+        (busy, 0, "waiting for an earlier sync", 2),
+        (&format!("echo more > edit; {busy}"), 13, "differ from those in the request", 1),
+    ] {
+        let job = Job::new("allowed", on_sync);
+        job.run(SYNC).expect(status, &[message]);
+        assert_eq!(job.syncs().len(), count, "{on_sync}");
+        let result = if status == 0 { "succeeded" } else { "failed" };
+        assert_eq!(job.server.request().results[0]["status"], result, "{on_sync}");
+    }
+}
+
+#[test]
+fn anything_but_a_plain_sync_opens_no_request() {
+    for (arguments, message) in [
+        ("app rollback api", "must be `argocd app sync NAME"),
+        ("app sync api --prune", "must be `argocd app sync NAME"),
+        ("app sync --revision abc", "must be `argocd app sync NAME"),
+        ("app sync api --revision --prune", "give --revision a value"),
+        ("app sync api --revision=abc --async", "remove --async"),
+        ("app sync api -N team --revision abc", "NAMESPACE/NAME"),
+    ] {
+        let job = Job::new("pending", "");
+        job.run(arguments).expect(2, &[message]);
+        assert_eq!(job.server.request().opened, 0);
+    }
+}

@@ -182,7 +182,7 @@ fn secret_that_argo_cd_hides_is_never_promised_to_be_the_same() {
     let before = hidden("1.0.0");
     for (version, headline) in [("1.0.0", "No visible changes"), ("1.1.0", "1.0.0 → 1.1.0. No other visible changes.")]
     {
-        let shown = compare(&before, &hidden(version)).summary;
+        let shown = compare(&before, &hidden(version)).shown_summary();
         assert_eq!(shown.headline, headline);
         assert!(shown.notes[0].contains("hides the values of Secrets") && shown.dangers.is_empty(), "{shown:?}");
 

@@ -1,6 +1,6 @@
 //! The result of reading a payload.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
@@ -38,8 +38,8 @@ pub struct PayloadChanges {
     pub(super) has_before: bool,
     /// Whether the payload and `before` share an object or a top-level key.
     pub(super) has_common_part: bool,
-    /// Whether Argo CD has hidden a Secret's values, so that they can't be compared with `before`.
-    pub(super) has_hidden_values: bool,
+    /// The first lines of the Secrets that can't be compared with `before`, because Argo CD has hidden their values.
+    pub(super) hidden_secrets: BTreeSet<usize>,
     pub(super) outline: ReleaseOutline,
     /// Whether the `notes` are about something that wasn't read, and not only about an unknown effect.
     pub(super) is_partly_read: bool,
@@ -271,9 +271,13 @@ impl PayloadChanges {
         if self.in_doubt.is_empty() { Dangers::NONE } else { Dangers::ALL.without(possible) }
     }
 
+    pub(super) fn has_hidden_values(&self) -> bool {
+        !self.hidden_secrets.is_empty()
+    }
+
     /// Returns the dangers for policies, to which a hidden value counts as changed.
     pub(super) fn assumed_dangers(&self) -> Dangers {
-        self.dangers | Dangers::when(self.has_hidden_values, Danger::Secret)
+        self.dangers | Dangers::when(self.has_hidden_values(), Danger::Secret)
     }
 
     pub(super) fn add_section(&mut self, line: PayloadLine, title: &str) {

@@ -9,7 +9,7 @@ use super::summary::{Style, Summarized};
 use super::version::{DIGEST_DIGITS, Version};
 use super::{Goal, read_text, with_texts};
 use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
-use crate::danger::Dangers;
+use crate::danger::{Danger, Dangers};
 use crate::payload::Payload;
 
 pub(crate) struct StateChanges {
@@ -56,7 +56,10 @@ fn unchanged_dangers(mut whole: PayloadChanges, changes: &PayloadChanges) -> Vec
         // The lines link to the new side of the diff.
         object.line.side = 'A';
         object.fields.iter_mut().for_each(|field| field.line.side = 'A');
-        !object.all_dangers().is_empty()
+        // The summary's note stands for these, because they can have changed.
+        let is_hidden =
+            changes.hidden_secrets.contains(&object.line.number) && object.all_dangers() == Danger::Secret.into();
+        !is_hidden && !object.all_dangers().is_empty()
     });
     let mut lines = whole.summarize(Style::WithoutActions).summary.lines;
     lines.retain(|line| !line.dangers.is_empty());

@@ -76,7 +76,7 @@ impl PayloadChanges {
         builder.sort_lines();
         let changes = if self.compares_states() { builder.updates + self.unlisted } else { self.counts.change };
         let no_before = self.lacks_before.then(|| t!(reader.no_before).to_owned());
-        let hidden_values = self.has_hidden_values.then(|| t!(reader.hidden_values).to_owned());
+        let hidden_values = self.has_hidden_values().then(|| t!(reader.hidden_values).to_owned());
         let headline = match &version {
             Some(version) if self.dangers.is_empty() && self.counts.destroy + self.counts.add == 0 => {
                 version.headline(self, changes - 1)
@@ -123,7 +123,7 @@ impl PayloadChanges {
         match (parts.is_empty(), self.notes.is_empty()) {
             (false, _) if self.is_partly_read => t!(reader.partly_read, counts = capital(&parts.join(", "))),
             (false, _) => capital(&parts.join(", ")),
-            (true, true) if self.has_hidden_values => t!(reader.no_visible_changes).to_owned(),
+            (true, true) if self.has_hidden_values() => t!(reader.no_visible_changes).to_owned(),
             (true, true) if self.objects.is_empty() => t!(reader.no_changes).to_owned(),
             (true, true) => t!(reader.no_objects_change).to_owned(),
             (true, false) => t!(reader.not_read).to_owned(),

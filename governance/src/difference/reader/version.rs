@@ -104,7 +104,7 @@ impl Version {
         let headline = if others == 0 { version } else { t!(reader.version_and_others, version, count = others) };
         match others {
             _ if changes.is_partly_read => t!(reader.partly_read, counts = headline),
-            0 if changes.has_hidden_values => t!(reader.no_other_visible, version = headline),
+            0 if changes.has_hidden_values() => t!(reader.no_other_visible, version = headline),
             // The trees leave out comments and layout, so the texts themselves must agree.
             0 if explains_all_edits(changes, |field| self.includes(field)) => {
                 t!(reader.only_version, version = headline)

@@ -79,7 +79,7 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
     let lacks_approval = request.gate == Gate::Allowed && step.decision.gate != Gate::Allowed;
     let was_compared = matches!(&change.tool, Some(Tool::ArgoCd(sync)) if sync.was_compared);
     // No one has read the payload, so it can't vouch for where an uncompared commit lands.
-    if lacks_approval && !was_compared {
+    if lacks_approval && !was_compared && !is_protected_at_own_target(step, request) {
         return Some(Hint::Complete(match command.flags_for_compared(change) {
             Some(flags) => t!(cluster_gate.sync_not_newest, number, flags),
             None => t!(cluster_gate.sync_not_compared, number),
@@ -93,6 +93,16 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
         return Some(Hint::Reason(t!(cluster_gate.sync_not_approved, number)));
     }
     command.difference(change).map(|path| Hint::Reason(t!(cluster_gate.sync_differs, number, path)))
+}
+
+/// Whether the sync would be protected even if it stayed in the request's environment. Another commit doesn't help then.
+fn is_protected_at_own_target(step: &Enforcement<'_>, request: &Request) -> bool {
+    let Enforcement { asked, facts, now, .. } = step;
+    let mut targets = asked.proposal.targets.clone();
+    targets.retain(|target| target.environment == request.target.environment);
+    let actor = Actor::member(asked.member);
+    ask_policies(facts, actor, &asked.proposal.actions, &targets, asked.summary.assessment(), *now).gate
+        != Gate::Allowed
 }
 
 async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error> {

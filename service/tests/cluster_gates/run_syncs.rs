@@ -307,7 +307,9 @@ async fn allowing_an_account_is_a_weaker_change_that_older_operations_keep() {
 async fn request_needs_an_approval_and_every_policy_of_the_sync() {
     let scene = Scene::without_policy().await;
     scene.gate.protect("Syncs", &["cluster.sync"], json!({ "scope": "environment" })).await;
-    assert!(scene.try_sync(release(&[checkout(2)]), &sync()).await.contains("needed no approval"));
+    for sync in [sync(), sync_with(&[], move_on)] {
+        assert!(scene.try_sync(release(&[checkout(2)]), &sync).await.contains("covers no protected sync"));
+    }
     scene.gate.protect("Releases", &["release.deploy"], json!({ "scope": "environment" })).await;
     assert!(scene.try_sync(release(&[checkout(2)]), &sync()).await.contains("under the policy \"Syncs\""));
 }

@@ -11,16 +11,20 @@ const BOOKKEEPING_ANNOTATIONS: [&str; 2] =
 /// Returns the object without its bookkeeping. If it's a Secret, keyed hashes replace its values.
 pub(crate) fn clean(object: &Value, key: &SecretKey) -> Value {
     let mut object = object.clone();
-    for field in BOOKKEEPING_FIELDS {
-        remove(&mut object, &["metadata", field]);
-    }
-    for annotation in BOOKKEEPING_ANNOTATIONS {
-        remove(&mut object, &["metadata", "annotations", annotation]);
-    }
-    remove_if_empty(&mut object, &["metadata", "annotations"]);
-    remove_if_empty(&mut object, &["metadata", "labels"]);
+    remove_bookkeeping(&mut object);
     if holds_secrets(&object) {
         key.hide_values(&mut object);
     }
     object
+}
+
+pub(crate) fn remove_bookkeeping(object: &mut Value) {
+    for field in BOOKKEEPING_FIELDS {
+        remove(object, &["metadata", field]);
+    }
+    for annotation in BOOKKEEPING_ANNOTATIONS {
+        remove(object, &["metadata", "annotations", annotation]);
+    }
+    remove_if_empty(object, &["metadata", "annotations"]);
+    remove_if_empty(object, &["metadata", "labels"]);
 }

@@ -29,6 +29,7 @@ mod generated;
 mod helm;
 mod hotfix;
 mod json;
+pub mod live;
 mod manifest;
 mod memory;
 mod outline;

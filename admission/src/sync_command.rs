@@ -84,7 +84,6 @@ impl SyncCommand {
     pub fn flags_for_compared(&self, change: &Change) -> Option<String> {
         let compared = revisions(&change.old["status"]["sync"]);
         let synced = revisions(&change.new["operation"]["sync"]);
-        let has_positions = !items(&change.new, &["spec", "sources"]).is_empty();
         let mut flags = Vec::new();
         let mut has_moved = false;
         for (position, (commit, own)) in (1..).zip(compared.into_iter().zip(synced)) {
@@ -92,10 +91,7 @@ impl SyncCommand {
                 continue;
             }
             has_moved |= commit != own;
-            flags.push(match has_positions {
-                true => format!("--revisions={commit} --source-positions={position}"),
-                false => format!("--revision={commit}"),
-            });
+            flags.extend(revision_flags(&change.new["spec"], position, commit));
         }
         has_moved.then(|| flags.join(" "))
     }
@@ -120,6 +116,14 @@ impl SyncCommand {
             "syncStrategy" => *value == json!({ "hook": {} }),
             _ => false,
         }
+    }
+}
+
+/// Returns the flags of `argocd` that put the source at this position, from 1, at this revision.
+pub(crate) fn revision_flags(spec: &Value, position: usize, revision: &str) -> Vec<String> {
+    match items(spec, &["sources"]) {
+        [] => vec![format!("--revision={revision}")],
+        _ => vec![format!("--revisions={revision}"), format!("--source-positions={position}")],
     }
 }
 

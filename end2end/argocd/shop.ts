@@ -21,6 +21,22 @@ export function volumeClaim(metadata: object = {}): string {
   return JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", ...metadata }, spec });
 }
 
+/** It has values that Kubernetes fills in, drops or spells in another way. */
+export function statefulSet(metadata: object): string {
+  const labels = { app: "queue" };
+  const env = [{ name: "POD", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } }, { name: "EXTRA", value: "" }];
+  const container = { name: "queue", image: "queue:3", env, ports: [{ containerPort: 80 }], resources: { limits: { cpu: 0.5, memory: "1024Mi" } } };
+  const template = { metadata: { labels }, spec: { containers: [container], hostNetwork: false, affinity: null, tolerations: [], nodeSelector: {} } };
+  const volumeClaimTemplates = [{ metadata: { name: "spool" }, spec: JSON.parse(volumeClaim()).spec }];
+  const spec = { serviceName: "queue", selector: { matchLabels: labels }, template, volumeClaimTemplates };
+  return JSON.stringify({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "queue", ...metadata }, spec });
+}
+
+export function networkPolicy(metadata: object): string {
+  const spec = { podSelector: {}, ingress: [{ ports: [{ port: 80 }] }] };
+  return JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed", ...metadata }, spec });
+}
+
 export function secret(password: string): string {
   return JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "db" }, stringData: { password } });
 }

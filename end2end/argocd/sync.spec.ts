@@ -8,7 +8,7 @@ import { listen } from "../support/ci-issuer";
 import { succeeds } from "../support/cluster";
 import { expectExit, waitForRequestPath } from "../support/pipeline";
 import { ArgoCd } from "./argocd";
-import { deployment, secret, Shop, volumeClaim } from "./shop";
+import { deployment, networkPolicy, secret, Shop, statefulSet, volumeClaim } from "./shop";
 
 const test = base.extend<{ shop: Shop }, { argocd: ArgoCd }>({
   argocd: [
@@ -117,15 +117,23 @@ for (const isOnServer of [false, true]) {
   test(`with LIVE and ServerSideApply=${isOnServer}, a policy for dangers applies only to a dangerous change`, async ({ site, shop }) => {
     const annotations = { "argocd.argoproj.io/sync-options": `ServerSideApply=${isOnServer}` };
     const checkout = (version: string) => ({ "api/checkout.json": deployment(version, { annotations }) });
-    await shop.setUp("gitlab", { ...checkout("1.0.0"), "api/data.json": volumeClaim({ annotations }) });
-    const policy = { ...ONE_APPROVAL, name: "Dangers", actions: ["release.deploy", "cluster.sync"], conditions: { changes: ["destroy", "secret"] } };
+    const unchanged = { "api/queue.json": statefulSet({ annotations }), "api/closed.json": networkPolicy({ annotations }), "api/migrate.json": HOOK };
+    await shop.setUp("gitlab", { ...checkout("1.0.0"), "api/data.json": volumeClaim({ annotations }), ...unchanged });
+    const policy = { ...ONE_APPROVAL, name: "Dangers", actions: ["release.deploy", "cluster.sync"], conditions: { changes: ["destroy", "exposure", "secret"] } };
     await createBoundPolicy(site.rest, policy, { environment: "api/production" });
     shop.variables.LIVE = "true";
     const dangers = expect.objectContaining({ name: "Dangers" });
 
     const harmless = await release(site, shop, shop.commit("Faster checkout", checkout("1.1.0")));
-    expect(harmless.payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+    expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
     expect(harmless.policies).not.toContainEqual(dangers);
+
+    const restriction = [{ op: "add", path: "/spec/ingress/0/from", value: [{ ipBlock: { cidr: "10.0.0.0/8" } }] }];
+    await succeeds(`kubectl patch networkpolicy closed --namespace ${shop.name} --type json --patch '${JSON.stringify(restriction)}'`);
+    const reopening = await release(site, shop, shop.commit("Safer checkout", checkout("1.2.0")));
+    expect(reopening.payload.dangers).toEqual(["exposure"]);
+    expect(await shop.read("networkpolicy/closed", ".spec.ingress[0].from")).toBe("");
+
     for (const files of [{ "api/data.json": null }, { "api/db.json": secret("first") }, { "api/db.json": secret("second") }] as Record<string, string | null>[]) {
       expect((await release(site, shop, shop.commit("Move the data", files))).policies).toContainEqual(dangers);
     }

@@ -31,7 +31,7 @@ const RISKY_MARKS: &str = "inject sidecar image command script snippet exec plug
     source-range scheme internal external public expose hostname alias redirect rewrite upstream backend mirror canary \
     middleware actions conditions reflect replicat is-default hook managed-by resource-policy ttl network";
 
-pub(super) fn is_custom(group: &str) -> bool {
+pub(crate) fn is_custom(group: &str) -> bool {
     let is_built_in = |name: &str| BUILT_IN_GROUPS.split_whitespace().any(|known| known == name);
     group.contains('.') && !group.strip_suffix(".k8s.io").is_some_and(is_built_in)
 }

@@ -17,12 +17,6 @@ const OMITTED_IF_ZERO: &str = "annotations labels matchLabels nodeSelector data 
     initialDelaySeconds minReadySeconds hostPort nodePort";
 
 pub(super) fn is_default(kind: &str, path: &[&str], value: &Value, siblings: &Map<String, Value>) -> bool {
-    let is_listed = |(pattern, allowed): (&String, &Value)| {
-        let (only_kind, pattern) = pattern.split_once(": ").unwrap_or((kind, pattern));
-        only_kind == kind
-            && ends_with(path, pattern)
-            && allowed.as_array().is_none_or(|allowed| allowed.contains(value))
-    };
     match path {
         [.., "ports", "targetPort"] => siblings.get("port") == Some(value),
         // Each is a copy of the other, and the other must be in the manifest.
@@ -30,8 +24,20 @@ pub(super) fn is_default(kind: &str, path: &[&str], value: &Value, siblings: &Ma
         ["spec", "policyTypes"] if siblings.contains_key("egress") => *value == json!(["Ingress", "Egress"]),
         ["spec", "policyTypes"] => *value == json!(["Ingress"]),
         ["spec", "clusterIP"] => value != "None",
-        _ => DEFAULTS.iter().any(is_listed),
+        _ => listed(kind, path).any(|allowed| allowed.as_array().is_none_or(|allowed| allowed.contains(value))),
     }
+}
+
+/// Whether a field that is missing gets exactly this value.
+pub(crate) fn is_sole_default(kind: &str, path: &[&str], value: &Value) -> bool {
+    listed(kind, path).filter_map(Value::as_array).any(|allowed| allowed.iter().eq([value]))
+}
+
+fn listed(kind: &str, path: &[&str]) -> impl Iterator<Item = &'static Value> {
+    DEFAULTS.iter().filter_map(move |(pattern, allowed)| {
+        let (only_kind, pattern) = pattern.split_once(": ").unwrap_or((kind, pattern));
+        (only_kind == kind && ends_with(path, pattern)).then_some(allowed)
+    })
 }
 
 /// Whether the API server copies this value from another field of `object`, which is compared in its own place.
@@ -120,7 +126,7 @@ pub(super) fn means_unset(path: &[&str], wanted: &Value) -> bool {
 }
 
 /// Whether the API server leaves out a field that has this value.
-pub(super) fn is_omitted(path: &[&str], wanted: &Value) -> bool {
+pub(crate) fn is_omitted(path: &[&str], wanted: &Value) -> bool {
     let is_listed = || path.last().is_some_and(|key| OMITTED_IF_ZERO.split(' ').any(|listed| listed == *key));
     match wanted {
         Value::Array(items) => items.is_empty(),

@@ -7,6 +7,8 @@ mod release;
 mod run;
 mod scalars;
 
+pub(crate) use additions::is_custom;
+pub(crate) use defaults::{is_omitted, is_sole_default};
 pub use run::RunCoverage;
 pub(crate) use scalars::are_same;
 

@@ -5,6 +5,7 @@ mod actions;
 mod argocd;
 mod digests;
 mod helm;
+mod live;
 mod manifests;
 mod memory;
 mod proposals;

@@ -132,7 +132,10 @@ impl RunContext<'_> {
         if earlier.state.is_final() {
             return Ok(earlier);
         }
-        self.progress.log(&t!(run.ci_inputs_differ, RED, number = earlier.number, url = earlier.url));
+        self.progress.log(&match self.release {
+            Some(_) => t!(argocd.inputs_differ, RED, number = earlier.number, url = earlier.url),
+            None => t!(run.ci_inputs_differ, RED, number = earlier.number, url = earlier.url),
+        });
         Err(exit::REFUSED)
     }
 

@@ -55,6 +55,16 @@ fn asking_for(commit: &str) -> String {
 }
 
 #[test]
+fn request_has_the_rendered_commit_and_binds_the_sync() {
+    let job = Job::new("pending", "");
+    job.run(SYNC).expect(0, &[]);
+    let sent: Value = serde_json::from_str(&job.server.stub.calls_to("POST", "/requests")[0].body).unwrap();
+    assert_eq!(sent["payload"]["text"], "kind: Pod\nmetadata:\n  name: api\n");
+    assert_eq!(sent["payload"]["before"], Value::Null);
+    assert_eq!(sent["bound"]["command"], json!(["sh", "argocd", "app", "sync", "api", "--revision", "abc", "--prune"]));
+}
+
+#[test]
 fn only_an_unprotected_release_takes_the_commit_that_the_gate_names() {
     let job = Job::new("allowed", &asking_for("def"));
     let done = job.run(SYNC).expect(0, &["at a newer commit that renders the same: --revision=def"]);

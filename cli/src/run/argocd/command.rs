@@ -1,7 +1,7 @@
 //! Reads COMMAND as `argocd app sync`, and builds further calls of that program for the same Application.
 
 use crate::output::sanitize;
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::process::Command;
 
 /// The flags that choose a commit. `app sync` and `app manifests` both take them.
@@ -47,12 +47,11 @@ impl SyncArgs {
 
     /// Returns the commit's manifests. The flags in `newest` come last, so they win.
     pub fn render(&self, newest: &[String]) -> Result<String, String> {
-        let flags = Vec::from_iter(self.revisions.iter().chain(newest).map(String::as_str));
-        self.read("manifests", &flags)
+        self.read("manifests", &[&self.revisions, newest].concat())
     }
 
     /// Returns the output of `argocd app VERB NAME FLAGS`.
-    pub fn read(&self, verb: &str, flags: &[&str]) -> Result<String, String> {
+    pub fn read(&self, verb: &str, flags: &[impl AsRef<OsStr>]) -> Result<String, String> {
         let mut command = Command::new(&self.program);
         command.args(&self.options).args(["app", verb, &self.name]).args(flags);
         let output = command.output().map_err(|error| t!(run.not_started, program = self.program.display(), error))?;

@@ -1,10 +1,10 @@
 //! `run --argocd`: takes the payload from Argo CD, and runs the approved sync.
 
 mod command;
-mod live;
 mod sync;
 
 use crate::request_args::RequestArgs;
+use admission::live::{current_version, last_sync_flags, repeated_hooks};
 use command::SyncArgs;
 use serde_json::Value;
 use std::ffi::OsString;
@@ -33,11 +33,16 @@ impl Release {
 
         let rendered = args.render(&[])?;
         let objects = parse_objects(&rendered, namespace)?;
-        let live = parse_objects(&args.read("manifests", &["--source", "live"])?, namespace)?;
+        let mut live = parse_objects(&args.read("manifests", &["--source", "live"])?, namespace)?;
         // The sync prunes again what a finalizer has kept, so approvers must see that.
         let has_leftover = live.iter().any(|object| object["metadata"]["deletionTimestamp"].is_string());
-        let before = (sends_live || has_leftover).then(|| save(&live::managed_parts(live, &objects, &application)));
-        Ok(Self { args, rendered, payload: save(&objects)?, before: before.transpose()? })
+        let mut before = None;
+        if sends_live || has_leftover {
+            let synced = render_last_sync(&args, &application, namespace).unwrap_or_default();
+            live.extend(repeated_hooks(synced, &objects, &live));
+            before = Some(save(&current_version(live, &objects, &application))?);
+        }
+        Ok(Self { args, rendered, payload: save(&objects)?, before })
     }
 
     pub fn add_payload_to(&self, request: &mut RequestArgs) {
@@ -45,6 +50,12 @@ impl Release {
         request.payload = Some(path(&self.payload));
         request.before = self.before.as_ref().map(path);
     }
+}
+
+/// A failure isn't an error, because that commit can be gone. Its hooks then count as new.
+fn render_last_sync(args: &SyncArgs, application: &Value, namespace: &Value) -> Option<Vec<Value>> {
+    let rendered = args.read("manifests", &last_sync_flags(application)?).ok()?;
+    parse_objects(&rendered, namespace).ok()
 }
 
 /// Leaves out the Application's own namespace, which live objects always name and a commit's need not.

@@ -1,0 +1,37 @@
+//! Argo CD lists no hooks among the live objects. Those of the last sync stand in, or each release would add them all.
+
+use super::identity;
+use crate::application::{revisions, sources};
+use crate::json::items;
+use crate::sync_command::revision_flags;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+const HOOK_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/hook", "helm.sh/hook"];
+
+/// Returns the flags with which `argocd app manifests` renders what was last synced. `None` if the sources have changed
+/// since, because it would use the new parameters.
+pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
+    let spec = &application["spec"];
+    let last = items(application, &["status", "history"]).last()?;
+    let flags = (1..).zip(revisions(last)).flat_map(|(position, revision)| revision_flags(spec, position, revision));
+    let flags = Vec::from_iter(flags);
+    let has_same_sources = sources(last, &Value::Null) == sources(&Value::Null, spec);
+    (has_same_sources && !flags.is_empty() && !revisions(last).contains(&"")).then_some(flags)
+}
+
+/// Returns the hooks in `synced` that `live` lacks, and that `rendered` has for the same phases. In another phase, such as
+/// `test`, a hook has perhaps never run.
+pub fn repeated_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
+    let hooks = BTreeMap::from_iter(rendered.iter().filter_map(|object| Some((identity(object), phases(object)?))));
+    let present = BTreeSet::from_iter(live.iter().map(identity));
+    synced.retain(|object| {
+        let key = identity(object);
+        !present.contains(&key) && hooks.get(&key).is_some_and(|wanted| phases(object) == Some(*wanted))
+    });
+    synced
+}
+
+fn phases(object: &Value) -> Option<&str> {
+    HOOK_ANNOTATIONS.iter().find_map(|key| object["metadata"]["annotations"][key].as_str())
+}

@@ -1,0 +1,84 @@
+//! Leaves out the fields that a sync doesn't touch, such as defaults and other controllers' annotations.
+
+use crate::json::{items, text};
+use serde_json::{Map, Value};
+
+const LAST_APPLIED: &[&str] = &["metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"];
+const ARGOCD_MANAGER: &str = "argocd-controller";
+
+/// The fields of an object by who wrote them. Each set has the shape of the object, and a leaf stands for a whole value.
+pub(super) struct Writers {
+    applied: Vec<Value>,
+    others: Vec<Value>,
+}
+
+impl Writers {
+    /// Returns `None` if the object doesn't say what Argo CD has applied.
+    pub fn read(object: &Value) -> Option<Self> {
+        let managers = items(object, &["metadata", "managedFields"]);
+        let mut applied = Vec::from_iter(serde_json::from_str(text(object, LAST_APPLIED)).ok());
+        let mut others = Vec::new();
+        for manager in managers {
+            if manager["manager"] != ARGOCD_MANAGER {
+                others.push(shape(&manager["fieldsV1"]));
+            } else if manager["operation"] == "Apply" {
+                applied.push(shape(&manager["fieldsV1"]));
+            }
+        }
+        (!applied.is_empty() && !managers.is_empty()).then_some(Self { applied, others })
+    }
+
+    pub fn remove_untouched(&self, object: &mut Value, wanted: &Value) {
+        let touched = Vec::from_iter(self.applied.iter().chain([wanted]));
+        keep_fields(object, &touched, &Vec::from_iter(&self.others));
+    }
+}
+
+/// Converts `managedFields`, where `f:` starts a field's name and `k:` a list item's key.
+fn shape(fields: &Value) -> Value {
+    let mut named = Map::new();
+    let mut items = Vec::new();
+    for (key, inner) in fields.as_object().into_iter().flatten() {
+        if let Some(name) = key.strip_prefix("f:") {
+            named.insert(name.to_owned(), shape(inner));
+        } else if let Some(Ok(Value::Object(item_key))) = key.strip_prefix("k:").map(serde_json::from_str) {
+            let mut item = shape(inner);
+            if let Some(fields) = item.as_object_mut() {
+                fields.extend(item_key);
+            }
+            items.push(item);
+        }
+    }
+    match (named.is_empty(), items.is_empty()) {
+        (false, _) => named.into(),
+        (_, false) => items.into(),
+        _ => true.into(),
+    }
+}
+
+/// Removes the fields that aren't `touched`. A sync can replace a list as a whole, so in a list, those of `others` stay too.
+fn keep_fields(value: &mut Value, touched: &[&Value], others: &[&Value]) {
+    let shapes = [touched, others].concat();
+    match value {
+        _ if touched.is_empty() => {}
+        Value::Object(fields) if shapes.iter().all(|shape| shape.is_object()) => fields.retain(|key, field| {
+            let inner = children(touched, key);
+            keep_fields(field, &inner, &children(others, key));
+            !inner.is_empty()
+        }),
+        Value::Array(items) if shapes.iter().all(|shape| shape.is_array()) => {
+            for item in items {
+                let listed = shapes.iter().filter_map(|shape| shape.as_array()).flatten();
+                // Items without a name can't be told apart, so each keeps the fields of all.
+                let can_be_same = |shape: &&Value| !shape["name"].is_string() || shape["name"] == item["name"];
+                let inner = Vec::from_iter(listed.filter(can_be_same));
+                keep_fields(item, &inner, &[]);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn children<'a>(shapes: &[&'a Value], key: &str) -> Vec<&'a Value> {
+    shapes.iter().filter_map(|shape| shape.get(key)).collect()
+}

@@ -20,14 +20,15 @@ pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
     (has_same_sources && !flags.is_empty() && !revisions(last).contains(&"")).then_some(flags)
 }
 
-/// Returns the hooks in `synced` that `live` lacks, and that `rendered` has for the same phases. In another phase, such as
-/// `test`, a hook has perhaps never run.
-pub fn repeated_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
-    let hooks = BTreeMap::from_iter(rendered.iter().filter_map(|object| Some((identity(object), phases(object)?))));
+/// Returns the hooks in `synced` that `live` lacks. One that `rendered` has for other phases counts as new, because Argo CD
+/// never runs some, such as `test`.
+pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
+    let new_phases = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), phases(object))));
     let present = BTreeSet::from_iter(live.iter().map(identity));
     synced.retain(|object| {
         let key = identity(object);
-        !present.contains(&key) && hooks.get(&key).is_some_and(|wanted| phases(object) == Some(*wanted))
+        let old = phases(object);
+        old.is_some() && !present.contains(&key) && new_phases.get(&key).is_none_or(|new| *new == old)
     });
     synced
 }

@@ -5,7 +5,7 @@ mod hooks;
 mod managed;
 mod spelling;
 
-pub use hooks::{last_sync_flags, repeated_hooks};
+pub use hooks::{earlier_hooks, last_sync_flags};
 
 use crate::clean::remove_bookkeeping;
 use crate::json::{items, remove, text};

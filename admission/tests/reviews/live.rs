@@ -1,6 +1,6 @@
 //! The current version of an Application shows all that a sync changes, and as little else as possible.
 
-use admission::live::{current_version, last_sync_flags, repeated_hooks};
+use admission::live::{current_version, earlier_hooks, last_sync_flags};
 use serde_json::{Value, json};
 
 fn object(kind: &str, spec: Value) -> Value {
@@ -100,5 +100,5 @@ fn hooks_come_from_the_last_sync_unless_its_sources_have_changed() {
         deleted_by_hand.clone(),
     ];
     let rendered = [hook("migrate", "pre-upgrade"), hook("never-ran", "pre-upgrade"), deleted_by_hand];
-    assert_eq!(repeated_hooks(synced, &rendered, &[]), [hook("migrate", "pre-upgrade")]);
+    assert_eq!(earlier_hooks(synced, &rendered, &[]), [hook("migrate", "pre-upgrade"), hook("gone", "pre-upgrade")]);
 }

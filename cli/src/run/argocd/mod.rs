@@ -4,7 +4,7 @@ mod command;
 mod sync;
 
 use crate::request_args::RequestArgs;
-use admission::live::{current_version, last_sync_flags, repeated_hooks};
+use admission::live::{current_version, earlier_hooks, last_sync_flags};
 use command::SyncArgs;
 use serde_json::Value;
 use std::ffi::OsString;
@@ -39,7 +39,7 @@ impl Release {
         let mut before = None;
         if sends_live || has_leftover {
             let synced = render_last_sync(&args, &application, namespace).unwrap_or_default();
-            live.extend(repeated_hooks(synced, &objects, &live));
+            live.extend(earlier_hooks(synced, &objects, &live));
             before = Some(save(&current_version(live, &objects, &application))?);
         }
         Ok(Self { args, rendered, payload: save(&objects)?, before })

@@ -30,6 +30,12 @@ const test = base.extend<{ shop: Shop }, { argocd: ArgoCd }>({
 });
 
 const HOOK = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "migrate", annotations: { "argocd.argoproj.io/hook": "PreSync" } } });
+const FAILURE_HOOK = JSON.stringify({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "alert", annotations: { "argocd.argoproj.io/hook": "SyncFail" } },
+  spec: { containers: [{ name: "alert", image: "alert:1" }] },
+});
 /** A repository for GitOps often has folders that are named like the programs which the job downloads. */
 const OTHER_FOLDERS = { "argocd/values.yaml": "", "countersign/values.yaml": "" };
 const FILES = { ...OTHER_FOLDERS, "api/checkout.json": deployment("1.0.0"), "api/data.json": volumeClaim(), "api/migrate.json": HOOK };
@@ -117,7 +123,7 @@ for (const isOnServer of [false, true]) {
   test(`with LIVE and ServerSideApply=${isOnServer}, a policy for dangers applies only to a dangerous change`, async ({ site, shop }) => {
     const annotations = { "argocd.argoproj.io/sync-options": `ServerSideApply=${isOnServer}` };
     const checkout = (version: string) => ({ "api/checkout.json": deployment(version, { annotations }) });
-    const unchanged = { "api/queue.json": statefulSet({ annotations }), "api/closed.json": networkPolicy({ annotations }), "api/migrate.json": HOOK };
+    const unchanged = { "api/queue.json": statefulSet({ annotations }), "api/closed.json": networkPolicy({ annotations }), "api/alert.json": FAILURE_HOOK };
     await shop.setUp("gitlab", { ...checkout("1.0.0"), "api/data.json": volumeClaim({ annotations }), ...unchanged });
     const policy = { ...ONE_APPROVAL, name: "Dangers", actions: ["release.deploy", "cluster.sync"], conditions: { changes: ["destroy", "exposure", "secret"] } };
     await createBoundPolicy(site.rest, policy, { environment: "api/production" });

@@ -65,10 +65,14 @@ pub(super) fn is_filled_in(object: &Value, path: &[&str], value: &Value, sibling
         [.., "ports", "hostPort"] => {
             object["spec"]["hostNetwork"] == true && siblings.get("containerPort") == Some(value)
         }
-        // The keys of these maps are the user's own, and count even without a value.
-        [.., "selector" | "binaryData" | "parameters" | "volumeAttributes" | "options", _] => false,
-        _ => value == "" && is_omitted(path, value),
+        _ => value == "" && is_surely_omitted(path, value),
     }
+}
+
+/// Like [`is_omitted`], but not in maps whose keys are the user's own, and count even without a value.
+pub(crate) fn is_surely_omitted(path: &[&str], value: &Value) -> bool {
+    let is_own_key = matches!(path, [.., "selector" | "binaryData" | "parameters" | "volumeAttributes" | "options", _]);
+    !is_own_key && is_omitted(path, value)
 }
 
 /// Returns the deprecated field that the API server reads if the one at `path` is missing.
@@ -126,7 +130,7 @@ pub(super) fn means_unset(path: &[&str], wanted: &Value) -> bool {
 }
 
 /// Whether the API server leaves out a field that has this value.
-pub(crate) fn is_omitted(path: &[&str], wanted: &Value) -> bool {
+pub(super) fn is_omitted(path: &[&str], wanted: &Value) -> bool {
     let is_listed = || path.last().is_some_and(|key| OMITTED_IF_ZERO.split(' ').any(|listed| listed == *key));
     match wanted {
         Value::Array(items) => items.is_empty(),

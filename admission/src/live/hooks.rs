@@ -1,4 +1,5 @@
-//! Argo CD lists no hooks among the live objects. Those of the last sync stand in, or each release would add them all.
+//! Argo CD lists no hooks among the live objects. For Jobs and Pods, which run anew each time, those of the last sync stand
+//! in. Any other hook counts as new, because someone can have edited it in the cluster.
 
 use super::identity;
 use crate::application::{revisions, sources};
@@ -10,8 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 const HOOK_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/hook", "helm.sh/hook"];
 
 /// Returns the flags with which `argocd app manifests` renders what was last synced. `None` if the sources have changed
-/// since, because it would use the new parameters.
+/// since, because it would use the new parameters, or if the last sync didn't run all its hooks.
 pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
+    let state = &application["status"]["operationState"];
+    if state["phase"] != "Succeeded" || !state["operation"]["sync"]["syncStrategy"]["apply"].is_null() {
+        return None;
+    }
     let spec = &application["spec"];
     let last = items(application, &["status", "history"]).last()?;
     let flags = (1..).zip(revisions(last)).flat_map(|(position, revision)| revision_flags(spec, position, revision));
@@ -28,7 +33,8 @@ pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value])
     synced.retain(|object| {
         let key = identity(object);
         let old = phases(object);
-        old.is_some() && !present.contains(&key) && new_phases.get(&key).is_none_or(|new| *new == old)
+        let runs_anew = old.is_some() && matches!(object["kind"].as_str(), Some("Job" | "Pod"));
+        runs_anew && !present.contains(&key) && new_phases.get(&key).is_none_or(|new| *new == old)
     });
     synced
 }

@@ -1,6 +1,6 @@
 //! Leaves out the fields that a sync doesn't touch, such as defaults and other controllers' annotations.
 
-use crate::json::{items, text};
+use crate::json::{items, remove_if_empty, text};
 use serde_json::{Map, Value};
 
 const LAST_APPLIED: &[&str] = &["metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"];
@@ -17,6 +17,8 @@ impl Writers {
     pub fn read(object: &Value) -> Option<Self> {
         let managers = items(object, &["metadata", "managedFields"]);
         let mut applied = Vec::from_iter(serde_json::from_str(text(object, LAST_APPLIED)).ok());
+        // An apply writes this map itself, so the next one doesn't remove it.
+        applied.iter_mut().for_each(|last| remove_if_empty(last, &["metadata", "annotations"]));
         let mut others = Vec::new();
         for manager in managers {
             if manager["manager"] != ARGOCD_MANAGER {
@@ -30,7 +32,7 @@ impl Writers {
 
     pub fn remove_untouched(&self, object: &mut Value, wanted: &Value) {
         let touched = Vec::from_iter(self.applied.iter().chain([wanted]));
-        keep_fields(object, &touched, &Vec::from_iter(&self.others));
+        keep_fields(object, &[wanted], &touched, &Vec::from_iter(&self.others));
     }
 }
 
@@ -57,22 +59,21 @@ fn shape(fields: &Value) -> Value {
 }
 
 /// Removes the fields that aren't `touched`. A sync can replace a list as a whole, so in a list, those of `others` stay too.
-fn keep_fields(value: &mut Value, touched: &[&Value], others: &[&Value]) {
+fn keep_fields(value: &mut Value, wanted: &[&Value], touched: &[&Value], others: &[&Value]) {
     let shapes = [touched, others].concat();
     match value {
-        _ if touched.is_empty() => {}
+        // A field that the commit drops takes along all that is in it, whoever wrote that.
+        _ if wanted.is_empty() => {}
         Value::Object(fields) if shapes.iter().all(|shape| shape.is_object()) => fields.retain(|key, field| {
             let inner = children(touched, key);
-            keep_fields(field, &inner, &children(others, key));
+            keep_fields(field, &children(wanted, key), &inner, &children(others, key));
             !inner.is_empty()
         }),
         Value::Array(items) if shapes.iter().all(|shape| shape.is_array()) => {
             for item in items {
-                let listed = shapes.iter().filter_map(|shape| shape.as_array()).flatten();
-                // Items without a name can't be told apart, so each keeps the fields of all.
-                let can_be_same = |shape: &&Value| !shape["name"].is_string() || shape["name"] == item["name"];
-                let inner = Vec::from_iter(listed.filter(can_be_same));
-                keep_fields(item, &inner, &[]);
+                let own = same_items(wanted, item);
+                let inner = same_items(&shapes, item);
+                keep_fields(item, &own, &inner, &[]);
             }
         }
         _ => {}
@@ -81,4 +82,10 @@ fn keep_fields(value: &mut Value, touched: &[&Value], others: &[&Value]) {
 
 fn children<'a>(shapes: &[&'a Value], key: &str) -> Vec<&'a Value> {
     shapes.iter().filter_map(|shape| shape.get(key)).collect()
+}
+
+/// Items without a name can't be told apart, so each stands for all.
+fn same_items<'a>(lists: &[&'a Value], item: &Value) -> Vec<&'a Value> {
+    let listed = lists.iter().filter_map(|list| list.as_array()).flatten();
+    listed.filter(|shape| !shape["name"].is_string() || shape["name"] == item["name"]).collect()
 }

@@ -1,6 +1,6 @@
 //! Writes a live object's values as the manifest does, where Kubernetes reads both the same: `0.5` for `500m`.
 
-use crate::coverage::{are_same, is_custom, is_omitted, is_sole_default};
+use crate::coverage::{are_same, is_custom, is_sole_default, is_surely_omitted};
 use crate::json::text;
 use serde_json::Value;
 
@@ -22,7 +22,7 @@ fn adopt_at(kind: &str, path: &[&str], live: &mut Value, wanted: &Value) {
                 let path = [path, &[key]].concat();
                 if let Some(value) = live.get_mut(key) {
                     adopt_at(kind, &path, value, own);
-                } else if own.is_null() || is_omitted(&path, own) {
+                } else if own.is_null() || is_surely_omitted(&path, own) {
                     live.insert(key.clone(), own.clone());
                 }
             }

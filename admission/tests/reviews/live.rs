@@ -71,6 +71,7 @@ fn only_values_that_mean_the_same_take_the_spelling_of_the_commit() {
         (cpu(json!("500m")), cpu(json!(0.5)), true),
         (cpu(json!("500m")), cpu(json!(5)), false),
         (json!({}), json!({ "hostNetwork": false, "affinity": null, "tolerations": [] }), true),
+        (json!({ "selector": {} }), json!({ "selector": { "track": "" } }), false),
         (json!({}), json!({ "runAsNonRoot": false }), false),
         (json!({}), json!({ "namespaceSelector": {} }), false),
         (json!({ "volumeMode": "Filesystem" }), json!({}), true),
@@ -83,22 +84,44 @@ fn only_values_that_mean_the_same_take_the_spelling_of_the_commit() {
 }
 
 #[test]
-fn hooks_come_from_the_last_sync_unless_its_sources_have_changed() {
-    let history = json!([{ "revision": "abc", "source": { "path": "api" } }]);
-    let flags = |path: &str| {
-        last_sync_flags(&json!({ "spec": { "source": { "path": path } }, "status": { "history": history } }))
-    };
-    assert_eq!(flags("api").unwrap(), ["--revision=abc"]);
-    assert_eq!(flags("other"), None);
+fn map_that_the_commit_drops_keeps_what_others_put_in_it() {
+    let expected = object("Pod", json!({ "securityContext": { "runAsNonRoot": true } }));
+    let applied = object("Pod", json!({ "securityContext": {} }));
+    let live = applied_on_client(expected.clone(), &applied, json!({ "f:securityContext": { "f:runAsNonRoot": {} } }));
+    assert_eq!(current(live.clone(), &object("Pod", json!({}))), expected);
+    assert_eq!(current(live, &applied), applied);
+}
 
-    let hook = |name: &str, phase: &str| json!({ "metadata": { "generateName": name, "annotations": { "helm.sh/hook": phase } } });
+#[test]
+fn last_sync_counts_only_if_it_ran_its_hooks_with_the_same_sources() {
+    let flags = |path: &str, phase: &str, strategy: &str| {
+        let history = json!([{ "revision": "abc", "source": { "path": "api" } }]);
+        let state = json!({ "phase": phase, "operation": { "sync": { "syncStrategy": { strategy: {} } } } });
+        let status = json!({ "history": history, "operationState": state });
+        last_sync_flags(&json!({ "spec": { "source": { "path": path } }, "status": status }))
+    };
+    assert_eq!(flags("api", "Succeeded", "hook").unwrap(), ["--revision=abc"]);
+    assert_eq!(flags("other", "Succeeded", "hook"), None);
+    assert_eq!(flags("api", "Failed", "hook"), None);
+    assert_eq!(flags("api", "Succeeded", "apply"), None);
+}
+
+#[test]
+fn only_jobs_and_pods_of_the_same_phase_stand_in_for_hooks() {
+    let hook = |kind: &str, phase: &str| {
+        let metadata = json!({ "generateName": "migrate", "annotations": { "helm.sh/hook": phase } });
+        json!({ "kind": kind, "metadata": metadata })
+    };
+    let job = hook("Job", "pre-upgrade");
+    let role = hook("Role", "pre-upgrade");
     let deleted_by_hand = pod(json!({}));
-    let synced = vec![
-        hook("migrate", "pre-upgrade"),
-        hook("gone", "pre-upgrade"),
-        hook("never-ran", "test"),
-        deleted_by_hand.clone(),
-    ];
-    let rendered = [hook("migrate", "pre-upgrade"), hook("never-ran", "pre-upgrade"), deleted_by_hand];
-    assert_eq!(earlier_hooks(synced, &rendered, &[]), [hook("migrate", "pre-upgrade"), hook("gone", "pre-upgrade")]);
+    for (synced, rendered, count) in [
+        (job.clone(), vec![job.clone()], 1),
+        (job.clone(), vec![], 1),
+        (hook("Job", "test"), vec![job], 0),
+        (role.clone(), vec![role], 0),
+        (deleted_by_hand.clone(), vec![deleted_by_hand], 0),
+    ] {
+        assert_eq!(earlier_hooks(vec![synced], &rendered, &[]).len(), count, "{rendered:?}");
+    }
 }

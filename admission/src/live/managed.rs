@@ -1,5 +1,6 @@
 //! Leaves out the fields that a sync doesn't touch, such as defaults and other controllers' annotations.
 
+use super::is_built_in;
 use crate::json::{items, remove_if_empty, text};
 use serde_json::{Map, Value};
 
@@ -25,6 +26,9 @@ impl Writers {
                 others.push(shape(&manager["fieldsV1"]));
             } else if manager["operation"] == "Apply" {
                 applied.push(shape(&manager["fieldsV1"]));
+            } else if is_built_in(object) {
+                // This also has what webhooks added. In a custom resource, that can't be told from defaults.
+                others.extend(atomic_lists(&shape(&manager["fieldsV1"]), object));
             }
         }
         (!applied.is_empty() && !managers.is_empty()).then_some(Self { applied, others })
@@ -56,6 +60,12 @@ fn shape(fields: &Value) -> Value {
         (_, false) => items.into(),
         _ => true.into(),
     }
+}
+
+/// Returns the part of a shape that stands for lists which Kubernetes replaces as a whole.
+fn atomic_lists(shape: &Value, value: &Value) -> Option<Value> {
+    let Some(fields) = shape.as_object() else { return (value.is_array() && !shape.is_array()).then(|| shape.clone()) };
+    Some(fields.iter().filter_map(|(key, inner)| Some((key.clone(), atomic_lists(inner, &value[key])?))).collect())
 }
 
 /// Removes the fields that aren't `touched`. A sync can replace a list as a whole, so in a list, those of `others` stay too.

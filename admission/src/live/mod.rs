@@ -8,6 +8,7 @@ mod spelling;
 pub use hooks::{earlier_hooks, last_sync_flags};
 
 use crate::clean::remove_bookkeeping;
+use crate::coverage::is_custom;
 use crate::json::{items, remove, text};
 use managed::Writers;
 use serde_json::Value;
@@ -44,4 +45,8 @@ pub fn current_version(mut live: Vec<Value>, rendered: &[Value], application: &V
 fn identity(object: &Value) -> [String; 3] {
     let name = if object["metadata"]["name"].is_null() { "generateName" } else { "name" };
     [&["kind"][..], &["metadata", "namespace"], &["metadata", name]].map(|path| text(object, path).to_owned())
+}
+
+fn is_built_in(object: &Value) -> bool {
+    text(object, &["apiVersion"]).split_once('/').is_none_or(|(group, _)| !is_custom(group))
 }

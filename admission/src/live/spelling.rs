@@ -1,12 +1,12 @@
 //! Writes a live object's values as the manifest does, where Kubernetes reads both the same: `0.5` for `500m`.
 
-use crate::coverage::{are_same, is_custom, is_sole_default, is_surely_omitted};
+use super::is_built_in;
+use crate::coverage::{are_same, is_sole_default, is_surely_omitted};
 use crate::json::text;
 use serde_json::Value;
 
 pub(super) fn adopt(object: &mut Value, wanted: &Value) {
-    let group = text(wanted, &["apiVersion"]).split_once('/').map_or("", |(group, _)| group);
-    if !is_custom(group) {
+    if is_built_in(wanted) {
         adopt_at(text(wanted, &["kind"]), &[], object, wanted);
     }
 }

@@ -60,6 +60,9 @@ fn restriction_in_a_list_stays_because_the_sync_lifts_it() {
     live["spec"]["ingress"][0]["ports"][0]["protocol"] = "TCP".into();
     let by_hand = applied_on_client(live.clone(), &wanted, json!({ "f:ingress": {} }));
     let by_last_commit = applied_on_server(live, json!({ "f:ingress": {} }));
+    let mut by_webhook = by_hand.clone();
+    by_webhook["metadata"]["managedFields"][0]["manager"] = "argocd-controller".into();
+    assert_eq!(current(by_webhook, &wanted), expected);
     assert_eq!(current(by_hand, &wanted), expected);
     assert_eq!(current(by_last_commit, &wanted), expected);
 }

@@ -288,5 +288,5 @@ async fn message_has_the_comparison_and_still_lists_every_danger() {
     run(slack.system(), &slack.cast.el, rollback.id, "succeeded").await;
     slack.deliver().await;
     let text = slack.newest_to("ana").text();
-    assert!(text.contains("A later release, #4, ran and can't be compared."), "{text}");
+    assert!(text.contains("Another release, #4, ran and can't be compared."), "{text}");
 }

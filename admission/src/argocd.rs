@@ -23,6 +23,7 @@ pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 /// The login that `argocd cluster add` creates in another cluster.
 pub(crate) const REMOTE_USER: &str = "system:serviceaccount:kube-system:argocd-manager";
 pub(crate) const FIELD_MANAGER: &str = "argocd-controller";
+pub(crate) const HOOK_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/hook", "helm.sh/hook"];
 const PHASE: &[&str] = &["status", "operationState", "phase"];
 
 /// The Kubernetes users of Argo CD. Anyone else can write what they like into an operation.
@@ -136,8 +137,7 @@ pub(crate) fn classify(
 /// didn't count its namespace.
 pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdAccounts) -> Option<Classified> {
     let events = |object: &Value| {
-        let lists =
-            ["argocd.argoproj.io/hook", "helm.sh/hook"].map(|key| object["metadata"]["annotations"][key].as_str());
+        let lists = HOOK_ANNOTATIONS.map(|key| object["metadata"]["annotations"][key].as_str());
         lists.into_iter().flatten().next().map(str::to_lowercase)
     };
     let tracking_id = text(&change.new, &["metadata", "annotations", TRACKING_ID]);

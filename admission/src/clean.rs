@@ -5,8 +5,8 @@ use crate::secrets::{SecretKey, holds_secrets};
 use serde_json::Value;
 
 const BOOKKEEPING_FIELDS: [&str; 5] = ["uid", "resourceVersion", "generation", "creationTimestamp", "managedFields"];
-const BOOKKEEPING_ANNOTATIONS: [&str; 2] =
-    ["kubectl.kubernetes.io/last-applied-configuration", "deprecated.daemonset.template.generation"];
+pub(crate) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+const BOOKKEEPING_ANNOTATIONS: [&str; 2] = [LAST_APPLIED, "deprecated.daemonset.template.generation"];
 
 /// Returns the object without its bookkeeping. If it's a Secret, keyed hashes replace its values.
 pub(crate) fn clean(object: &Value, key: &SecretKey) -> Value {

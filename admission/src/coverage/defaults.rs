@@ -80,7 +80,7 @@ pub(super) fn former_name(path: &[&str]) -> Option<&'static str> {
     matches!(path, [.., "spec", "serviceAccountName"]).then_some("serviceAccount")
 }
 
-fn ends_with(path: &[&str], pattern: &str) -> bool {
+pub(crate) fn ends_with(path: &[&str], pattern: &str) -> bool {
     let mut keys = path.iter().rev();
     pattern.rsplit(' ').all(|choices| keys.next().is_some_and(|key| choices.split('|').any(|choice| choice == *key)))
 }

@@ -8,7 +8,7 @@ mod run;
 mod scalars;
 
 pub(crate) use additions::is_custom;
-pub(crate) use defaults::{is_sole_default, is_surely_omitted};
+pub(crate) use defaults::{ends_with, is_sole_default, is_surely_omitted};
 pub use run::RunCoverage;
 pub(crate) use scalars::are_same;
 

@@ -1,14 +1,33 @@
-//! Argo CD lists no hooks among the live objects. For Jobs and Pods, which run anew each time, those of the last sync stand
-//! in. Any other hook counts as new, because someone can have edited it in the cluster.
+//! Argo CD lists no hooks among the live objects. A hook that stays in the cluster is read from there, because someone can
+//! have edited or deleted it. For any other hook, that of the last sync stands in.
 
 use super::identity;
 use crate::application::{revisions, sources};
-use crate::json::items;
+use crate::argocd::HOOK_ANNOTATIONS;
+use crate::json::{items, text};
 use crate::sync_command::revision_flags;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-const HOOK_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/hook", "helm.sh/hook"];
+const DELETED_ON_SUCCESS: [(&str, &str); 2] =
+    [("argocd.argoproj.io/hook-delete-policy", "HookSucceeded"), ("helm.sh/hook-delete-policy", "hook-succeeded")];
+
+/// The phases that a successful sync doesn't run.
+const SKIPPED_PHASES: &str = "Skip SyncFail PreDelete PostDelete pre-delete post-delete pre-rollback post-rollback test test-success test-failure";
+
+/// Returns the flags with which `argocd app get-resource` prints this object, if it's a hook that stays in the cluster.
+pub fn hook_flags(object: &Value) -> Option<[String; 3]> {
+    let kind = format!("--kind={}", text(object, &["kind"]));
+    let name = format!("--resource-name={}", text(object, &["metadata", "name"]));
+    (is_hook(object) && !is_transient(object)).then(|| [kind, name, "--output=yaml".to_owned()])
+}
+
+/// Picks the hook from that output, which has its namesakes in other namespaces, too. `None` if `live` has it already.
+pub fn find_hook(printed: Vec<Value>, hook: &Value, live: &[Value]) -> Option<Value> {
+    let key = identity(hook);
+    let is_same = |object: &Value| identity(object) == key;
+    if live.iter().any(is_same) { None } else { printed.into_iter().find(is_same) }
+}
 
 /// Returns the flags with which `argocd app manifests` renders what was last synced. `None` if the sources have changed
 /// since, because it would use the new parameters, or if the last sync didn't run all its hooks.
@@ -25,20 +44,36 @@ pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
     (has_same_sources && !flags.is_empty() && !revisions(last).contains(&"")).then_some(flags)
 }
 
-/// Returns the hooks in `synced` that `live` lacks. One that `rendered` has for other phases counts as new, because Argo CD
-/// never runs some, such as `test`.
+/// Returns the transient hooks in `synced` that `live` lacks. One counts as new if `rendered` runs it in other phases, or
+/// keeps it.
 pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
-    let new_phases = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), phases(object))));
+    let rendered = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), object)));
     let present = BTreeSet::from_iter(live.iter().map(identity));
-    synced.retain(|object| {
-        let key = identity(object);
-        let old = phases(object);
-        let runs_anew = old.is_some() && matches!(object["kind"].as_str(), Some("Job" | "Pod"));
-        runs_anew && !present.contains(&key) && new_phases.get(&key).is_none_or(|new| *new == old)
+    synced.retain(|old| {
+        let key = identity(old);
+        let runs_alike = rendered.get(&key).is_none_or(|new| phases(new) == phases(old) && is_transient(new));
+        is_hook(old) && is_transient(old) && runs_alike && !present.contains(&key)
     });
     synced
 }
 
-fn phases(object: &Value) -> Option<&str> {
-    HOOK_ANNOTATIONS.iter().find_map(|key| object["metadata"]["annotations"][key].as_str())
+pub(super) fn is_hook(object: &Value) -> bool {
+    !phases(object).concat().is_empty()
+}
+
+/// Whether a hook leaves nothing in effect that the next sync replaces.
+fn is_transient(hook: &Value) -> bool {
+    let runs_anew = matches!(text(hook, &["kind"]), "Job" | "Pod") || hook["metadata"]["name"].is_null();
+    let is_deleted = DELETED_ON_SUCCESS.iter().any(|(key, policy)| listed(hook, key).contains(policy));
+    let is_skipped =
+        phases(hook).concat().iter().all(|phase| SKIPPED_PHASES.split(' ').any(|skipped| skipped == *phase));
+    runs_anew || is_deleted || is_skipped
+}
+
+fn phases(object: &Value) -> [Vec<&str>; 2] {
+    HOOK_ANNOTATIONS.map(|key| listed(object, key))
+}
+
+fn listed<'a>(object: &'a Value, annotation: &str) -> Vec<&'a str> {
+    text(object, &["metadata", "annotations", annotation]).split_terminator(',').map(str::trim).collect()
 }

@@ -1,46 +1,97 @@
 //! Leaves out the fields that a sync doesn't touch, such as defaults and other controllers' annotations.
+//!
+//! Where a sync merges a value, it touches only what the commit has and what Argo CD last applied. Any other value stays
+//! whole, because a sync can replace it.
 
 use super::is_built_in;
+use crate::argocd::FIELD_MANAGER;
+use crate::clean::LAST_APPLIED;
 use crate::json::{items, remove_if_empty, text};
 use serde_json::{Map, Value};
 
-const LAST_APPLIED: &[&str] = &["metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"];
-const ARGOCD_MANAGER: &str = "argocd-controller";
+/// Lists of built-in kinds that client-side and server-side apply both merge, and the field that identifies an item.
+const MERGED_LISTS: [(&str, &str); 6] = [
+    ("containers", "name"),
+    ("initContainers", "name"),
+    ("env", "name"),
+    ("volumeMounts", "mountPath"),
+    ("ports", "port"),
+    ("webhooks", "name"),
+];
 
-/// The fields of an object by who wrote them. Each set has the shape of the object, and a leaf stands for a whole value.
-pub(super) struct Writers {
-    applied: Vec<Value>,
-    others: Vec<Value>,
-}
-
-impl Writers {
-    /// Returns `None` if the object doesn't say what Argo CD has applied.
-    pub fn read(object: &Value) -> Option<Self> {
-        let managers = items(object, &["metadata", "managedFields"]);
-        let mut applied = Vec::from_iter(serde_json::from_str(text(object, LAST_APPLIED)).ok());
-        // An apply writes this map itself, so the next one doesn't remove it.
-        applied.iter_mut().for_each(|last| remove_if_empty(last, &["metadata", "annotations"]));
-        let mut others = Vec::new();
-        for manager in managers {
-            if manager["manager"] != ARGOCD_MANAGER {
-                others.push(shape(&manager["fieldsV1"]));
-            } else if manager["operation"] == "Apply" {
-                applied.push(shape(&manager["fieldsV1"]));
-            } else if is_built_in(object) {
-                // This also has what webhooks added. In a custom resource, that can't be told from defaults.
-                others.extend(atomic_lists(&shape(&manager["fieldsV1"]), object));
-            }
+/// Changes nothing if the object doesn't say what Argo CD has applied.
+pub(super) fn remove_untouched(object: &mut Value, wanted: &Value) {
+    let last_applied = text(object, &["metadata", "annotations", LAST_APPLIED]);
+    let mut applied = Vec::from_iter(serde_json::from_str(last_applied).ok());
+    // An apply writes this map itself, so the next one doesn't remove it.
+    applied.iter_mut().for_each(|last| remove_if_empty(last, &["metadata", "annotations"]));
+    let mut managed = Vec::new();
+    for manager in items(object, &["metadata", "managedFields"]) {
+        let fields = shape(&manager["fieldsV1"]);
+        if manager["manager"] == FIELD_MANAGER && manager["operation"] == "Apply" {
+            applied.push(fields.clone());
         }
-        (!applied.is_empty() && !managers.is_empty()).then_some(Self { applied, others })
+        managed.push(fields);
+    }
+    if applied.is_empty() {
+        return;
+    }
+    let merged_lists = if is_built_in(object) { &MERGED_LISTS[..] } else { &[] };
+    let field = Field { wanted: vec![wanted], applied: Vec::from_iter(&applied), managed: Vec::from_iter(&managed) };
+    field.trim_map(object, merged_lists);
+}
+
+/// What the commit, the last apply and `managedFields` have at one path of an object.
+struct Field<'a> {
+    wanted: Vec<&'a Value>,
+    applied: Vec<&'a Value>,
+    managed: Vec<&'a Value>,
+}
+
+impl<'a> Field<'a> {
+    fn trim_map(&self, value: &mut Value, merged_lists: &[(&str, &str)]) {
+        let Some(fields) = value.as_object_mut() else { return };
+        if !self.is_merged_as(Value::is_object) {
+            return;
+        }
+        fields.retain(|name, value| {
+            let field = self.descend(|parent| parent.get(name));
+            match (value, merged_lists.iter().find(|(list, _)| list == name)) {
+                (Value::Array(items), Some((_, key))) => field.trim_list(items, key, merged_lists),
+                (value, _) => field.trim_map(value, merged_lists),
+            }
+            field.is_touched()
+        });
     }
 
-    pub fn remove_untouched(&self, object: &mut Value, wanted: &Value) {
-        let touched = Vec::from_iter(self.applied.iter().chain([wanted]));
-        keep_fields(object, &[wanted], &touched, &Vec::from_iter(&self.others));
+    fn trim_list(&self, list: &mut Vec<Value>, key: &str, merged_lists: &[(&str, &str)]) {
+        if !self.is_merged_as(Value::is_array) {
+            return;
+        }
+        list.retain_mut(|item| {
+            let Some(id) = item.get(key) else { return true };
+            let field = self.descend(|parent| items(parent, &[]).iter().filter(|other| other[key] == *id));
+            field.trim_map(item, merged_lists);
+            field.is_touched()
+        });
+    }
+
+    /// A value that the commit drops is removed with all its parts. `managedFields` lists no parts of an atomic value.
+    fn is_merged_as(&self, has_type: fn(&Value) -> bool) -> bool {
+        self.wanted.iter().copied().any(has_type) && self.managed.iter().copied().any(has_type)
+    }
+
+    const fn is_touched(&self) -> bool {
+        !self.wanted.is_empty() || !self.applied.is_empty()
+    }
+
+    fn descend<I: IntoIterator<Item = &'a Value>>(&self, select: impl Fn(&'a Value) -> I) -> Self {
+        let children = |parents: &[&'a Value]| parents.iter().copied().flat_map(&select).collect();
+        Self { wanted: children(&self.wanted), applied: children(&self.applied), managed: children(&self.managed) }
     }
 }
 
-/// Converts `managedFields`, where `f:` starts a field's name and `k:` a list item's key.
+/// Gives `managedFields` the shape of its object. There, `f:` starts a field's name and `k:` a list item's key.
 fn shape(fields: &Value) -> Value {
     let mut named = Map::new();
     let mut items = Vec::new();
@@ -48,10 +99,8 @@ fn shape(fields: &Value) -> Value {
         if let Some(name) = key.strip_prefix("f:") {
             named.insert(name.to_owned(), shape(inner));
         } else if let Some(Ok(Value::Object(item_key))) = key.strip_prefix("k:").map(serde_json::from_str) {
-            let mut item = shape(inner);
-            if let Some(fields) = item.as_object_mut() {
-                fields.extend(item_key);
-            }
+            let mut item = shape(inner).as_object().cloned().unwrap_or_default();
+            item.extend(item_key);
             items.push(item);
         }
     }
@@ -60,42 +109,4 @@ fn shape(fields: &Value) -> Value {
         (_, false) => items.into(),
         _ => true.into(),
     }
-}
-
-/// Returns the part of a shape that stands for lists which Kubernetes replaces as a whole.
-fn atomic_lists(shape: &Value, value: &Value) -> Option<Value> {
-    let Some(fields) = shape.as_object() else { return (value.is_array() && !shape.is_array()).then(|| shape.clone()) };
-    Some(fields.iter().filter_map(|(key, inner)| Some((key.clone(), atomic_lists(inner, &value[key])?))).collect())
-}
-
-/// Removes the fields that aren't `touched`. A sync can replace a list as a whole, so in a list, those of `others` stay too.
-fn keep_fields(value: &mut Value, wanted: &[&Value], touched: &[&Value], others: &[&Value]) {
-    let shapes = [touched, others].concat();
-    match value {
-        // A field that the commit drops takes along all that is in it, whoever wrote that.
-        _ if wanted.is_empty() => {}
-        Value::Object(fields) if shapes.iter().all(|shape| shape.is_object()) => fields.retain(|key, field| {
-            let inner = children(touched, key);
-            keep_fields(field, &children(wanted, key), &inner, &children(others, key));
-            !inner.is_empty()
-        }),
-        Value::Array(items) if shapes.iter().all(|shape| shape.is_array()) => {
-            for item in items {
-                let own = same_items(wanted, item);
-                let inner = same_items(&shapes, item);
-                keep_fields(item, &own, &inner, &[]);
-            }
-        }
-        _ => {}
-    }
-}
-
-fn children<'a>(shapes: &[&'a Value], key: &str) -> Vec<&'a Value> {
-    shapes.iter().filter_map(|shape| shape.get(key)).collect()
-}
-
-/// Items without a name can't be told apart, so each stands for all.
-fn same_items<'a>(lists: &[&'a Value], item: &Value) -> Vec<&'a Value> {
-    let listed = lists.iter().filter_map(|list| list.as_array()).flatten();
-    listed.filter(|shape| !shape["name"].is_string() || shape["name"] == item["name"]).collect()
 }

@@ -1,6 +1,6 @@
 //! The current version of an Application shows all that a sync changes, and as little else as possible.
 
-use admission::live::{current_version, earlier_hooks, last_sync_flags};
+use admission::live::{current_version, earlier_hooks, find_hook, hook_flags, last_sync_flags};
 use serde_json::{Value, json};
 
 fn object(kind: &str, spec: Value) -> Value {
@@ -41,9 +41,9 @@ fn drift_and_removed_fields_stay_and_untouched_ones_go() {
     live["spec"]["containers"][0]["imagePullPolicy"] = "Always".into();
     live["spec"]["nodeName"] = "a".into();
     let applied = pod(json!({ "name": "app", "args": ["old"] }));
-    let on_client = applied_on_client(live.clone(), &applied, json!({ "f:nodeName": {} }));
-    assert_eq!(current(on_client.clone(), &wanted), expected);
     let fields = json!({ "f:containers": { r#"k:{"name":"app"}"#: { ".": {}, "f:args": {} } } });
+    let on_client = applied_on_client(live.clone(), &applied, fields.clone());
+    assert_eq!(current(on_client.clone(), &wanted), expected);
     assert_eq!(current(applied_on_server(live.clone(), fields), &wanted), expected);
 
     assert_eq!(current(live.clone(), &wanted), live, "no one is known to have applied it");
@@ -65,6 +65,50 @@ fn restriction_in_a_list_stays_because_the_sync_lifts_it() {
     assert_eq!(current(by_webhook, &wanted), expected);
     assert_eq!(current(by_hand, &wanted), expected);
     assert_eq!(current(by_last_commit, &wanted), expected);
+}
+
+#[test]
+fn list_of_a_custom_resource_loses_only_known_defaults() {
+    let listener = |api_version: &str, listener: Value| {
+        let mut gateway = object("Gateway", json!({ "listeners": [listener] }));
+        gateway["apiVersion"] = api_version.into();
+        gateway
+    };
+    let routes = |from: &str| json!({ "name": "web", "allowedRoutes": { "namespaces": { "from": from } } });
+    for (api_version, live, is_same) in [
+        ("gateway.networking.k8s.io/v1", routes("Same"), true),
+        ("gateway.networking.k8s.io/v1", routes("Selector"), false),
+        ("gateway.networking.k8s.io/v1", json!({ "name": "web", "hostname": "added.by.webhook" }), false),
+        ("acme.example/v1", routes("Same"), false),
+    ] {
+        let wanted = listener(api_version, json!({ "name": "web" }));
+        let live = listener(api_version, live);
+        let fields = json!({ "f:listeners": { r#"k:{"name":"web"}"#: { "f:name": {} } } });
+        let mut synced = applied_on_client(live.clone(), &wanted, fields);
+        synced["metadata"]["managedFields"][0]["manager"] = "argocd-controller".into();
+        assert_eq!(current(synced, &wanted), if is_same { wanted } else { live });
+    }
+}
+
+#[test]
+fn edits_go_only_where_a_sync_merges() {
+    let keyed = json!({ r#"k:{"name":"a"}"#: { "f:name": {} } });
+    let reloaded = json!([{ "name": "a" }, { "name": "RELOADED" }]);
+    for (api_version, name, fields, live, wanted, is_merged) in [
+        ("v1", "env", &keyed, reloaded.clone(), json!([{ "name": "a" }]), true),
+        ("v1", "env", &json!({}), reloaded.clone(), json!([{ "name": "a" }]), false),
+        ("acme.example/v1", "env", &keyed, reloaded, json!([{ "name": "a" }]), false),
+        ("v1", "volumes", &keyed, json!([{ "name": "a", "nfs": {} }]), json!([{ "name": "a", "emptyDir": {} }]), false),
+        ("v1", "selector", &json!({}), json!({ "app": "a", "track": "b" }), json!({ "app": "a" }), false),
+    ] {
+        let [live, wanted] = [live, wanted].map(|value| {
+            let mut whole = object("Pod", json!({ name: value }));
+            whole["apiVersion"] = api_version.into();
+            whole
+        });
+        let edited = applied_on_client(live.clone(), &wanted, json!({ format!("f:{name}"): fields }));
+        assert_eq!(current(edited, &wanted), if is_merged { wanted } else { live });
+    }
 }
 
 #[test]
@@ -109,22 +153,51 @@ fn last_sync_counts_only_if_it_ran_its_hooks_with_the_same_sources() {
     assert_eq!(flags("api", "Succeeded", "apply"), None);
 }
 
+fn hook(kind: &str, phases: &str, delete_policies: &str) -> Value {
+    let annotations = json!({ "helm.sh/hook": phases, "helm.sh/hook-delete-policy": delete_policies });
+    json!({ "kind": kind, "metadata": { "name": "migrate", "annotations": annotations } })
+}
+
 #[test]
-fn only_jobs_and_pods_of_the_same_phase_stand_in_for_hooks() {
-    let hook = |kind: &str, phase: &str| {
-        let metadata = json!({ "generateName": "migrate", "annotations": { "helm.sh/hook": phase } });
-        json!({ "kind": kind, "metadata": metadata })
-    };
-    let job = hook("Job", "pre-upgrade");
-    let role = hook("Role", "pre-upgrade");
+fn hook_comes_from_the_cluster_if_it_stays_there_and_otherwise_from_the_last_sync() {
+    for (hook, stays) in [
+        (hook("Role", "pre-upgrade", "before-hook-creation"), true),
+        (hook("Role", "test, pre-upgrade", "hook-failed"), true),
+        (hook("Role", "pre-upgrade", "HookSucceeded"), true),
+        (hook("Role", "pre-upgrade", "before-hook-creation, hook-succeeded"), false),
+        (hook("Role", "test,pre-delete", ""), false),
+        (hook("Job", "pre-upgrade", ""), false),
+    ] {
+        assert_eq!(hook_flags(&hook).is_some(), stays, "{hook}");
+        let rendered = vec![hook];
+        assert_eq!(earlier_hooks(rendered.clone(), &rendered, &[]).is_empty(), stays, "{rendered:?}");
+    }
+}
+
+#[test]
+fn earlier_hook_stands_in_only_for_one_that_runs_alike() {
+    let job = hook("Job", "pre-upgrade", "");
     let deleted_by_hand = pod(json!({}));
     for (synced, rendered, count) in [
-        (job.clone(), vec![job.clone()], 1),
         (job.clone(), vec![], 1),
-        (hook("Job", "test"), vec![job], 0),
-        (role.clone(), vec![role], 0),
+        (hook("Job", "test", ""), vec![job], 0),
+        (hook("Role", "pre-upgrade", "hook-succeeded"), vec![hook("Role", "pre-upgrade", "")], 0),
         (deleted_by_hand.clone(), vec![deleted_by_hand], 0),
     ] {
         assert_eq!(earlier_hooks(vec![synced], &rendered, &[]).len(), count, "{rendered:?}");
     }
+}
+
+#[test]
+fn live_hook_keeps_its_edits_and_has_no_namesake() {
+    let wanted = hook("ServiceAccount", "pre-upgrade", "");
+    let mut edited = wanted.clone();
+    edited["automountServiceAccountToken"] = false.into();
+    assert_eq!(current(applied_on_server(edited.clone(), json!({})), &wanted), edited);
+
+    let mut elsewhere = wanted.clone();
+    elsewhere["metadata"]["namespace"] = "other".into();
+    let printed = vec![elsewhere, edited.clone()];
+    assert_eq!(find_hook(printed.clone(), &wanted, &[]), Some(edited));
+    assert_eq!(find_hook(printed.clone(), &wanted, &printed), None);
 }

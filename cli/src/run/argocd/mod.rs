@@ -4,7 +4,7 @@ mod command;
 mod sync;
 
 use crate::request_args::RequestArgs;
-use admission::live::{current_version, earlier_hooks, last_sync_flags};
+use admission::live::{current_version, earlier_hooks, find_hook, hook_flags, last_sync_flags};
 use command::SyncArgs;
 use serde_json::Value;
 use std::ffi::OsString;
@@ -38,6 +38,9 @@ impl Release {
         let has_leftover = live.iter().any(|object| object["metadata"]["deletionTimestamp"].is_string());
         let mut before = None;
         if sends_live || has_leftover {
+            for object in &objects {
+                live.extend(read_hook(&args, object, &live, namespace));
+            }
             let synced = render_last_sync(&args, &application, namespace).unwrap_or_default();
             live.extend(earlier_hooks(synced, &objects, &live));
             before = Some(save(&current_version(live, &objects, &application))?);
@@ -50,6 +53,12 @@ impl Release {
         request.payload = Some(path(&self.payload));
         request.before = self.before.as_ref().map(path);
     }
+}
+
+/// A failure isn't an error, because Argo CD before 3.2 lacks the command. The hook then counts as new.
+fn read_hook(args: &SyncArgs, object: &Value, live: &[Value], namespace: &Value) -> Option<Value> {
+    let printed = args.read("get-resource", &hook_flags(object)?).ok()?;
+    find_hook(parse_objects(&printed, namespace).ok()?, object, live)
 }
 
 /// A failure isn't an error, because that commit can be gone. Its hooks then count as new.

@@ -7,8 +7,10 @@ use serde_json::{Value, json};
 /// `$last` is the last flag. A sync runs the file `on-sync`.
 const ARGOCD: &str = r#"for last; do :; done
 case "$2 $last" in
+  get-resource*) cat hook ;;
   get*) echo '{ "spec": { "destination": { "namespace": "shop" } } }' ;;
   'manifests --revision=bad') echo 'kind: Other' ;;
+  'manifests live') echo '{ kind: Pod, metadata: { name: api } }' ;;
   manifests*) echo '{ kind: Pod, metadata: { name: api, namespace: shop } }'; cat edit 2>/dev/null || true ;;
   wait*) touch waited ;;
   sync*) echo "$last" >> syncs; . ./on-sync ;;
@@ -37,8 +39,11 @@ impl Job {
     }
 
     fn run(&self, arguments: &str) -> FinishedProcess {
-        let line =
-            format!("run --action release.deploy --environment api/production --argocd -- sh argocd {arguments}");
+        self.run_with("--argocd", arguments)
+    }
+
+    fn run_with(&self, flags: &str, arguments: &str) -> FinishedProcess {
+        let line = format!("run --action release.deploy --environment api/production {flags} -- sh argocd {arguments}");
         self.sandbox.with_token(&self.server.stub, &Vec::from_iter(line.split(' '))).finish()
     }
 
@@ -62,6 +67,21 @@ fn request_has_the_rendered_commit_and_binds_the_sync() {
     assert_eq!(sent["payload"]["text"], "kind: Pod\nmetadata:\n  name: api\n");
     assert_eq!(sent["payload"]["before"], Value::Null);
     assert_eq!(sent["bound"]["command"], json!(["sh", "argocd", "app", "sync", "api", "--revision", "abc", "--prune"]));
+}
+
+#[test]
+fn live_objects_include_a_hook_only_if_argo_cd_prints_it() {
+    let hook = "{ kind: Role, metadata: { name: migrate, annotations: { helm.sh/hook: pre-upgrade } } }";
+    for is_printed in [true, false] {
+        let job = Job::new("pending", "");
+        job.sandbox.write_file("edit", format!("---\n{hook}").as_str());
+        if is_printed {
+            job.sandbox.write_file("hook", hook);
+        }
+        job.run_with("--argocd --live", SYNC).expect(0, &[]);
+        let sent: Value = serde_json::from_str(&job.server.stub.calls_to("POST", "/requests")[0].body).unwrap();
+        assert_eq!(sent["payload"]["before"].as_str().unwrap().contains("kind: Role"), is_printed);
+    }
 }
 
 #[test]
@@ -102,7 +122,9 @@ fn sync_is_repeated_only_while_nothing_has_started_or_changed() {
 fn anything_but_a_plain_sync_opens_no_request() {
     for (arguments, message) in [
         ("app rollback api", "must be `argocd app sync NAME"),
-        ("app sync api --prune", "must be `argocd app sync NAME"),
+        ("app sync api --prune", "one --revision COMMIT"),
+        ("app sync api --revision abc --revision def", "one --revision COMMIT"),
+        ("app sync api --revisions abc", "--source-positions N"),
         ("app sync --revision abc", "must be `argocd app sync NAME"),
         ("app sync api --revision --prune", "give --revision a value"),
         ("app sync api --revision=abc --async", "remove --async"),

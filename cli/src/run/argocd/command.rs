@@ -1,6 +1,7 @@
 //! Reads COMMAND as `argocd app sync`, and builds further calls of that program for the same Application.
 
 use crate::output::sanitize;
+use admission::SyncCommand;
 use std::ffi::{OsStr, OsString};
 use std::process::Command;
 
@@ -39,9 +40,8 @@ impl SyncArgs {
             }
             revisions.push(format!("{flag}={value}"));
         }
-        if revisions.is_empty() {
-            return Err(t!(argocd.not_a_sync).to_owned());
-        }
+        // The gate reads the command only after the approval.
+        SyncCommand::parse(&words).ok_or(t!(argocd.unclear_revision))?;
         Ok(Self { program: program.clone(), options: words[..start].to_vec(), name: name.clone(), revisions })
     }
 

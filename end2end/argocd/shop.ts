@@ -45,6 +45,8 @@ interface SetUpOptions {
   environment?: string;
   /** Gives the Application a second source, which stays at the first commit. */
   pinnedFolder?: string;
+  /** A second Application in the same namespace. */
+  otherApplication?: { name: string; folder: string };
   editRecipe?: (recipe: string) => string;
 }
 
@@ -66,7 +68,7 @@ export class Shop {
 
   /** Commits and syncs these files before the gate enforces. */
   async setUp(host: Host, files: Record<string, string>, options: SetUpOptions = {}): Promise<Run> {
-    const { environment = "production", pinnedFolder, editRecipe } = options;
+    const { environment = "production", pinnedFolder, otherApplication, editRecipe } = options;
     const printed = await this.site.recipe(host, { kind: "argocd" });
     const filledIn = printed.replace('APP: "api"', `APP: ${this.name}`).replace("--environment production", `--environment ${environment}`);
     const recipe = editRecipe?.(filledIn) ?? filledIn;
@@ -75,10 +77,11 @@ export class Shop {
     this.repository = new Repository(this.site, host, recipe, this.variables);
     this.git("init", "-qb", "main");
     const first = this.commit("Open the shop", { ...files, [RECIPE_PATHS[host]]: recipe });
-    const source = `--repo file://${this.folder} --revision main --path api`;
+    const source = `--repo file://${this.folder} --revision main`;
     const destination = `--dest-server https://kubernetes.default.svc --dest-namespace ${this.name}`;
     await succeeds(`kubectl create namespace ${this.name}`);
-    await this.passes(`argocd app create ${this.name} ${source} ${destination}`);
+    await this.passes(`argocd app create ${this.name} ${source} --path api ${destination}`);
+    if (otherApplication) await this.passes(`argocd app create ${otherApplication.name} ${source} --path ${otherApplication.folder} ${destination}`);
     if (pinnedFolder) {
       const repoURL = `file://${this.folder}`;
       const sources = [{ repoURL, path: pinnedFolder, targetRevision: first.commit }, { repoURL, path: "api", targetRevision: "main" }];

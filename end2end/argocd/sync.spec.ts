@@ -2,56 +2,16 @@
 import { expect } from "@playwright/test";
 import { createServer } from "node:http";
 import { lintWorkflow, type Run } from "../engines/repository";
-import { test as base, type Site } from "../engines/site";
-import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { listen } from "../support/ci-issuer";
 import { succeeds } from "../support/cluster";
-import { expectExit, waitForRequestPath } from "../support/pipeline";
-import { ArgoCd } from "./argocd";
-import { deployment, networkPolicy, secret, Shop, statefulSet, volumeClaim } from "./shop";
-
-const test = base.extend<{ shop: Shop }, { argocd: ArgoCd }>({
-  argocd: [
-    async ({}, use) => {
-      const argocd = new ArgoCd();
-      try {
-        await argocd.start();
-        await use(argocd);
-      } finally {
-        argocd.stop();
-      }
-    },
-    { scope: "worker", timeout: 180_000 },
-  ],
-  shop: async ({ site, argocd }, use, { testId }) => {
-    await use(new Shop(site, argocd, `shop-${testId.slice(-6)}`));
-    await succeeds("kubectl delete validatingwebhookconfiguration countersign --ignore-not-found");
-  },
-});
+import { expectExit } from "../support/pipeline";
+import { open, release, test } from "./fixtures";
+import { deployment, volumeClaim } from "./shop";
 
 const HOOK = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "migrate", annotations: { "argocd.argoproj.io/hook": "PreSync" } } });
-const FAILURE_HOOK = JSON.stringify({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: { name: "alert", annotations: { "argocd.argoproj.io/hook": "SyncFail" } },
-  spec: { containers: [{ name: "alert", image: "alert:1" }] },
-});
 /** A repository for GitOps often has folders that are named like the programs which the job downloads. */
 const OTHER_FOLDERS = { "argocd/values.yaml": "", "countersign/values.yaml": "" };
 const FILES = { ...OTHER_FOLDERS, "api/checkout.json": deployment("1.0.0"), "api/data.json": volumeClaim(), "api/migrate.json": HOOK };
-
-async function open(site: Site, shop: Shop, run: Run) {
-  const job = await shop.start(run);
-  const id = (await waitForRequestPath(job)).split("/").pop()!;
-  return { job, id, request: await site.rest.get(`/requests/${id}`) };
-}
-
-async function release(site: Site, shop: Shop, run: Run) {
-  const { job, id, request } = await open(site, shop, run);
-  await site.review("cy", id);
-  await expectExit(job, 0, "Succeeded");
-  return request;
-}
 
 for (const host of ["github", "gitlab"] as const) {
   test(`at ${host}, a new image, a pruned claim, a rejection and a rollback each take one decision`, async ({ site, shop }) => {
@@ -90,6 +50,27 @@ for (const host of ["github", "gitlab"] as const) {
   });
 }
 
+test("a matrix compares and syncs each Application by itself", async ({ site, shop }) => {
+  const worker = `${shop.name}-worker`;
+  const files = (api: string, own: string) => ({ "api/checkout.json": deployment(api), "worker/worker.json": deployment(own, { name: "worker" }) });
+  const strategy = `    strategy: { fail-fast: false, matrix: { app: [${shop.name}, ${worker}] } }\n`;
+  const editRecipe = (recipe: string) => recipe.replace("    env:\n", `${strategy}$&`).replace(/APP: .*/, "APP: ${{ matrix.app }}");
+  const first = await shop.setUp("github", files("1.0.0", "7.0.0"), { editRecipe, otherApplication: { name: worker, folder: "worker" } });
+  const releaseBoth = async (run: Run) => {
+    const job = await shop.start(run);
+    const headlines: string[] = [];
+    for (const id of await site.pending(2)) {
+      headlines.push((await site.rest.get(`/requests/${id}`)).comparison?.summary.headline);
+      await site.review("cy", id);
+    }
+    await expectExit(job, 0, "Succeeded");
+    return headlines.sort();
+  };
+  await releaseBoth(first);
+  expect(await releaseBoth(shop.commit("Faster checkout", files("1.1.0", "7.1.0")))).toEqual(["1.0.0 → 1.1.0. Nothing else changed.", "7.0.0 → 7.1.0. Nothing else changed."]);
+  expect(await shop.read("deployments", "..image")).toBe("shop:1.1.0 shop:7.1.0");
+});
+
 test("actionlint and zizmor accept GitHub's recipe", async ({ shop }) => {
   lintWorkflow(await shop.setUp("github", FILES));
 });
@@ -118,33 +99,6 @@ test("a first release that prunes needs LIVE, which shows no other object as des
   expect(destroying).toMatchObject([{ text: expect.stringContaining("PersistentVolumeClaim data") }]);
   await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
 });
-
-for (const isOnServer of [false, true]) {
-  test(`with LIVE and ServerSideApply=${isOnServer}, a policy for dangers applies only to a dangerous change`, async ({ site, shop }) => {
-    const annotations = { "argocd.argoproj.io/sync-options": `ServerSideApply=${isOnServer}` };
-    const checkout = (version: string) => ({ "api/checkout.json": deployment(version, { annotations }) });
-    const unchanged = { "api/queue.json": statefulSet({ annotations }), "api/closed.json": networkPolicy({ annotations }), "api/alert.json": FAILURE_HOOK };
-    await shop.setUp("gitlab", { ...checkout("1.0.0"), "api/data.json": volumeClaim({ annotations }), ...unchanged });
-    const policy = { ...ONE_APPROVAL, name: "Dangers", actions: ["release.deploy", "cluster.sync"], conditions: { changes: ["destroy", "exposure", "secret"] } };
-    await createBoundPolicy(site.rest, policy, { environment: "api/production" });
-    shop.variables.LIVE = "true";
-    const dangers = expect.objectContaining({ name: "Dangers" });
-
-    const harmless = await release(site, shop, shop.commit("Faster checkout", checkout("1.1.0")));
-    expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
-    expect(harmless.policies).not.toContainEqual(dangers);
-
-    const restriction = [{ op: "add", path: "/spec/ingress/0/from", value: [{ ipBlock: { cidr: "10.0.0.0/8" } }] }];
-    await succeeds(`kubectl patch networkpolicy closed --namespace ${shop.name} --type json --patch '${JSON.stringify(restriction)}'`);
-    const reopening = await release(site, shop, shop.commit("Safer checkout", checkout("1.2.0")));
-    expect(reopening.payload.dangers).toEqual(["exposure"]);
-    expect(await shop.read("networkpolicy/closed", ".spec.ingress[0].from")).toBe("");
-
-    for (const files of [{ "api/data.json": null }, { "api/db.json": secret("first") }, { "api/db.json": secret("second") }] as Record<string, string | null>[]) {
-      expect((await release(site, shop, shop.commit("Move the data", files))).policies).toContainEqual(dangers);
-    }
-  });
-}
 
 test("a job waits for the sync that a cancelled one has left running", async ({ shop }) => {
   await shop.setUp("github", { "api/checkout.json": deployment("1.0.0") }, { environment: "staging" });

@@ -1,0 +1,103 @@
+// What a policy for dangers sees when a job compares its commit with the live objects.
+import { expect } from "@playwright/test";
+import type { Site } from "../engines/site";
+import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { succeeds } from "../support/cluster";
+import { release, test } from "./fixtures";
+import { deployment, networkPolicy, secret, statefulSet, volumeClaim, type Shop } from "./shop";
+
+const DANGERS = expect.objectContaining({ name: "Dangers" });
+const FAILURE_HOOK = JSON.stringify({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "alert", annotations: { "argocd.argoproj.io/hook": "SyncFail" } },
+  spec: { containers: [{ name: "alert", image: "alert:1" }] },
+});
+
+const GATEWAY_API = "gateway.networking.k8s.io";
+const schemaOf = (properties: object) => ({ type: "object", properties });
+const PARENT = schemaOf({ name: { type: "string" }, sectionName: { type: "string" }, kind: { type: "string", default: "Gateway" } });
+const ROUTE = schemaOf({ spec: schemaOf({ parentRefs: { type: "array", items: PARENT } }) });
+/** A stand-in with one default. */
+const ROUTE_DEFINITION = JSON.stringify({
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: `httproutes.${GATEWAY_API}`, annotations: { "api-approved.kubernetes.io": "unapproved" } },
+  spec: {
+    group: GATEWAY_API,
+    scope: "Namespaced",
+    names: { kind: "HTTPRoute", plural: "httproutes" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: ROUTE } }],
+  },
+});
+
+async function judgeLiveChanges(site: Site, shop: Shop) {
+  const conditions = { changes: ["destroy", "exposure", "privilege", "secret"] };
+  await createBoundPolicy(site.rest, { ...ONE_APPROVAL, name: "Dangers", actions: ["release.deploy", "cluster.sync"], conditions }, { environment: "api/production" });
+  shop.variables.LIVE = "true";
+}
+
+function releaseVersion(site: Site, shop: Shop, version: string) {
+  return release(site, shop, shop.commit("Faster checkout", { "api/checkout.json": deployment(version) }));
+}
+
+for (const isOnServer of [false, true]) {
+  test(`with LIVE and ServerSideApply=${isOnServer}, a policy for dangers applies only to a dangerous change`, async ({ site, shop }) => {
+    const annotations = { "argocd.argoproj.io/sync-options": `ServerSideApply=${isOnServer}` };
+    const checkout = (version: string) => ({ "api/checkout.json": deployment(version, { annotations }) });
+    const unchanged = { "api/queue.json": statefulSet({ annotations }), "api/closed.json": networkPolicy({ annotations }), "api/alert.json": FAILURE_HOOK };
+    await shop.setUp("gitlab", { ...checkout("1.0.0"), "api/data.json": volumeClaim({ annotations }), ...unchanged });
+    await judgeLiveChanges(site, shop);
+
+    const harmless = await release(site, shop, shop.commit("Faster checkout", checkout("1.1.0")));
+    expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+    expect(harmless.policies).not.toContainEqual(DANGERS);
+
+    const restriction = [{ op: "add", path: "/spec/ingress/0/from", value: [{ ipBlock: { cidr: "10.0.0.0/8" } }] }];
+    await succeeds(`kubectl patch networkpolicy closed --namespace ${shop.name} --type json --patch '${JSON.stringify(restriction)}'`);
+    const reopening = await release(site, shop, shop.commit("Safer checkout", checkout("1.2.0")));
+    expect(reopening.payload.dangers).toEqual(["exposure"]);
+    expect(await shop.read("networkpolicy/closed", ".spec.ingress[0].from")).toBe("");
+
+    for (const files of [{ "api/data.json": null }, { "api/db.json": secret("first") }, { "api/db.json": secret("second") }] as Record<string, string | null>[]) {
+      expect((await release(site, shop, shop.commit("Move the data", files))).policies).toContainEqual(DANGERS);
+    }
+  });
+
+  test(`with LIVE and ServerSideApply=${isOnServer}, a custom resource shows a lost field, but no known default`, async ({ site, shop }) => {
+    await succeeds(`echo '${ROUTE_DEFINITION}' | kubectl apply -f -; timeout 30 sh -c 'until kubectl get httproutes; do sleep 0.2; done'`);
+    const metadata = { name: "web", annotations: { "argocd.argoproj.io/sync-options": `ServerSideApply=${isOnServer}` } };
+    const route = { apiVersion: `${GATEWAY_API}/v1`, kind: "HTTPRoute", metadata, spec: { parentRefs: [{ name: "edge" }] } };
+    await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), "api/route.json": JSON.stringify(route) });
+    await judgeLiveChanges(site, shop);
+    expect(await shop.read("httproute/web", ".spec.parentRefs[0].kind")).toBe("Gateway");
+    expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+
+    // What a webhook adds belongs to the manager whose write it changes.
+    const restriction = JSON.stringify([{ op: "add", path: "/spec/parentRefs/0/sectionName", value: "internal" }]);
+    await succeeds(`kubectl patch httproute web --namespace ${shop.name} --field-manager argocd-controller --type json --patch '${restriction}'`);
+    expect((await releaseVersion(site, shop, "1.2.0")).policies).toContainEqual(DANGERS);
+    expect(await shop.read("httproute/web", ".spec.parentRefs[0].sectionName")).toBe("");
+  });
+}
+
+test("with LIVE, a hook's binding is a danger only if the sync changes or restores it", async ({ site, shop }) => {
+  const binding = (name: string, deletePolicy: string, role = "view") => {
+    const metadata = { name, annotations: { "helm.sh/hook": "pre-install,pre-upgrade", "helm.sh/hook-delete-policy": deletePolicy } };
+    const grant = { roleRef: { kind: "ClusterRole", name: role }, subjects: [{ kind: "ServiceAccount", name: "migrate" }] };
+    return { [`api/${name}.json`]: JSON.stringify({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "RoleBinding", metadata, ...grant }) };
+  };
+  await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), ...binding("kept", "before-hook-creation"), ...binding("deleted", "hook-succeeded") });
+  await judgeLiveChanges(site, shop);
+  const harmless = await releaseVersion(site, shop, "1.1.0");
+  expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+  expect(harmless.policies).not.toContainEqual(DANGERS);
+
+  for (const [index, revoke] of [`patch --patch '{"subjects":null}'`, "delete"].entries()) {
+    await succeeds(`kubectl ${revoke} rolebinding kept --namespace ${shop.name}`);
+    expect((await releaseVersion(site, shop, `2.${index}.0`)).payload.dangers, revoke).toEqual(["privilege"]);
+    expect(await shop.read("rolebinding/kept", ".subjects[0].name")).toBe("migrate");
+  }
+  const widening = await release(site, shop, shop.commit("Migrate as admin", binding("deleted", "hook-succeeded", "admin")));
+  expect(widening.payload.dangers).toEqual(["privilege"]);
+});

@@ -140,7 +140,8 @@ pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdA
         let lists = HOOK_ANNOTATIONS.map(|key| object["metadata"]["annotations"][key].as_str());
         lists.into_iter().flatten().next().map(str::to_lowercase)
     };
-    let tracking_id = text(&change.new, &["metadata", "annotations", TRACKING_ID]);
+    // `change` has only hashes of a Secret's annotations.
+    let tracking_id = text(&review.object, &["metadata", "annotations", TRACKING_ID]);
     // Kubernetes copies annotations to dependent objects, whose kind the ID then doesn't name.
     let is_from_argocd = || {
         accounts.is_controller(review)
@@ -149,7 +150,7 @@ pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdA
             || tracking_id.contains(&format!("/{}:", review.kind.kind))
     };
     let is_asked = change.has_tolerances && !review.dry_run && accounts.can_write_hooks(review) && !starts_sync(change);
-    let events = events(&change.new).filter(|_| is_asked && events(&change.old).is_none() && is_from_argocd())?;
+    let events = events(&review.object).filter(|_| is_asked && events(&change.old).is_none() && is_from_argocd())?;
     if events.split(',').all(|event| event.trim().ends_with("delete")) {
         return Some(Change { tool: Some(Tool::DeletionHook), ..describe_write(review, change.clone()) }.finish());
     }

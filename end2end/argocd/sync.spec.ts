@@ -71,6 +71,14 @@ test("a matrix compares and syncs each Application by itself", async ({ site, sh
   expect(await shop.read("deployments", "..image")).toBe("shop:1.1.0 shop:7.1.0");
 });
 
+test("a hook that is a Secret passes with each approved sync", async ({ site, shop }) => {
+  await shop.setUp("github", { ...FILES, "api/password.json": HOOK.replace("ConfigMap", "Secret") });
+  for (const version of ["1.1.0", "1.2.0"]) {
+    await release(site, shop, shop.commit("New cart", { "api/checkout.json": deployment(version) }));
+    expect(await shop.read("secret/migrate", ".metadata.name")).toBe("migrate");
+  }
+});
+
 test("actionlint and zizmor accept GitHub's recipe", async ({ shop }) => {
   lintWorkflow(await shop.setUp("github", FILES));
 });

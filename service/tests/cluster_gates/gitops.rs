@@ -146,6 +146,21 @@ async fn hook_reaches_a_protected_namespace_only_in_a_sync_that_counted_it() {
 }
 
 #[tokio::test]
+async fn secret_is_a_hook_like_any_other() {
+    let gate = gate_for("hooked").await;
+    let secret = real("hook-create").to_string().replace("ConfigMap", "Secret").replace("configmaps", "secrets");
+    let mut secret: Value = serde_json::from_str(&secret).unwrap();
+    gate.send(&secret).await.expect_denied("Sync again");
+    gate.get_approved(&real("hook-sync-again")).await;
+    gate.send(&real("hook-sync-again")).await.expect_allowed();
+    gate.send(&secret).await.expect_allowed();
+
+    secret["request"]["object"]["metadata"]["annotations"]["argocd.argoproj.io/hook"] = "PostDelete".into();
+    gate.get_approved(&secret).await;
+    gate.send(&secret).await.expect_allowed();
+}
+
+#[tokio::test]
 async fn hook_from_another_cluster_needs_a_sync_that_counted_it() {
     let mut gate = gate_for("hooked").await;
     let hook_from = |user: &str, group: &str| {

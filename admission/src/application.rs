@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 pub(crate) const LAST_SYNCED: &[&str] = &["status", "operationState", "syncResult", "resources"];
 
 /// The result that Argo CD gives an object with the option `Prune=false`.
-const NEVER_PRUNED: &str = "ignored (no prune)";
+pub(crate) const NEVER_PRUNED: &str = "ignored (no prune)";
 
 /// An object's group, kind, namespace and name.
 pub(crate) type Key<'a> = (&'a str, &'a str, &'a str, &'a str);

@@ -73,7 +73,7 @@ for (const isOnServer of [false, true]) {
     expect(await shop.read("httproute/web", ".spec.parentRefs[0].kind")).toBe("Gateway");
     expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
 
-    // What a webhook adds belongs to the manager whose write it changes.
+    // As after a webhook, the field is neither in the commit nor another manager's.
     const restriction = JSON.stringify([{ op: "add", path: "/spec/parentRefs/0/sectionName", value: "internal" }]);
     await succeeds(`kubectl patch httproute web --namespace ${shop.name} --field-manager argocd-controller --type json --patch '${restriction}'`);
     expect((await releaseVersion(site, shop, "1.2.0")).policies).toContainEqual(DANGERS);
@@ -100,4 +100,23 @@ test("with LIVE, a hook's binding is a danger only if the sync changes or restor
   }
   const widening = await release(site, shop, shop.commit("Migrate as admin", binding("deleted", "hook-succeeded", "admin")));
   expect(widening.payload.dangers).toEqual(["privilege"]);
+});
+
+test("with LIVE, sync options decide what counts as a change", async ({ site, shop }) => {
+  const claim = (name: string, options: string) => ({ [`api/${name}.json`]: volumeClaim({ name, annotations: { "argocd.argoproj.io/sync-options": options } }) });
+  await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), ...claim("kept", "Prune=false"), ...claim("data", "") });
+  await judgeLiveChanges(site, shop);
+  const ignoreDifferences = [{ group: "apps", kind: "Deployment", jsonPointers: ["/spec/replicas"] }];
+  const spec = { ignoreDifferences, syncPolicy: { syncOptions: ["RespectIgnoreDifferences=true"] } };
+  await succeeds(`kubectl patch application ${shop.name} --namespace argocd --type merge --patch '${JSON.stringify({ spec })}'`);
+  await succeeds(`kubectl scale deployment checkout --namespace ${shop.name} --replicas 9`);
+  await release(site, shop, shop.commit("Hand over the volume", { "api/kept.json": null }));
+  expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+  expect(await shop.read("deployment/checkout", ".spec.replicas")).toBe("9");
+  expect(await shop.read("pvc/kept", ".metadata.name")).toBe("kept");
+
+  const uid = await shop.read("pvc/data", ".metadata.uid");
+  const forcing = await release(site, shop, shop.commit("Force the sync", claim("data", "Force=true,Replace=true")));
+  expect(forcing.payload.dangers).toEqual(["destroy"]);
+  expect(await shop.read("pvc/data", ".metadata.uid")).not.toBe(uid);
 });

@@ -1,7 +1,7 @@
 //! Argo CD lists no hooks among the live objects. A hook that stays in the cluster is read from there, because someone can
 //! have edited or deleted it. For any other hook, that of the last sync stands in.
 
-use super::identity;
+use super::{identity, listed};
 use crate::application::{revisions, sources};
 use crate::argocd::HOOK_ANNOTATIONS;
 use crate::json::{items, text};
@@ -33,7 +33,9 @@ pub fn find_hook(printed: Vec<Value>, hook: &Value, live: &[Value]) -> Option<Va
 /// since, because it would use the new parameters, or if the last sync didn't run all its hooks.
 pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
     let state = &application["status"]["operationState"];
-    if state["phase"] != "Succeeded" || !state["operation"]["sync"]["syncStrategy"]["apply"].is_null() {
+    let sync = &state["operation"]["sync"];
+    let is_partial = sync["dryRun"] == true || !items(sync, &["resources"]).is_empty();
+    if state["phase"] != "Succeeded" || is_partial || !sync["syncStrategy"]["apply"].is_null() {
         return None;
     }
     let spec = &application["spec"];
@@ -44,15 +46,22 @@ pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
     (has_same_sources && !flags.is_empty() && !revisions(last).contains(&"")).then_some(flags)
 }
 
-/// Returns the transient hooks in `synced` that `live` lacks. One counts as new if `rendered` runs it in other phases, or
-/// keeps it.
+/// Returns the transient hooks in `synced` that `live` lacks. One counts as new if `rendered` runs it in other phases, keeps
+/// it or renames it. Many charts name a Job after its version, which destroys nothing.
 pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
-    let rendered = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), object)));
+    let earlier = BTreeSet::from_iter(synced.iter().map(identity));
     let present = BTreeSet::from_iter(live.iter().map(identity));
+    let mut added = Vec::from_iter(rendered.iter().filter(|new| !earlier.contains(&identity(new))));
+    let rendered = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), object)));
+    synced.retain(|old| is_hook(old) && is_transient(old) && !present.contains(&identity(old)));
     synced.retain(|old| {
-        let key = identity(old);
-        let runs_alike = rendered.get(&key).is_none_or(|new| phases(new) == phases(old) && is_transient(new));
-        is_hook(old) && is_transient(old) && runs_alike && !present.contains(&key)
+        let runs_alike = |new: &Value| new["kind"] == old["kind"] && phases(new) == phases(old) && is_transient(new);
+        if let Some(new) = rendered.get(&identity(old)) {
+            return runs_alike(new);
+        }
+        let Some(successor) = added.iter().copied().position(runs_alike) else { return true };
+        added.remove(successor);
+        false
     });
     synced
 }
@@ -72,8 +81,4 @@ fn is_transient(hook: &Value) -> bool {
 
 fn phases(object: &Value) -> [Vec<&str>; 2] {
     HOOK_ANNOTATIONS.map(|key| listed(object, key))
-}
-
-fn listed<'a>(object: &'a Value, annotation: &str) -> Vec<&'a str> {
-    text(object, &["metadata", "annotations", annotation]).split_terminator(',').map(str::trim).collect()
 }

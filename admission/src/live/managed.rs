@@ -1,13 +1,14 @@
 //! Leaves out the fields that a sync doesn't touch, such as defaults and other controllers' annotations.
 //!
 //! Where a sync merges a value, it touches only what the commit has and what Argo CD last applied. Any other value stays
-//! whole, because a sync can replace it.
+//! whole, because a sync can replace it. So a variable that someone added to a container is left out, and a rule that they
+//! added to a NetworkPolicy stays.
 
 use super::is_built_in;
 use crate::argocd::FIELD_MANAGER;
 use crate::clean::LAST_APPLIED;
 use crate::json::{items, remove_if_empty, text};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// Lists of built-in kinds that client-side and server-side apply both merge, and the field that identifies an item.
 const MERGED_LISTS: [(&str, &str); 6] = [
@@ -20,7 +21,7 @@ const MERGED_LISTS: [(&str, &str); 6] = [
 ];
 
 /// Changes nothing if the object doesn't say what Argo CD has applied.
-pub(super) fn remove_untouched(object: &mut Value, wanted: &Value) {
+pub(super) fn remove_untouched(object: &mut Value, wanted: &Value, is_client_side: bool) {
     let last_applied = text(object, &["metadata", "annotations", LAST_APPLIED]);
     let mut applied = Vec::from_iter(serde_json::from_str(last_applied).ok());
     // An apply writes this map itself, so the next one doesn't remove it.
@@ -35,6 +36,10 @@ pub(super) fn remove_untouched(object: &mut Value, wanted: &Value) {
     }
     if applied.is_empty() {
         return;
+    }
+    // Only server-side apply replaces this map, to which Argo Rollouts adds a label.
+    if is_client_side && object["kind"] == "Service" {
+        managed.push(json!({ "spec": { "selector": {} } }));
     }
     let merged_lists = if is_built_in(object) { &MERGED_LISTS[..] } else { &[] };
     let field = Field { wanted: vec![wanted], applied: Vec::from_iter(&applied), managed: Vec::from_iter(&managed) };
@@ -57,7 +62,7 @@ impl<'a> Field<'a> {
         fields.retain(|name, value| {
             let field = self.descend(|parent| parent.get(name));
             match (value, merged_lists.iter().find(|(list, _)| list == name)) {
-                (Value::Array(items), Some((_, key))) => field.trim_list(items, key, merged_lists),
+                (Value::Array(list), Some((_, key))) => field.trim_list(list, key, merged_lists),
                 (value, _) => field.trim_map(value, merged_lists),
             }
             field.is_touched()
@@ -91,22 +96,23 @@ impl<'a> Field<'a> {
     }
 }
 
-/// Gives `managedFields` the shape of its object. There, `f:` starts a field's name and `k:` a list item's key.
+/// Gives `managedFields` the shape of its object. There, `f:` starts a field's name and `k:` a list item's key. A value
+/// without parts becomes `true`.
 fn shape(fields: &Value) -> Value {
     let mut named = Map::new();
-    let mut items = Vec::new();
+    let mut keyed = Vec::new();
     for (key, inner) in fields.as_object().into_iter().flatten() {
         if let Some(name) = key.strip_prefix("f:") {
             named.insert(name.to_owned(), shape(inner));
         } else if let Some(Ok(Value::Object(item_key))) = key.strip_prefix("k:").map(serde_json::from_str) {
             let mut item = shape(inner).as_object().cloned().unwrap_or_default();
             item.extend(item_key);
-            items.push(item);
+            keyed.push(item);
         }
     }
-    match (named.is_empty(), items.is_empty()) {
+    match (named.is_empty(), keyed.is_empty()) {
         (false, _) => named.into(),
-        (_, false) => items.into(),
+        (_, false) => keyed.into(),
         _ => true.into(),
     }
 }

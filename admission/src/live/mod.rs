@@ -3,48 +3,48 @@
 
 mod hooks;
 mod managed;
+mod options;
 mod spelling;
 
 pub use hooks::{earlier_hooks, find_hook, hook_flags, last_sync_flags};
 
 use crate::clean::remove_bookkeeping;
 use crate::coverage::is_custom;
-use crate::json::{items, remove, text};
+use crate::json::{remove, text};
 use serde_json::Value;
 use std::collections::BTreeMap;
-
-const SYNC_OPTIONS: &[&str] = &["metadata", "annotations", "argocd.argoproj.io/sync-options"];
-const REPLACING_OPTIONS: [&str; 2] = ["Replace=true", "Force=true"];
 
 /// Returns the objects in the order of `rendered`, so that the two texts line up. Removed ones come last.
 pub fn current_version(mut live: Vec<Value>, rendered: &[Value], application: &Value) -> Vec<Value> {
     let positions = BTreeMap::from_iter(rendered.iter().map(identity).zip(0..));
-    let position = |object: &Value| positions.get(&identity(object)).copied().unwrap_or(usize::MAX);
-    live.sort_by_cached_key(|object| (position(object), identity(object)));
+    let position = |object: &Value| positions.get(&identity(object)).copied();
+    live.retain(|object| position(object).is_some() || !options::is_never_pruned(application, object));
+    live.sort_by_cached_key(|object| (position(object).unwrap_or(rendered.len()), identity(object)));
     for object in &mut live {
-        let wanted = rendered.get(position(object));
-        if wanted == Some(object) {
-            continue;
-        }
-        if let Some(wanted) = wanted
-            && !can_be_replaced(object, wanted, application)
-        {
-            managed::remove_untouched(object, wanted);
-        }
-        remove_bookkeeping(object);
-        remove(object, &["status"]);
-        if let Some(wanted) = wanted {
-            spelling::adopt(object, wanted);
+        match position(object) {
+            Some(position) => align(object, &rendered[position], application),
+            None => remove_generated(object),
         }
     }
     live
 }
 
-/// A sync that replaces an object also removes the fields that others have set.
-fn can_be_replaced(object: &Value, wanted: &Value, application: &Value) -> bool {
-    let shared = items(application, &["spec", "syncPolicy", "syncOptions"]).iter().filter_map(Value::as_str);
-    let mut options = shared.chain([text(object, SYNC_OPTIONS), text(wanted, SYNC_OPTIONS)]);
-    hooks::is_hook(wanted) || options.any(|list| REPLACING_OPTIONS.iter().any(|option| list.contains(option)))
+fn align(object: &mut Value, wanted: &Value, application: &Value) {
+    // An earlier hook is a manifest itself, and must keep fields such as `status: {}`.
+    if object == wanted {
+        return;
+    }
+    if !options::can_replace(application, object, wanted) {
+        managed::remove_untouched(object, wanted, options::is_client_side(application, wanted));
+        options::adopt_ignored(application, object, wanted);
+    }
+    remove_generated(object);
+    spelling::adopt(object, wanted);
+}
+
+fn remove_generated(object: &mut Value) {
+    remove_bookkeeping(object);
+    remove(object, &["status"]);
 }
 
 fn identity(object: &Value) -> [String; 4] {
@@ -59,4 +59,9 @@ fn group(object: &Value) -> &str {
 
 fn is_built_in(object: &Value) -> bool {
     !is_custom(group(object))
+}
+
+/// Returns the comma-separated values of an annotation.
+fn listed<'a>(object: &'a Value, annotation: &str) -> Vec<&'a str> {
+    text(object, &["metadata", "annotations", annotation]).split_terminator(',').map(str::trim).collect()
 }

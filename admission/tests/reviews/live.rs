@@ -140,17 +140,66 @@ fn map_that_the_commit_drops_keeps_what_others_put_in_it() {
 }
 
 #[test]
+fn only_server_side_apply_removes_a_label_from_the_selector_of_a_service() {
+    let wanted = object("Service", json!({ "selector": { "app": "a" } }));
+    let live = object("Service", json!({ "selector": { "app": "a", "rollouts-pod-template-hash": "b" } }));
+    let edited = applied_on_client(live.clone(), &wanted, json!({ "f:selector": {} }));
+    assert_eq!(current(edited.clone(), &wanted), wanted);
+    let on_server = json!({ "spec": { "syncPolicy": { "syncOptions": ["ServerSideApply=true"] } } });
+    assert_eq!(current_version(vec![edited], &[wanted], &on_server), [live]);
+}
+
+#[test]
+fn ignored_field_goes_only_if_the_sync_respects_its_rule() {
+    let live = vec![object("Pod", json!({ "replicas": 9 }))];
+    for (is_respected, rule, is_ignored) in [
+        (true, json!({ "kind": "Pod", "jsonPointers": ["/spec/replicas"] }), true),
+        (true, json!({ "group": "*", "kind": "*", "name": "api", "jqPathExpressions": [".spec.replicas"] }), true),
+        (false, json!({ "kind": "Pod", "jsonPointers": ["/spec/replicas"] }), false),
+        (true, json!({ "kind": "Pod", "name": "web", "jsonPointers": ["/spec/replicas"] }), false),
+        (true, json!({ "kind": "Pod", "namespace": "web", "jsonPointers": ["/spec/replicas"] }), false),
+        (true, json!({ "kind": "Pod", "group": "apps", "jsonPointers": ["/spec/replicas"] }), false),
+        (true, json!({ "kind": "Pod", "jqPathExpressions": [".spec | select(.paused)", "."] }), false),
+    ] {
+        let policy = json!({ "syncOptions": [format!("RespectIgnoreDifferences={is_respected}")] });
+        let application = json!({ "spec": { "syncPolicy": policy, "ignoreDifferences": [rule] } });
+        for spec in [json!({ "replicas": 2 }), json!({})] {
+            let wanted = vec![object("Pod", spec)];
+            let expected = if is_ignored { &wanted } else { &live };
+            assert_eq!(&current_version(live.clone(), &wanted, &application), expected, "{application}");
+        }
+    }
+}
+
+#[test]
+fn object_that_is_never_pruned_shows_as_removed_only_once() {
+    for (option, message, count) in
+        [("Prune=false", "ignored (no prune)", 0), ("Prune=false", "unchanged", 1), ("", "ignored (no prune)", 1)]
+    {
+        let mut live = pod(json!({}));
+        live["metadata"]["annotations"] = json!({ "argocd.argoproj.io/sync-options": option });
+        let result = json!({ "kind": "Pod", "namespace": "shop", "name": "api", "message": message });
+        let status = json!({ "operationState": { "syncResult": { "resources": [result] } } });
+        let application = json!({ "spec": { "destination": { "namespace": "shop" } }, "status": status });
+        assert_eq!(current_version(vec![live], &[], &application).len(), count, "{option}, {message}");
+    }
+}
+
+#[test]
 fn last_sync_counts_only_if_it_ran_its_hooks_with_the_same_sources() {
-    let flags = |path: &str, phase: &str, strategy: &str| {
+    let flags = |path: &str, phase: &str, sync: Value| {
         let history = json!([{ "revision": "abc", "source": { "path": "api" } }]);
-        let state = json!({ "phase": phase, "operation": { "sync": { "syncStrategy": { strategy: {} } } } });
+        let state = json!({ "phase": phase, "operation": { "sync": sync } });
         let status = json!({ "history": history, "operationState": state });
         last_sync_flags(&json!({ "spec": { "source": { "path": path } }, "status": status }))
     };
-    assert_eq!(flags("api", "Succeeded", "hook").unwrap(), ["--revision=abc"]);
-    assert_eq!(flags("other", "Succeeded", "hook"), None);
-    assert_eq!(flags("api", "Failed", "hook"), None);
-    assert_eq!(flags("api", "Succeeded", "apply"), None);
+    assert_eq!(flags("api", "Succeeded", json!({})).unwrap(), ["--revision=abc"]);
+    assert_eq!(flags("other", "Succeeded", json!({})), None);
+    assert_eq!(flags("api", "Failed", json!({})), None);
+    for partial in [json!({ "syncStrategy": { "apply": {} } }), json!({ "dryRun": true }), json!({ "resources": [{}] })]
+    {
+        assert_eq!(flags("api", "Succeeded", partial), None);
+    }
 }
 
 fn hook(kind: &str, phases: &str, delete_policies: &str) -> Value {
@@ -186,6 +235,16 @@ fn earlier_hook_stands_in_only_for_one_that_runs_alike() {
     ] {
         assert_eq!(earlier_hooks(vec![synced], &rendered, &[]).len(), count, "{rendered:?}");
     }
+}
+
+#[test]
+fn renamed_hook_replaces_one_earlier_hook() {
+    let [old, dropped, new] = ["migrate-1", "backup", "migrate-2"].map(|name| {
+        let mut job = hook("Job", "pre-upgrade", "");
+        job["metadata"]["name"] = name.into();
+        job
+    });
+    assert_eq!(earlier_hooks(vec![old, dropped.clone()], &[new], &[]), [dropped]);
 }
 
 #[test]

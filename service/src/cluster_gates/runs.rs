@@ -4,6 +4,7 @@ use super::denials::Hint;
 use super::enforce::{Enforcement, is_frozen};
 use super::manifests::{self, missing_policy, use_object};
 use super::review::ask_policies;
+use super::syncs;
 use crate::Error;
 use crate::store::Reader;
 use crate::store::cluster_gates::changes::{self, ListedChange};
@@ -167,11 +168,14 @@ impl Run<'_> {
 
     /// Whether each approver could see the comparison.
     async fn was_visible(&self, comparison: &Comparison, request: &Request) -> Result<bool, Error> {
-        let Enforcement { tx, blank, facts, now, .. } = self.step;
+        let Enforcement { tx, asked, blank, facts, now, .. } = self.step;
         let base = requests::read(tx, Reader::system(blank.organization), comparison.base.id, *now).await?;
-        // An approver can also have decided from a message in a channel.
         let approvers = request.approvals().map(|approval| Recipient::member(approval.by));
-        let mut readers = approvers.chain([Recipient::CHANNEL]);
+        // An approver can also have decided from a message in a channel. A Helm release has always assumed that, and an
+        // upgrade loosens no gate.
+        let needs_channel =
+            syncs::revision(&asked.change).is_none() || request.reviews.iter().any(|review| review.via.is_some());
+        let mut readers = approvers.chain(needs_channel.then_some(Recipient::CHANNEL));
         Ok(readers.all(|reader| comparison.is_visible_to(reader, request, &base, &facts.roster)))
     }
 

@@ -1,7 +1,8 @@
 //! Syncs of Argo CD under a request that a pipeline is running.
 
 use super::{CLUSTER_ACTIONS, GateFixture, capture, edited, open_gate};
-use crate::organization::resource_access::body;
+use crate::audit::chain::helpers::{connect, run_sql};
+use crate::organization::resource_access::{self, body};
 use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
 use governance::request::Verdict;
@@ -511,6 +512,25 @@ async fn policy_for_a_danger_judges_the_removals_and_applies_without_a_base() {
         assert_eq!(scene.try_sync(whole, &sync()).await, "", "{danger}");
         assert!(scene.try_sync(release(&[checkout(2)]), &sync()).await.contains("policy \"Dangers\""), "{danger}");
     }
+}
+
+#[tokio::test]
+async fn private_release_with_a_secret_prunes_unless_it_was_approved_in_chat() {
+    let scene = Scene::new().await;
+    let gate = &scene.gate;
+    let grants = json!([{ "team": "platform", "level": "request" }, { "serviceAccount": "robot", "level": "request" }]);
+    resource_access::set(gate.system(), &gate.cast.di, gate.cast.api, json!({ "mode": "private", "grants": grants }))
+        .await;
+    let mut settings = object("v1", "ConfigMap", "settings");
+    settings["data"] = json!({ "password": "made-up-1" });
+    scene.deploy(&[checkout(1), settings.clone(), claim()]).await;
+    let pruning = sync_with(&[listed("PersistentVolumeClaim", "data", "Synced")], |_| {});
+    let without_claim = release(&[checkout(2), settings]);
+    assert_eq!(scene.try_sync(without_claim.clone(), &pruning).await, "");
+
+    scene.start(without_claim).await;
+    run_sql(&connect(&gate.world).await, &["UPDATE reviews SET via = 'slack'"]).await;
+    gate.send(&pruning).await.expect_denied("didn't show that");
 }
 
 #[tokio::test]

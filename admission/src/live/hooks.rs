@@ -4,11 +4,12 @@
 use super::{identity, listed};
 use crate::application::{revisions, sources};
 use crate::argocd::HOOK_ANNOTATIONS;
-use crate::json::{items, text};
+use crate::json::{items, remove, set, text};
 use crate::sync_command::revision_flags;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
+const FINALIZERS: &[&str] = &["metadata", "finalizers"];
 const DELETED_ON_SUCCESS: [(&str, &str); 2] =
     [("argocd.argoproj.io/hook-delete-policy", "HookSucceeded"), ("helm.sh/hook-delete-policy", "hook-succeeded")];
 
@@ -26,16 +27,15 @@ pub fn hook_flags(object: &Value) -> Option<[String; 3]> {
 pub fn find_hook(printed: Vec<Value>, hook: &Value, live: &[Value]) -> Option<Value> {
     let key = identity(hook);
     let is_same = |object: &Value| identity(object) == key;
-    if live.iter().any(is_same) { None } else { printed.into_iter().find(is_same) }
+    if live.iter().any(is_same) { None } else { printed.into_iter().find(is_same).map(without_finalizer) }
 }
 
-/// Returns the flags with which `argocd app manifests` renders what was last synced. `None` if the sources have changed
-/// since, because it would use the new parameters, or if the last sync didn't run all its hooks.
+/// Returns the flags with which `argocd app manifests` renders the last successful sync. `None` if the sources have changed
+/// since, because it would use the new parameters, or if the last operation left out the hooks.
 pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
-    let state = &application["status"]["operationState"];
-    let sync = &state["operation"]["sync"];
+    let sync = &application["status"]["operationState"]["operation"]["sync"];
     let is_partial = sync["dryRun"] == true || !items(sync, &["resources"]).is_empty();
-    if state["phase"] != "Succeeded" || is_partial || !sync["syncStrategy"]["apply"].is_null() {
+    if is_partial || !sync["syncStrategy"]["apply"].is_null() {
         return None;
     }
     let spec = &application["spec"];
@@ -64,6 +64,18 @@ pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value])
         false
     });
     synced
+}
+
+/// Argo CD holds each hook with a finalizer while a sync runs.
+fn without_finalizer(mut hook: Value) -> Value {
+    let mut finalizers = items(&hook, FINALIZERS).to_vec();
+    finalizers.retain(|name| name != "argocd.argoproj.io/hook-finalizer");
+    if finalizers.is_empty() {
+        remove(&mut hook, FINALIZERS);
+    } else {
+        set(&mut hook, FINALIZERS, finalizers.into());
+    }
+    hook
 }
 
 pub(super) fn is_hook(object: &Value) -> bool {

@@ -195,7 +195,8 @@ fn last_sync_counts_only_if_it_ran_its_hooks_with_the_same_sources() {
     };
     assert_eq!(flags("api", "Succeeded", json!({})).unwrap(), ["--revision=abc"]);
     assert_eq!(flags("other", "Succeeded", json!({})), None);
-    assert_eq!(flags("api", "Failed", json!({})), None);
+    // The history has only successful syncs.
+    assert_eq!(flags("api", "Failed", json!({})).unwrap(), ["--revision=abc"]);
     for partial in [json!({ "syncStrategy": { "apply": {} } }), json!({ "dryRun": true }), json!({ "resources": [{}] })]
     {
         assert_eq!(flags("api", "Succeeded", partial), None);
@@ -256,7 +257,9 @@ fn live_hook_keeps_its_edits_and_has_no_namesake() {
 
     let mut elsewhere = wanted.clone();
     elsewhere["metadata"]["namespace"] = "other".into();
-    let printed = vec![elsewhere, edited.clone()];
+    let mut running = edited.clone();
+    running["metadata"]["finalizers"] = json!(["argocd.argoproj.io/hook-finalizer"]);
+    let printed = vec![elsewhere, running];
     assert_eq!(find_hook(printed.clone(), &wanted, &[]), Some(edited));
     assert_eq!(find_hook(printed.clone(), &wanted, &printed), None);
 }

@@ -3,7 +3,8 @@ import { expect } from "@playwright/test";
 import type { Site } from "../engines/site";
 import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { succeeds } from "../support/cluster";
-import { release, test } from "./fixtures";
+import { expectExit } from "../support/pipeline";
+import { open, release, test } from "./fixtures";
 import { deployment, networkPolicy, secret, statefulSet, volumeClaim, type Shop } from "./shop";
 
 const DANGERS = expect.objectContaining({ name: "Dangers" });
@@ -37,6 +38,11 @@ async function judgeLiveChanges(site: Site, shop: Shop) {
   shop.variables.LIVE = "true";
 }
 
+async function restrictByHand(shop: Shop) {
+  const restriction = [{ op: "add", path: "/spec/ingress/0/from", value: [{ ipBlock: { cidr: "10.0.0.0/8" } }] }];
+  await succeeds(`kubectl patch networkpolicy closed --namespace ${shop.name} --type json --patch '${JSON.stringify(restriction)}'`);
+}
+
 function releaseVersion(site: Site, shop: Shop, version: string) {
   return release(site, shop, shop.commit("Faster checkout", { "api/checkout.json": deployment(version) }));
 }
@@ -53,8 +59,7 @@ for (const isOnServer of [false, true]) {
     expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
     expect(harmless.policies).not.toContainEqual(DANGERS);
 
-    const restriction = [{ op: "add", path: "/spec/ingress/0/from", value: [{ ipBlock: { cidr: "10.0.0.0/8" } }] }];
-    await succeeds(`kubectl patch networkpolicy closed --namespace ${shop.name} --type json --patch '${JSON.stringify(restriction)}'`);
+    await restrictByHand(shop);
     const reopening = await release(site, shop, shop.commit("Safer checkout", checkout("1.2.0")));
     expect(reopening.payload.dangers).toEqual(["exposure"]);
     expect(await shop.read("networkpolicy/closed", ".spec.ingress[0].from")).toBe("");
@@ -119,4 +124,24 @@ test("with LIVE, sync options decide what counts as a change", async ({ site, sh
   const forcing = await release(site, shop, shop.commit("Force the sync", claim("data", "Force=true,Replace=true")));
   expect(forcing.payload.dangers).toEqual(["destroy"]);
   expect(await shop.read("pvc/data", ".metadata.uid")).not.toBe(uid);
+});
+
+test("with LIVE, only a new danger during the wait stops the sync", async ({ site, shop }) => {
+  await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), "api/closed.json": networkPolicy({}) });
+  await judgeLiveChanges(site, shop);
+  const harmless = await open(site, shop, shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") }));
+  await succeeds(`kubectl set image deployment/checkout app=shop:1.0.1 --namespace ${shop.name}`);
+  const approvedAt = Date.now();
+  await site.review("cy", harmless.id);
+  await expect.poll(() => shop.image(), { intervals: [100] }).toBe("shop:1.1.0");
+  console.log(`From the approval to the new image in the cluster: ${(Date.now() - approvedAt) / 1000} s`);
+  await expectExit(harmless.job, 0, "Succeeded");
+
+  const run = shop.commit("Safer checkout", { "api/checkout.json": deployment("1.2.0") });
+  const { job, id } = await open(site, shop, run);
+  await restrictByHand(shop);
+  await site.review("cy", id);
+  await expectExit(job, 1, "new dangers: exposure");
+  expect(await shop.image()).toBe("shop:1.1.0");
+  expect((await release(site, shop, run)).policies).toContainEqual(DANGERS);
 });

@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 const ARGOCD: &str = r#"for last; do :; done
 case "$2 $last" in
   get-resource*) cat hook ;;
-  get*) echo '{ "spec": { "destination": { "namespace": "shop" } } }' ;;
+  get*) [ ! -e waited ] && cat application 2>/dev/null || echo '{ "spec": { "destination": { "namespace": "shop" } } }' ;;
   'manifests --revision=bad') echo 'kind: Other' ;;
-  'manifests live') echo '{ kind: Pod, metadata: { name: api } }' ;;
+  'manifests live') echo '{ kind: Pod, metadata: { name: api } }'; [ ! -e waited ] || cat added ;;
   manifests*) echo '{ kind: Pod, metadata: { name: api, namespace: shop } }'; cat edit 2>/dev/null || true ;;
   wait*) touch waited ;;
   sync*) echo "$last" >> syncs; . ./on-sync ;;
@@ -81,6 +81,22 @@ fn live_objects_include_a_hook_only_if_argo_cd_prints_it() {
         job.run_with("--argocd --live", SYNC).expect(0, &[]);
         let sent: Value = serde_json::from_str(&job.server.stub.calls_to("POST", "/requests")[0].body).unwrap();
         assert_eq!(sent["payload"]["before"].as_str().unwrap().contains("kind: Role"), is_printed);
+    }
+}
+
+#[test]
+fn live_objects_are_compared_again_after_an_earlier_sync() {
+    for (added, status, message, count) in [
+        ("---\n{ kind: PersistentVolumeClaim, metadata: { name: data } }", 13, "new dangers: destroy", 0),
+        ("---\n{ kind: ConfigMap, metadata: { name: settings } }", 0, "waiting for an earlier sync", 1),
+    ] {
+        let job = Job::new("allowed", "");
+        job.sandbox
+            .write_file("application", r#"{ "operation": {}, "spec": { "destination": { "namespace": "shop" } } }"#);
+        job.sandbox.write_file("edit", "---\n{ kind: ConfigMap, metadata: { name: settings } }");
+        job.sandbox.write_file("added", added);
+        job.run_with("--argocd --live", SYNC).expect(status, &[message]);
+        assert_eq!(job.syncs().len(), count, "{added}");
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::Release;
 use super::command::revision_flags_in;
+use super::snapshot::Snapshot;
 use crate::exit;
 use crate::output::sanitize;
 use crate::run::RunContext;
@@ -25,6 +26,15 @@ impl RunContext<'_> {
         let is_unprotected = self.request.as_ref().is_some_and(|request| request.gate == Gate::Allowed);
         let mut newest = Vec::new();
         for _ in 0..MAX_TRIES {
+            if release.before.is_some() {
+                let args = release.args.clone();
+                let now = self.call_argocd(t!(argocd.not_rendered), move || Snapshot::read(&args, true))?;
+                if now.is_syncing {
+                    self.wait_for_earlier_sync(release)?;
+                    continue;
+                }
+                check_dangers(release, &now)?;
+            }
             self.check_rendering(release, &newest)?;
             let ended = self.try_sync(release, &newest);
             let (status, errors) = ended.map_err(|error| CommandResult::from_spawn_error(program, &error))?;
@@ -57,7 +67,7 @@ impl RunContext<'_> {
         let rendered = self.call_argocd(t!(argocd.not_rendered), move || args.render(&flags))?;
         let name = &release.args.name;
         match newest {
-            _ if rendered == release.rendered => Ok(()),
+            _ if rendered == release.shown.rendered => Ok(()),
             [] => Err(refused(t!(argocd.rendering_differs, name))),
             _ => Err(refused(t!(argocd.newest_differs, name))),
         }
@@ -82,11 +92,11 @@ impl RunContext<'_> {
 
     /// Makes a call that a signal can abandon. Its error is only printed, because it can quote a secret. The request
     /// gets `failure` instead.
-    fn call_argocd(
+    fn call_argocd<T: Send + 'static>(
         &mut self,
         failure: &str,
-        call: impl FnOnce() -> Result<String, String> + Send + 'static,
-    ) -> Result<String, CommandResult> {
+        call: impl FnOnce() -> Result<T, String> + Send + 'static,
+    ) -> Result<T, CommandResult> {
         let task = self.interrupts.spawn(call);
         match self.interrupts.wait(&task, None, || {}) {
             WaitResult::Done(Ok(output)) => return Ok(output),
@@ -96,6 +106,15 @@ impl RunContext<'_> {
         }
         Err(refused(failure.to_owned()))
     }
+}
+
+/// The live objects can change while a request waits. A harmless change, such as an autoscaler's, doesn't stop the sync.
+fn check_dangers(release: &Release, now: &Snapshot) -> Result<(), CommandResult> {
+    let added = now.dangers().without(release.shown.dangers());
+    if added.is_empty() {
+        return Ok(());
+    }
+    Err(refused(t!(argocd.new_dangers, name = release.args.name, dangers = added.words().join(", "))))
 }
 
 const fn refused(detail: String) -> CommandResult {

@@ -1,0 +1,78 @@
+//! Reads an Application, its commit's manifests and its live objects from Argo CD.
+
+use super::command::SyncArgs;
+use admission::live::{current_version, earlier_hooks, find_hook, hook_flags, last_sync_flags};
+use governance::Payload;
+use governance::danger::Dangers;
+use governance::difference::read_changes;
+use serde_json::Value;
+
+/// The limit on the memory of one Application's objects.
+const MAX_PARSED_BYTES: usize = 512 * 1024 * 1024;
+
+/// What a sync would change at one moment.
+pub(super) struct Snapshot {
+    /// The commit's manifests, as Argo CD printed them.
+    pub rendered: String,
+    pub payload: String,
+    pub before: Option<String>,
+    pub is_syncing: bool,
+}
+
+impl Snapshot {
+    pub fn read(args: &SyncArgs, sends_live: bool) -> Result<Self, String> {
+        // The gate learns from Argo CD's comparison where a commit lands, so that must be up to date.
+        let application = args.read("get", &["--refresh", "--output", "json"])?;
+        let application: Value = serde_json::from_str(&application).map_err(|error| t!(argocd.unreadable, error))?;
+        let namespace = &application["spec"]["destination"]["namespace"];
+
+        let rendered = args.render(&[])?;
+        let objects = parse_objects(&rendered, namespace)?;
+        let mut live = parse_objects(&args.read("manifests", &["--source", "live"])?, namespace)?;
+        // The sync prunes again what a finalizer has kept, so approvers must see that.
+        let has_leftover = live.iter().any(|object| object["metadata"]["deletionTimestamp"].is_string());
+        let mut before = None;
+        if sends_live || has_leftover {
+            for object in &objects {
+                live.extend(read_hook(args, object, &live, namespace));
+            }
+            let synced = render_last_sync(args, &application, namespace).unwrap_or_default();
+            live.extend(earlier_hooks(synced, &objects, &live));
+            before = Some(to_yaml(&current_version(live, &objects, &application)));
+        }
+        Ok(Self { rendered, payload: to_yaml(&objects), before, is_syncing: !application["operation"].is_null() })
+    }
+
+    /// Returns the dangers for which a policy would apply.
+    pub fn dangers(&self) -> Dangers {
+        let media_type = "application/yaml".to_owned();
+        let payload = Payload::Text { media_type, text: self.payload.clone(), before: self.before.clone() };
+        read_changes(&payload).summary().assessment().possible_dangers()
+    }
+}
+
+/// A failure isn't an error, because Argo CD before 3.2 lacks the command. The hook then counts as new.
+fn read_hook(args: &SyncArgs, object: &Value, live: &[Value], namespace: &Value) -> Option<Value> {
+    let printed = args.read("get-resource", &hook_flags(object)?).ok()?;
+    find_hook(parse_objects(&printed, namespace).ok()?, object, live)
+}
+
+/// A failure isn't an error, because that commit can be gone. Its hooks then count as new.
+fn render_last_sync(args: &SyncArgs, application: &Value, namespace: &Value) -> Option<Vec<Value>> {
+    let rendered = args.read("manifests", &last_sync_flags(application)?).ok()?;
+    parse_objects(&rendered, namespace).ok()
+}
+
+/// Leaves out the Application's own namespace, which live objects always name and a commit's need not.
+fn parse_objects(text: &str, namespace: &Value) -> Result<Vec<Value>, String> {
+    let parsed = governance::yaml::parse_as_json(text, MAX_PARSED_BYTES);
+    let mut objects = parsed.map_err(|error| t!(argocd.unreadable, error))?;
+    for metadata in objects.iter_mut().filter_map(|object| object.get_mut("metadata")?.as_object_mut()) {
+        metadata.retain(|key, value| key != "namespace" || value != namespace);
+    }
+    Ok(objects)
+}
+
+fn to_yaml(objects: &[Value]) -> String {
+    Vec::from_iter(objects.iter().map(governance::yaml::write)).join("---\n")
+}

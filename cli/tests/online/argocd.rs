@@ -10,7 +10,7 @@ case "$2 $last" in
   get-resource*) cat hook ;;
   get*) [ ! -e waited ] && cat application 2>/dev/null || echo '{ "spec": { "destination": { "namespace": "shop" } } }' ;;
   'manifests --revision=bad') echo 'kind: Other' ;;
-  'manifests live') echo '{ kind: Pod, metadata: { name: api } }'; [ ! -e waited ] || cat added ;;
+  'manifests live') echo '{ kind: Pod, metadata: { name: pruned } }'; [ ! -e waited ] || cat added ;;
   manifests*) echo '{ kind: Pod, metadata: { name: api, namespace: shop } }'; cat edit 2>/dev/null || true ;;
   wait*) touch waited ;;
   sync*) echo "$last" >> syncs; . ./on-sync ;;
@@ -87,7 +87,12 @@ fn live_objects_include_a_hook_only_if_argo_cd_prints_it() {
 #[test]
 fn live_objects_are_compared_again_after_an_earlier_sync() {
     for (added, status, message, count) in [
-        ("---\n{ kind: PersistentVolumeClaim, metadata: { name: data } }", 13, "new dangers: destroy", 0),
+        (
+            "---\n{ kind: PersistentVolumeClaim, metadata: { name: data } }",
+            13,
+            "PersistentVolumeClaim data has changed",
+            0,
+        ),
         ("---\n{ kind: ConfigMap, metadata: { name: settings } }", 0, "waiting for an earlier sync", 1),
     ] {
         let job = Job::new("allowed", "");

@@ -6,6 +6,7 @@ use governance::Payload;
 use governance::danger::Dangers;
 use governance::difference::read_changes;
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// The limit on the memory of one Application's objects.
 const MAX_PARSED_BYTES: usize = 512 * 1024 * 1024;
@@ -43,11 +44,17 @@ impl Snapshot {
         Ok(Self { rendered, payload: to_yaml(&objects), before, is_syncing: !application["operation"].is_null() })
     }
 
-    /// Returns the dangers for which a policy would apply.
-    pub fn dangers(&self) -> Dangers {
+    /// Returns the dangers by the name of their object, and under `application` all that can't be ruled out.
+    pub fn dangers(&self, application: &str) -> BTreeMap<String, Dangers> {
         let media_type = "application/yaml".to_owned();
         let payload = Payload::Text { media_type, text: self.payload.clone(), before: self.before.clone() };
-        read_changes(&payload).summary().assessment().possible_dangers()
+        let changes = read_changes(&payload);
+        let mut found = BTreeMap::from([(application.to_owned(), changes.summary().assessment().possible_dangers())]);
+        for object in changes.objects {
+            let dangers = object.all_dangers();
+            *found.entry(object.name).or_default() |= dangers;
+        }
+        found
     }
 }
 

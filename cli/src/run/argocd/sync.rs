@@ -110,11 +110,14 @@ impl RunContext<'_> {
 
 /// The live objects can change while a request waits. A harmless change, such as an autoscaler's, doesn't stop the sync.
 fn check_dangers(release: &Release, now: &Snapshot) -> Result<(), CommandResult> {
-    let added = now.dangers().without(release.shown.dangers());
-    if added.is_empty() {
-        return Ok(());
+    let shown = release.shown.dangers(&release.args.name);
+    for (name, dangers) in now.dangers(&release.args.name) {
+        let added = dangers.without(shown.get(&name).copied().unwrap_or_default());
+        if !added.is_empty() {
+            return Err(refused(t!(argocd.new_dangers, name, dangers = added.words().join(", "))));
+        }
     }
-    Err(refused(t!(argocd.new_dangers, name = release.args.name, dangers = added.words().join(", "))))
+    Ok(())
 }
 
 const fn refused(detail: String) -> CommandResult {

@@ -34,8 +34,7 @@ pub fn find_hook(printed: Vec<Value>, hook: &Value, live: &[Value]) -> Option<Va
 /// since, because it would use the new parameters, or if the last operation left out the hooks.
 pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
     let sync = &application["status"]["operationState"]["operation"]["sync"];
-    let is_partial = sync["dryRun"] == true || !items(sync, &["resources"]).is_empty();
-    if is_partial || !sync["syncStrategy"]["apply"].is_null() {
+    if !sync["syncStrategy"]["apply"].is_null() {
         return None;
     }
     let spec = &application["spec"];
@@ -51,19 +50,19 @@ pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
 pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
     let earlier = BTreeSet::from_iter(synced.iter().map(identity));
     let present = BTreeSet::from_iter(live.iter().map(identity));
-    let mut added = Vec::from_iter(rendered.iter().filter(|new| !earlier.contains(&identity(new))));
+    let added = Vec::from_iter(rendered.iter().filter(|new| !earlier.contains(&identity(new))));
     let rendered = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), object)));
     synced.retain(|old| is_hook(old) && is_transient(old) && !present.contains(&identity(old)));
-    synced.retain(|old| {
+    let dropped = Vec::from_iter(synced.iter().filter(|old| !rendered.contains_key(&identity(old))));
+    let stands_in = |old: &&Value| {
         let runs_alike = |new: &Value| new["kind"] == old["kind"] && phases(new) == phases(old) && is_transient(new);
-        if let Some(new) = rendered.get(&identity(old)) {
-            return runs_alike(new);
+        let count_alike = |hooks: &[&Value]| hooks.iter().filter(|hook| runs_alike(hook)).count();
+        match rendered.get(&identity(old)) {
+            Some(new) => runs_alike(new),
+            None => count_alike(&dropped) > count_alike(&added),
         }
-        let Some(successor) = added.iter().copied().position(runs_alike) else { return true };
-        added.remove(successor);
-        false
-    });
-    synced
+    };
+    synced.iter().filter(stands_in).cloned().collect()
 }
 
 /// Argo CD holds each hook with a finalizer while a sync runs.

@@ -2,7 +2,7 @@
 
 use super::hooks::is_hook;
 use super::{group, listed};
-use crate::application::{LAST_SYNCED, NEVER_PRUNED, status_key};
+use crate::application::{Key, LAST_SYNCED, NEVER_PRUNED, status_key};
 use crate::json::{get, get_mut, items, remove, text};
 use serde_json::Value;
 
@@ -19,8 +19,7 @@ pub(super) fn is_client_side(application: &Value, wanted: &Value) -> bool {
 /// The gate expects approvers to see an object removed until a sync has declined to prune it.
 pub(super) fn is_never_pruned(application: &Value, live: &Value) -> bool {
     let prune = list(application, &[live]).into_iter().find_map(|option| option.strip_prefix("Prune="));
-    let keys = [namespace(application, live), ""]
-        .map(|namespace| (group(live), text(live, &["kind"]), namespace, text(live, &["metadata", "name"])));
+    let keys = [key(live, namespace(application, live)), key(live, "")];
     let is_declined = |result: &Value| result["message"] == NEVER_PRUNED && keys.contains(&status_key(result));
     prune == Some("false") && items(application, LAST_SYNCED).iter().any(is_declined)
 }
@@ -44,10 +43,14 @@ pub(super) fn adopt_ignored(application: &Value, live: &mut Value, wanted: &Valu
 
 fn is_for(rule: &Value, application: &Value, object: &Value) -> bool {
     let names = |field: &str, own: &str, wildcard: &str| [own, wildcard].contains(&text(rule, &[field]));
+    // Only the Application's status says whether a kind has namespaces.
+    let namespace = namespace(application, object);
+    let mut resources = items(application, &["status", "resources"]).iter();
+    let is_namespaced = resources.any(|listed| status_key(listed) == key(object, namespace));
     names("group", group(object), "*")
         && names("kind", text(object, &["kind"]), "*")
         && names("name", text(object, &["metadata", "name"]), "")
-        && names("namespace", namespace(application, object), "")
+        && names("namespace", if is_namespaced { namespace } else { "" }, "")
 }
 
 /// Reads `/spec/replicas` and `.spec.replicas`. A path through a list, or with a filter, then finds no field.
@@ -68,4 +71,8 @@ fn list<'a>(application: &'a Value, objects: &[&'a Value]) -> Vec<&'a str> {
 
 fn namespace<'a>(application: &'a Value, object: &'a Value) -> &'a str {
     object["metadata"]["namespace"].as_str().unwrap_or_else(|| text(application, &["spec", "destination", "namespace"]))
+}
+
+fn key<'a>(object: &'a Value, namespace: &'a str) -> Key<'a> {
+    (group(object), text(object, &["kind"]), namespace, text(object, &["metadata", "name"]))
 }

@@ -172,7 +172,22 @@ fn ignored_field_goes_only_if_the_sync_respects_its_rule() {
 }
 
 #[test]
-fn object_that_is_never_pruned_shows_as_removed_only_once() {
+fn rule_for_a_namespace_ignores_nothing_outside_of_namespaces() {
+    let live = vec![object("Grant", json!("read"))];
+    let wanted = vec![object("Grant", json!("write"))];
+    let spec = json!({
+        "destination": { "namespace": "shop" },
+        "syncPolicy": { "syncOptions": ["RespectIgnoreDifferences=true"] },
+        "ignoreDifferences": [{ "kind": "Grant", "namespace": "shop", "jsonPointers": ["/spec"] }],
+    });
+    for (namespace, expected) in [("shop", &wanted), ("", &live)] {
+        let status = json!({ "resources": [{ "kind": "Grant", "namespace": namespace, "name": "api" }] });
+        assert_eq!(&current_version(live.clone(), &wanted, &json!({ "spec": spec, "status": status })), expected);
+    }
+}
+
+#[test]
+fn object_shows_as_removed_until_a_sync_declines_to_prune_it() {
     for (option, message, count) in
         [("Prune=false", "ignored (no prune)", 0), ("Prune=false", "unchanged", 1), ("", "ignored (no prune)", 1)]
     {
@@ -197,10 +212,8 @@ fn last_sync_counts_only_if_it_ran_its_hooks_with_the_same_sources() {
     assert_eq!(flags("other", "Succeeded", json!({})), None);
     // The history has only successful syncs.
     assert_eq!(flags("api", "Failed", json!({})).unwrap(), ["--revision=abc"]);
-    for partial in [json!({ "syncStrategy": { "apply": {} } }), json!({ "dryRun": true }), json!({ "resources": [{}] })]
-    {
-        assert_eq!(flags("api", "Succeeded", partial), None);
-    }
+    assert_eq!(flags("api", "Succeeded", json!({ "dryRun": true })).unwrap(), ["--revision=abc"]);
+    assert_eq!(flags("api", "Succeeded", json!({ "syncStrategy": { "apply": {} } })), None);
 }
 
 fn hook(kind: &str, phases: &str, delete_policies: &str) -> Value {
@@ -239,13 +252,16 @@ fn earlier_hook_stands_in_only_for_one_that_runs_alike() {
 }
 
 #[test]
-fn renamed_hook_replaces_one_earlier_hook() {
+fn hooks_count_as_renamed_only_if_none_is_lost() {
     let [old, dropped, new] = ["migrate-1", "backup", "migrate-2"].map(|name| {
         let mut job = hook("Job", "pre-upgrade", "");
         job["metadata"]["name"] = name.into();
         job
     });
-    assert_eq!(earlier_hooks(vec![old, dropped.clone()], &[new], &[]), [dropped]);
+    let rendered = [new];
+    assert!(earlier_hooks(vec![old.clone()], &rendered, &[]).is_empty());
+    let synced = vec![dropped, old];
+    assert_eq!(earlier_hooks(synced.clone(), &rendered, &[]), synced);
 }
 
 #[test]

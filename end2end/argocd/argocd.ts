@@ -4,11 +4,11 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { openSync, readFileSync, writeFileSync } from "node:fs";
 import { clusterFile, shell, succeeds } from "../support/cluster";
 
-// The trials have a network of their own, so these ports are free.
-export const ARGOCD_SERVER = "127.0.0.1:47223";
-const REDIS = "127.0.0.1:47220";
-const REPO_SERVER = "127.0.0.1:47221";
-const UNUSED = "127.0.0.1:47229";
+// The trials have a network of their own, so these ports are free. They are below the range of outgoing connections.
+export const ARGOCD_SERVER = "127.0.0.1:17223";
+const REDIS = "127.0.0.1:17220";
+const REPO_SERVER = "127.0.0.1:17221";
+const UNUSED = "127.0.0.1:17229";
 const PASSWORD = "for-the-trial";
 
 /** The pipeline's account, and a person's. */
@@ -59,10 +59,10 @@ export class ArgoCd {
 
   async start() {
     await install();
-    this.launch("redis", "redis-server", ["--bind", "127.0.0.1", "--port", "47220", "--save", ""]);
+    this.launch("redis", "redis-server", ["--bind", "127.0.0.1", "--port", "17220", "--save", ""]);
     const listen = (port: number) => ["--address", "127.0.0.1", "--port", `${port}`, "--metrics-address", "127.0.0.1", "--metrics-port", `${port + 1}`];
-    this.launchPart("repo-server", listen(47221));
-    this.launchPart("server", [...listen(47223), "--repo-server", REPO_SERVER, "--dex-server", UNUSED]);
+    this.launchPart("repo-server", listen(17221));
+    this.launchPart("server", [...listen(17223), "--repo-server", REPO_SERVER, "--dex-server", UNUSED]);
     for (const user of USERS) {
       const login = `argocd login ${ARGOCD_SERVER} --skip-test-tls --username ${user} --password ${PASSWORD} >/dev/null`;
       await expect(async () => {
@@ -70,7 +70,7 @@ export class ArgoCd {
       }).toPass({ intervals: [500], timeout: 60_000 });
     }
     // The controller needs the key that the server has just written.
-    this.launchPart("application-controller", ["--repo-server", REPO_SERVER, "--commit-server", UNUSED, "--metrics-port", "47225"]);
+    this.launchPart("application-controller", ["--repo-server", REPO_SERVER, "--commit-server", UNUSED, "--metrics-port", "17225"]);
   }
 
   /** Runs a script in which `argocd` is logged in as this user. */

@@ -91,6 +91,21 @@ fn list_of_a_custom_resource_loses_only_known_defaults() {
 }
 
 #[test]
+fn rules_of_kyverno_and_database_plugins_keep_only_what_isnt_a_default() {
+    for (api_version, list, field) in
+        [("kyverno.io/v1", "rules", "skipBackgroundRequests"), ("postgresql.cnpg.io/v1", "plugins", "enabled")]
+    {
+        let mut wanted = object("Custom", json!({ list: [{ "name": "a" }] }));
+        wanted["apiVersion"] = api_version.into();
+        let mut live = wanted.clone();
+        live["spec"][list][0][field] = true.into();
+        assert_eq!(current(live.clone(), &wanted), wanted);
+        live["spec"][list][0][field] = false.into();
+        assert_eq!(current(live.clone(), &wanted), live);
+    }
+}
+
+#[test]
 fn edits_go_only_where_a_sync_merges() {
     let keyed = json!({ r#"k:{"name":"a"}"#: { "f:name": {} } });
     let reloaded = json!([{ "name": "a" }, { "name": "RELOADED" }]);

@@ -2,6 +2,7 @@
 
 use crate::change::Change;
 use crate::json::{items, text};
+use crate::manifest::group;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -52,6 +53,11 @@ pub(crate) fn prunable_objects(change: &Change, can_rule_out: bool) -> impl Iter
         let is_protected = last.is_some_and(|result| result["message"] == NEVER_PRUNED);
         object["hook"] != true && !is_missing && !is_protected
     })
+}
+
+/// Returns the key that the Application's status has for this manifest, if its object is in `namespace`.
+pub(crate) fn manifest_key<'a>(object: &'a Value, namespace: &'a str) -> Key<'a> {
+    (group(object), text(object, &["kind"]), namespace, text(object, &["metadata", "name"]))
 }
 
 pub(crate) fn status_key(object: &Value) -> Key<'_> {

@@ -150,7 +150,11 @@ pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdA
             || tracking_id.contains(&format!("/{}:", review.kind.kind))
     };
     let is_asked = change.has_tolerances && !review.dry_run && accounts.can_write_hooks(review) && !starts_sync(change);
-    let events = events(&review.object).filter(|_| is_asked && events(&change.old).is_none() && is_from_argocd())?;
+    let was_hook = events(&change.old).is_some();
+    let events = events(&review.object)?;
+    if !is_asked || was_hook || !is_from_argocd() {
+        return None;
+    }
     if events.split(',').all(|event| event.trim().ends_with("delete")) {
         return Some(Change { tool: Some(Tool::DeletionHook), ..describe_write(review, change.clone()) }.finish());
     }

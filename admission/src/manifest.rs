@@ -137,3 +137,8 @@ impl Manifest {
 pub(crate) fn identity(object: &Value) -> (&str, &str, &str) {
     (text(object, &["kind"]), text(object, &["metadata", "namespace"]), text(object, &["metadata", "name"]))
 }
+
+/// Returns an object's API group, which is empty for the core group.
+pub(crate) fn group(object: &Value) -> &str {
+    text(object, &["apiVersion"]).split_once('/').map_or("", |(group, _)| group)
+}

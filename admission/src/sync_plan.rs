@@ -3,7 +3,7 @@
 //! Argo CD compares only the newest commit with the cluster. An approved one can be older, so its objects come from the
 //! payload, and the Application's status only says what is in the cluster.
 
-use crate::application::{Key, prunable_objects, status_key};
+use crate::application::{Key, manifest_key, prunable_objects, status_key};
 use crate::argocd::was_compared;
 use crate::change::Change;
 use crate::json::{items, text};
@@ -88,10 +88,9 @@ fn was_last_sync_complete(change: &Change) -> bool {
 fn keys<'a>(manifest: &'a Manifest, default_namespace: &'a str) -> BTreeSet<Key<'a>> {
     let mut found = BTreeSet::new();
     for object in manifest.objects() {
-        let group = text(object, &["apiVersion"]).split_once('/').map_or("", |(group, _)| group);
         let own = text(object, &["metadata", "namespace"]);
         for namespace in [if own.is_empty() { default_namespace } else { own }, ""] {
-            found.insert((group, text(object, &["kind"]), namespace, text(object, &["metadata", "name"])));
+            found.insert(manifest_key(object, namespace));
         }
     }
     found

@@ -15,7 +15,7 @@ pub(crate) use scalars::are_same;
 use crate::change::Change;
 use crate::generated::mask_generated_name;
 use crate::json::text;
-use crate::manifest::Manifest;
+use crate::manifest::{Manifest, group};
 use crate::review::Operation;
 use compare::Comparison;
 use serde_json::Value;
@@ -62,7 +62,7 @@ impl Manifest {
     fn find(&self, change: &Change, default_namespace: &str) -> impl Iterator<Item = (usize, &Value)> {
         let target = &change.object;
         self.objects().iter().enumerate().filter(move |(_, object)| {
-            let group = text(object, &["apiVersion"]).split_once('/').map_or("", |(group, _)| group);
+            let group = group(object);
             let namespace = Some(text(object, &["metadata", "namespace"])).filter(|name| !name.is_empty());
             let is_cluster_wide = target.namespace.is_empty() || change.is("", "namespaces");
             let has_name = match text(object, &["metadata", "name"]) {

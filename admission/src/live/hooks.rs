@@ -1,5 +1,5 @@
 //! Argo CD lists no hooks among the live objects. A hook that stays in the cluster is read from there, because someone can
-//! have edited or deleted it. For any other hook, that of the last sync stands in.
+//! have edited or deleted it. Any other hook is compared with its manifest from the last sync.
 
 use super::{identity, listed};
 use crate::application::{revisions, sources};
@@ -54,7 +54,7 @@ pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value])
     let rendered = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), object)));
     synced.retain(|old| is_hook(old) && is_transient(old) && !present.contains(&identity(old)));
     let dropped = Vec::from_iter(synced.iter().filter(|old| !rendered.contains_key(&identity(old))));
-    let stands_in = |old: &&Value| {
+    let is_compared = |old: &&Value| {
         let runs_alike = |new: &Value| new["kind"] == old["kind"] && phases(new) == phases(old) && is_transient(new);
         let count_alike = |hooks: &[&Value]| hooks.iter().filter(|hook| runs_alike(hook)).count();
         match rendered.get(&identity(old)) {
@@ -62,7 +62,7 @@ pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value])
             None => count_alike(&dropped) > count_alike(&added),
         }
     };
-    synced.iter().filter(stands_in).cloned().collect()
+    synced.iter().filter(is_compared).cloned().collect()
 }
 
 /// Argo CD holds each hook with a finalizer while a sync runs.

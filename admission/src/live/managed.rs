@@ -46,7 +46,7 @@ pub(super) fn remove_untouched(object: &mut Value, wanted: &Value, is_client_sid
     field.trim_map(object, merged_lists);
 }
 
-/// What the commit, the last apply and `managedFields` have at one path of an object.
+/// The values at one path of an object in the commit, in the last apply and in `managedFields`.
 struct Field<'a> {
     wanted: Vec<&'a Value>,
     applied: Vec<&'a Value>,

@@ -11,6 +11,7 @@ pub use hooks::{earlier_hooks, find_hook, hook_flags, last_sync_flags};
 use crate::clean::remove_bookkeeping;
 use crate::coverage::is_custom;
 use crate::json::{remove, text};
+use crate::manifest::group;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -51,10 +52,6 @@ fn identity(object: &Value) -> [String; 4] {
     let metadata = &object["metadata"];
     let name = if metadata["name"].is_null() { "generateName" } else { "name" };
     [text(object, &["kind"]), group(object), text(metadata, &["namespace"]), text(metadata, &[name])].map(str::to_owned)
-}
-
-fn group(object: &Value) -> &str {
-    text(object, &["apiVersion"]).split_once('/').map_or("", |(group, _)| group)
 }
 
 fn is_built_in(object: &Value) -> bool {

@@ -1,9 +1,10 @@
 //! Reads the sync options of an Application and its objects, which change what a sync does to an object.
 
 use super::hooks::is_hook;
-use super::{group, listed};
-use crate::application::{Key, LAST_SYNCED, NEVER_PRUNED, status_key};
+use super::listed;
+use crate::application::{LAST_SYNCED, NEVER_PRUNED, manifest_key, status_key};
 use crate::json::{get, get_mut, items, remove, text};
+use crate::manifest::group;
 use serde_json::Value;
 
 /// A sync that replaces an object also removes the fields that others have set.
@@ -19,12 +20,12 @@ pub(super) fn is_client_side(application: &Value, wanted: &Value) -> bool {
 /// The gate expects approvers to see an object removed until a sync has declined to prune it.
 pub(super) fn is_never_pruned(application: &Value, live: &Value) -> bool {
     let prune = list(application, &[live]).into_iter().find_map(|option| option.strip_prefix("Prune="));
-    let keys = [key(live, namespace(application, live)), key(live, "")];
+    let keys = [manifest_key(live, namespace(application, live)), manifest_key(live, "")];
     let is_declined = |result: &Value| result["message"] == NEVER_PRUNED && keys.contains(&status_key(result));
     prune == Some("false") && items(application, LAST_SYNCED).iter().any(is_declined)
 }
 
-/// Takes the commit's values for the fields that a sync is told to leave alone, such as an autoscaler's replicas.
+/// Takes the commit's values for the fields in `ignoreDifferences`, such as an autoscaler's replicas.
 pub(super) fn adopt_ignored(application: &Value, live: &mut Value, wanted: &Value) {
     if !list(application, &[]).contains(&"RespectIgnoreDifferences=true") {
         return;
@@ -46,7 +47,7 @@ fn is_for(rule: &Value, application: &Value, object: &Value) -> bool {
     // Only the Application's status says whether a kind has namespaces.
     let namespace = namespace(application, object);
     let mut resources = items(application, &["status", "resources"]).iter();
-    let is_namespaced = resources.any(|listed| status_key(listed) == key(object, namespace));
+    let is_namespaced = resources.any(|listed| status_key(listed) == manifest_key(object, namespace));
     names("group", group(object), "*")
         && names("kind", text(object, &["kind"]), "*")
         && names("name", text(object, &["metadata", "name"]), "")
@@ -71,8 +72,4 @@ fn list<'a>(application: &'a Value, objects: &[&'a Value]) -> Vec<&'a str> {
 
 fn namespace<'a>(application: &'a Value, object: &'a Value) -> &'a str {
     object["metadata"]["namespace"].as_str().unwrap_or_else(|| text(application, &["spec", "destination", "namespace"]))
-}
-
-fn key<'a>(object: &'a Value, namespace: &'a str) -> Key<'a> {
-    (group(object), text(object, &["kind"]), namespace, text(object, &["metadata", "name"]))
 }

@@ -1,9 +1,10 @@
 //! Writes a live object's values as the manifest does, where Kubernetes reads both the same: `0.5` for `500m`, or nothing
 //! for a default.
 
-use super::{group, is_built_in};
+use super::is_built_in;
 use crate::coverage::{are_same, ends_with, is_sole_default, is_surely_omitted};
 use crate::json::text;
+use crate::manifest::group;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 /// The limit on the memory of one Application's objects.
 const MAX_PARSED_BYTES: usize = 512 * 1024 * 1024;
 
-/// What a sync would change at one moment.
+/// A commit's manifests and the objects that they would replace, at one moment.
 pub(super) struct Snapshot {
     /// The commit's manifests, as Argo CD printed them.
     pub rendered: String,

@@ -60,7 +60,8 @@ impl RunContext<'_> {
         Err(refused(t!(argocd.out_of_tries, count = MAX_TRIES)))
     }
 
-    /// An ApplicationSet can change an Application's parameters without an approval.
+    /// An ApplicationSet can change an Application's parameters without an approval. So this renders again as the last
+    /// step before the sync, even after a snapshot.
     fn check_rendering(&mut self, release: &Release, newest: &[String]) -> Result<(), CommandResult> {
         let args = release.args.clone();
         let flags = newest.to_vec();

@@ -16,6 +16,12 @@ export function deployment(version: string, metadata: object = {}): string {
   return JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "checkout", ...metadata }, spec: { selector: { matchLabels: labels }, template } });
 }
 
+export function hookJob(name: string, version: string): string {
+  const metadata = { name, annotations: { "argocd.argoproj.io/hook": "PreSync" } };
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "app", image: `shop:${version}` }] } };
+  return JSON.stringify({ apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } });
+}
+
 export function volumeClaim(metadata: object = {}): string {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   return JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", ...metadata }, spec });
@@ -132,6 +138,14 @@ export class Shop {
     expect(id, output).toBeDefined();
     await expect.poll(async () => (await this.site.rest.call("GET", `/requests/${id}`)).status).toBe(200);
     return this.site.rest.get(`/requests/${id}`);
+  }
+
+  /** No pods run, so this reports the success of the Job's pod. */
+  async completeJob(name: string): Promise<void> {
+    const pods = `pods --selector job-name=${name}`;
+    await expect.poll(() => this.read(pods, ".items[*].metadata.name")).not.toBe("");
+    const pod = await this.read(pods, ".items[0].metadata.name");
+    await succeeds(`kubectl patch pod ${pod} --namespace ${this.name} --subresource status --type merge --patch '{"status":{"phase":"Succeeded"}}'`);
   }
 
   read(object: string, path: string): Promise<string> {

@@ -6,7 +6,7 @@ import { listen } from "../support/ci-issuer";
 import { succeeds } from "../support/cluster";
 import { expectExit } from "../support/pipeline";
 import { open, release, test } from "./fixtures";
-import { deployment, volumeClaim } from "./shop";
+import { deployment, hookJob, volumeClaim } from "./shop";
 
 const HOOK = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "migrate", annotations: { "argocd.argoproj.io/hook": "PreSync" } } });
 /** A repository for GitOps often has folders that are named like the programs which the job downloads. */
@@ -77,6 +77,23 @@ test("a hook that is a Secret passes with each approved sync", async ({ site, sh
     await release(site, shop, shop.commit("New cart", { "api/checkout.json": deployment(version) }));
     expect(await shop.read("secret/migrate", ".metadata.name")).toBe("migrate");
   }
+});
+
+test("a migration that is named after its version destroys nothing", async ({ site, shop }) => {
+  await shop.setUp("github", FILES);
+  const releaseWithMigration = async (version: string) => {
+    const name = `migrate-${version}`;
+    const run = shop.commit("New cart", { "api/checkout.json": deployment(version), "api/job.json": hookJob(name, version) });
+    const { job, id, request } = await open(site, shop, run);
+    await site.review("cy", id);
+    await shop.completeJob(name);
+    await expectExit(job, 0, "Succeeded");
+    return request.comparison?.summary;
+  };
+  await releaseWithMigration("1.1.0");
+  expect(await releaseWithMigration("1.2.0")).toMatchObject({ headline: "1.1.0 → 1.2.0, and 1 other change", dangers: [] });
+  expect(await releaseWithMigration("1.3.0")).toMatchObject({ headline: "1.2.0 → 1.3.0, and 1 other change", dangers: [] });
+  expect(await shop.read("jobs", ".items[*].metadata.name")).toBe("migrate-1.1.0 migrate-1.2.0 migrate-1.3.0");
 });
 
 test("actionlint and zizmor accept GitHub's recipe", async ({ shop }) => {

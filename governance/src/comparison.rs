@@ -1,5 +1,5 @@
-//! A release, compared with its target's last deployment (docs/changes.md). The comparison only informs: policies and
-//! digests never use it, because the live state can differ from what was deployed.
+//! A release, compared with its target's last deployment (docs/changes.md). The release's policies and digests never
+//! use the comparison, because the live state can differ from what was deployed.
 
 #[cfg(feature = "difference")]
 mod build;

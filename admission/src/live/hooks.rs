@@ -6,6 +6,7 @@ use crate::application::{revisions, sources};
 use crate::argocd::HOOK_ANNOTATIONS;
 use crate::json::{items, remove, set, text};
 use crate::sync_command::revision_flags;
+use governance::difference::without_version;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,7 +47,7 @@ pub fn last_sync_flags(application: &Value) -> Option<Vec<String>> {
 }
 
 /// Returns the transient hooks in `synced` that `live` lacks. One counts as new if `rendered` runs it in other phases, keeps
-/// it or renames it. Many charts name a Job after its version, which destroys nothing.
+/// it, or changes the version in its name, which destroys nothing.
 pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value]) -> Vec<Value> {
     let earlier = BTreeSet::from_iter(synced.iter().map(identity));
     let present = BTreeSet::from_iter(live.iter().map(identity));
@@ -54,9 +55,11 @@ pub fn earlier_hooks(mut synced: Vec<Value>, rendered: &[Value], live: &[Value])
     let rendered = BTreeMap::from_iter(rendered.iter().map(|object| (identity(object), object)));
     synced.retain(|old| is_hook(old) && is_transient(old) && !present.contains(&identity(old)));
     let dropped = Vec::from_iter(synced.iter().filter(|old| !rendered.contains_key(&identity(old))));
+    let stem = |hook: &Value| without_version(text(hook, &["metadata", "name"]));
     let is_compared = |old: &&Value| {
         let runs_alike = |new: &Value| new["kind"] == old["kind"] && phases(new) == phases(old) && is_transient(new);
-        let count_alike = |hooks: &[&Value]| hooks.iter().filter(|hook| runs_alike(hook)).count();
+        let count_alike =
+            |hooks: &[&Value]| hooks.iter().filter(|hook| runs_alike(hook) && stem(hook) == stem(old)).count();
         match rendered.get(&identity(old)) {
             Some(new) => runs_alike(new),
             None => count_alike(&dropped) > count_alike(&added),

@@ -267,7 +267,7 @@ fn earlier_hook_stands_in_only_for_one_that_runs_alike() {
 }
 
 #[test]
-fn hooks_count_as_renamed_only_if_none_is_lost() {
+fn hook_counts_as_renamed_only_if_just_its_version_changes() {
     let [old, dropped, new] = ["migrate-1", "backup", "migrate-2"].map(|name| {
         let mut job = hook("Job", "pre-upgrade", "");
         job["metadata"]["name"] = name.into();
@@ -275,8 +275,9 @@ fn hooks_count_as_renamed_only_if_none_is_lost() {
     });
     let rendered = [new];
     assert!(earlier_hooks(vec![old.clone()], &rendered, &[]).is_empty());
-    let synced = vec![dropped, old];
-    assert_eq!(earlier_hooks(synced.clone(), &rendered, &[]), synced);
+    let lost = vec![dropped.clone()];
+    assert_eq!(earlier_hooks(vec![dropped, old], &rendered, &[]), lost);
+    assert_eq!(earlier_hooks(lost.clone(), &rendered, &[]), lost);
 }
 
 #[test]

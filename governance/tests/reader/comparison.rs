@@ -2,8 +2,9 @@
 
 use super::{DIFF, JSON, SQL, YAML, payload, summary};
 use governance::Request;
-use governance::change_summary::without_advice;
+use governance::change_summary::{SummaryLine, without_advice};
 use governance::comparison::{Base, Comparison};
+use governance::danger::Danger;
 use governance::evidence::ApprovalBasis;
 use governance::samples::{facts, noon, request_input};
 
@@ -89,6 +90,53 @@ fn new_dangers_and_removed_objects_come_before_the_image() {
     assert!(lines[1].starts_with("[exposure]") && lines[1].contains("admin"), "{lines:#?}");
     assert!(found.leading_image().is_none() && found.gist().contains("mailer"), "{}", found.gist());
     assert_eq!(found.unchanged_dangers.len(), 1, "the new load balancer isn't counted twice");
+}
+
+const BEFORE_SYNC: &str = "annotations: { argocd.argoproj.io/hook: PreSync }";
+
+/// Returns a release with Jobs that are named after its version.
+fn with_jobs(version: &str, names: &[&str], metadata: &str) -> String {
+    let image = format!("queue:{version}");
+    let job = |name| deployment(&format!("{name}-{version}, {metadata}"), &image).replace("Deployment", "Job");
+    release(&image) + &String::from_iter(names.iter().map(job))
+}
+
+#[test]
+fn renamed_hook_jobs_are_compared_with_their_earlier_versions() {
+    for hook in [BEFORE_SYNC, "annotations: { helm.sh/hook: pre-upgrade }"] {
+        let earlier = with_jobs("1.0", &["migrate", "seed"], hook);
+        let text = with_jobs("1.1", &["seed", "migrate"], hook);
+        let found = compare(&earlier, &text);
+        assert_eq!(found.summary.headline, "1.0 → 1.1, and 2 other changes", "{found:#?}");
+        assert!(found.summary.dangers.is_empty());
+        assert!(summary(YAML, Some(&earlier), &text).dangers.contains(Danger::Destroy), "policies read `before`");
+    }
+}
+
+#[test]
+fn renamed_hook_job_keeps_its_old_and_new_dangers() {
+    let plain = |version| with_jobs(version, &["migrate"], BEFORE_SYNC);
+    let on_host = |version| plain(version).replace("{ containers:", "{ hostPID: true, containers:");
+    let names_job = |line: &SummaryLine| line.text.contains("migrate-1.1") && line.dangers.contains(Danger::Privilege);
+    assert!(compare(&plain("1.0"), &on_host("1.1")).summary.lines.iter().any(names_job));
+    assert!(compare(&on_host("1.0"), &on_host("1.1")).unchanged_dangers.iter().any(names_job));
+}
+
+#[test]
+fn only_a_hook_job_with_a_successor_counts_as_renamed() {
+    let old = with_jobs("1.0", &["migrate"], BEFORE_SYNC);
+    let new = with_jobs("1.1", &["migrate"], BEFORE_SYNC);
+    let in_both = |from, to| (old.replace(from, to), new.replace(from, to));
+    for (earlier, text) in [
+        in_both("Job", "PersistentVolumeClaim"),
+        in_both("/hook", "/note"),
+        (old.clone(), new.replace("PreSync", "PostSync")),
+        (old.clone(), new.replace("annotations", "namespace: other, annotations")),
+        (old.clone(), new.replace("migrate", "seed")),
+        (with_jobs("1.0", &["migrate-1", "migrate-2"], BEFORE_SYNC), new.clone()),
+    ] {
+        assert!(compare(&earlier, &text).summary.dangers.contains(Danger::Destroy), "{earlier}\n{text}");
+    }
 }
 
 #[test]

@@ -24,8 +24,8 @@ spec: {{ type: LoadBalancer }}
     merged(deployment(), json!({ "payload": { "mediaType": "application/yaml", "text": text } }))
 }
 
-async fn deploy(acme: &Installation, approver: &Page, version: &str) -> OpenedRequest {
-    let request = open_request(&acme.rest, release(version)).await;
+async fn deploy(acme: &Installation, approver: &Page, release: Value) -> OpenedRequest {
+    let request = open_request(&acme.rest, release).await;
     let path = format!("/requests/{}", request.id);
     let approved = approver.rest().post(&format!("{path}/reviews"), json!({ "verdict": "approve" })).await;
     let claim = json!({ "payloadDigest": approved["payload"]["digest"] });
@@ -39,7 +39,7 @@ async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
     let acme = acme().await;
     acme.protect_production(one_approval()).await;
     let bo = acme.join("Bo").await;
-    let base = deploy(&acme, &bo, "1.0").await;
+    let base = deploy(&acme, &bo, release("1.0")).await;
     let next = open_request(&acme.rest, release("1.1")).await;
 
     bo.open("/approvals").await;
@@ -68,7 +68,7 @@ async fn overtaken_release_leaves_needs_you_and_says_why() {
     acme.protect_production(one_approval()).await;
     let bo = acme.join("Bo").await;
     let older = open_request(&acme.rest, release("1.0")).await;
-    let newer = deploy(&acme, &bo, "1.1").await;
+    let newer = deploy(&acme, &bo, release("1.1")).await;
     bo.open("/approvals?tab=needs-you").await;
     bo.main().assert_lacks(&format!("#{}", older.number));
     bo.open(&older.page).await;
@@ -144,7 +144,7 @@ async fn page_rest_and_command_give_the_same_warning_and_comparison() {
     let acme = acme().await;
     acme.protect_production(one_approval()).await;
     let (bo, cy) = (acme.join("Bo").await, acme.join("Cy").await);
-    let base = deploy(&acme, &bo, "1.0").await;
+    let base = deploy(&acme, &bo, release("1.0")).await;
     let request = open_request(&cy.rest(), release("1.1")).await;
     acme.create("/teams", json!({ "name": "Search", "members": ["bo@acme.example"] })).await;
     let access = json!({ "mode": "restricted", "grants": [{ "team": "Search", "level": "request" }] });
@@ -167,7 +167,7 @@ async fn page_rest_and_command_give_the_same_warning_and_comparison() {
 async fn self_approval_stays_visible_after_the_run() {
     let acme = acme().await;
     acme.protect_production(merged(one_approval(), json!({ "requesterCanApprove": true }))).await;
-    let request = deploy(&acme, &acme.owner().await, "1.0").await;
+    let request = deploy(&acme, &acme.owner().await, release("1.0")).await;
     assert_eq!(acme.rest.get(&format!("/requests/{}", request.id)).await["approvalBasis"], "self_approved");
 }
 
@@ -176,8 +176,8 @@ async fn second_region_shows_what_the_first_one_changed() {
     let acme = acme().await;
     acme.protect_production(one_approval()).await;
     let bo = acme.join("Bo").await;
-    let before = deploy(&acme, &bo, "1.0").await;
-    let first = deploy(&acme, &bo, "1.1").await;
+    let before = deploy(&acme, &bo, release("1.0")).await;
+    let first = deploy(&acme, &bo, release("1.1")).await;
     let second = open_request(&acme.rest, release("1.1")).await;
 
     bo.open(&second.page).await;
@@ -208,4 +208,26 @@ async fn large_object_starts_folded_unless_it_has_a_danger_and_its_line_opens_it
     let line = bo.find("#summary a").containing("ConfigMap settings: key-0 ").attribute("href");
     bo.open(&format!("{}{line}", request.page)).await;
     assert!(is_open("ConfigMap settings"));
+}
+
+#[tokio::test]
+async fn page_compares_a_renamed_hook_job_as_the_row_does() {
+    let with_migration = |version: &str| {
+        let mut request = release(version);
+        let metadata = format!("{{ name: migrate-{version}, annotations: {{ helm.sh/hook: pre-upgrade }} }}");
+        let text = request["payload"]["text"].as_str().unwrap();
+        request["payload"]["text"] = format!("{text}---\nkind: Job\nmetadata: {metadata}\n").into();
+        request
+    };
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let bo = acme.join("Bo").await;
+    deploy(&acme, &bo, with_migration("1.0")).await;
+    let next = open_request(&acme.rest, with_migration("1.1")).await;
+
+    bo.open("/approvals").await;
+    bo.main().find("li").containing(&format!("#{}", next.number)).assert_contains("image queue:1.0 → queue:1.1");
+    bo.open(&next.page).await;
+    bo.find("#summary").assert_shows("name migrate-1.0 → migrate-1.1");
+    bo.find(".reader").shown().assert_absent();
 }

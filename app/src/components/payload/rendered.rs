@@ -8,7 +8,7 @@ use governance::Payload;
 use governance::change_summary::{ChangeSummary, PayloadFormat};
 use governance::difference::{
     Language, PageSummary, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch,
-    pretty_print_json, read_changes, secrets_in_line,
+    pretty_print_json, read_changes, read_changes_since_base, secrets_in_line,
 };
 use governance::terminal::{TerminalStyle, strip_colours};
 
@@ -180,7 +180,7 @@ impl RenderedPayload {
         if views.len() == 1 {
             views.clear();
         }
-        let changes = read_changes(payload);
+        let changes = if options.base.is_some() { read_changes_since_base(payload) } else { read_changes(payload) };
         let find_secrets = |text: &str, language| find_secrets_as(text, payload.media_type(), language);
         let dangerous = changes.objects.iter().filter(|object| !object.all_dangers().is_empty());
         let empty = Self {

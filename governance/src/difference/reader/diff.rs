@@ -7,9 +7,10 @@ use super::super::compare::{DiffLine, Row};
 use super::super::patch;
 use super::dangers::ObjectKind;
 use super::documents::{
-    compare_documents, is_test_hook, looks_like_document, mark_secrets, note_certainty, object_name, parse_variables,
+    compare_documents, looks_like_document, mark_secrets, note_certainty, object_name, parse_variables,
 };
 use super::fields::{Certainty, Subject, compare_fields};
+use super::hooks::is_test_hook;
 use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::tree::Value;
 use super::yaml::{self, Documents};

@@ -21,6 +21,7 @@ mod diff;
 mod documents;
 mod fields;
 mod harmless;
+mod hooks;
 mod known;
 mod label;
 mod model;
@@ -45,6 +46,7 @@ use crate::change_summary::PayloadFormat;
 use crate::payload::Payload;
 use crate::terminal::{strip_colours, style_code_len};
 
+pub use hooks::without_version;
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use page::PageSummary;
@@ -56,6 +58,12 @@ const MAX_EDITED_BYTES: usize = 512 * 1024;
 /// Reads a payload. Line numbers refer to the text that the request's page shows, in which JSON is formatted.
 pub fn read_changes(payload: &Payload) -> PayloadChanges {
     with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Changes))
+}
+
+/// Like [`read_changes`], for a payload whose `before` is the last deployment's. A hook Job with a new name counts as
+/// changed here, and not as removed and added.
+pub fn read_changes_since_base(payload: &Payload) -> PayloadChanges {
+    with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Comparison))
 }
 
 /// Calls `read` with the payload and its `before` as the page shows them, without colour codes.
@@ -121,6 +129,8 @@ fn restore_colour_offsets(text: &str, ranges: &mut [Range<usize>]) {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Goal {
     Changes,
+    /// The changes since the last deployment.
+    Comparison,
     Secrets,
 }
 

@@ -24,7 +24,7 @@ pub(crate) struct StateChanges {
 /// Reads a payload whose `before` is an earlier payload. Returns `None` unless they share an object or a top-level key.
 pub(crate) fn compare_states(payload: &Payload) -> Option<StateChanges> {
     with_texts(payload, |text, before, syntax| {
-        let changes = read_text(text, before, syntax, Goal::Changes);
+        let changes = read_text(text, before, syntax, Goal::Comparison);
         if !changes.has_common_part {
             return None;
         }

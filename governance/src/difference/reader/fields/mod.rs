@@ -42,6 +42,8 @@ pub(super) struct Subject<'k> {
     pub kind: ObjectKind<'k>,
     /// Whether the old tree is from `before`, and not from the payload.
     pub is_old_in_before: bool,
+    /// Whether `before` is the payload of the last deployment.
+    pub is_old_a_release: bool,
     /// Whether the trees come from a cluster, and have [`SERVER_FIELDS`].
     pub is_live: bool,
     /// Whether the trees are hunks of a diff, so that the keys above a value can be missing.

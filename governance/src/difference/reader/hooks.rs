@@ -1,0 +1,65 @@
+//! Knows how Argo CD and Helm treat hooks, and when they delete an object in order to create it again.
+
+use std::collections::BTreeMap;
+
+use super::documents::Groups;
+use super::tree::Node;
+
+const HOOK_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/hook", "helm.sh/hook"];
+
+/// Returns a name without the words that have a digit: `migrate` for `migrate-1.2.0`. Many charts name a hook after its
+/// version.
+pub fn without_version(name: &str) -> String {
+    let words = name.split('-').filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
+    Vec::from_iter(words).join("-")
+}
+
+/// Moves a hook Job into the group of its successor, whose name differs only in its version. Several such Jobs are paired in
+/// the order of their names, if their number stays the same.
+pub(super) fn pair_renamed_jobs(groups: &mut Groups<'_, '_>) {
+    let mut unmatched: BTreeMap<_, [Vec<_>; 2]> = BTreeMap::new();
+    for (&identity, [olds, news]) in &*groups {
+        let Some(("Job", namespace, name)) = identity else { continue };
+        let (side, job) = match (&olds[..], &news[..]) {
+            (&[job], []) => (0, job),
+            ([], &[job]) => (1, job),
+            _ => continue,
+        };
+        let phases = HOOK_ANNOTATIONS.map(|key| annotation(job, key));
+        if phases.iter().any(Option::is_some) && !is_test_hook(job) {
+            unmatched.entry((namespace, without_version(name), phases)).or_default()[side].push(identity);
+        }
+    }
+    for [dropped, added] in unmatched.into_values().filter(|[dropped, added]| dropped.len() == added.len()) {
+        for (old, new) in dropped.into_iter().zip(added) {
+            let [olds, _] = groups.remove(&old).unwrap_or_default();
+            groups.entry(new).or_default()[0] = olds;
+        }
+    }
+}
+
+/// Whether the object is a pod or a job that only `helm test` runs. Its name is often random.
+pub(super) fn is_test_hook(object: &Node<'_>) -> bool {
+    let hook = annotation(object, "helm.sh/hook");
+    matches!(object.text_of("kind"), Some("Pod" | "Job"))
+        && matches!(hook, Some("test" | "test-success" | "test-failure"))
+}
+
+/// Whether an annotation lets Argo CD or Helm delete an object that holds data, in order to create it again.
+pub(super) fn can_be_recreated(old: &Node<'_>, new: &Node<'_>) -> bool {
+    let is_forced =
+        |object| annotation(object, "argocd.argoproj.io/sync-options").is_some_and(|list| list.contains("Force=true"));
+    // Argo CD also runs a hook for `pre-install` in every sync.
+    let is_synced = annotation(new, "argocd.argoproj.io/tracking-id").is_some();
+    let runs = |key| annotation(new, key).is_some_and(|phases| is_synced || annotation(old, key) != Some(phases));
+    let runs_as_hook = runs("argocd.argoproj.io/hook") || runs("helm.sh/hook");
+    match new.text_of("kind") {
+        Some("PersistentVolumeClaim" | "PersistentVolume") => runs_as_hook || is_forced(old) || is_forced(new),
+        Some("Namespace" | "CustomResourceDefinition") => runs_as_hook,
+        _ => false,
+    }
+}
+
+fn annotation<'n>(object: &'n Node<'_>, key: &str) -> Option<&'n str> {
+    object.get("metadata")?.get("annotations")?.text_of(key)
+}

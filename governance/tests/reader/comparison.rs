@@ -140,6 +140,22 @@ fn only_a_hook_job_with_a_successor_counts_as_renamed() {
 }
 
 #[test]
+fn changed_definition_is_replaced_if_argo_cd_runs_it_as_a_hook() {
+    let helm_hook = "annotations: { helm.sh/hook: pre-install }";
+    let tracked = "queue, annotations: { argocd.argoproj.io/tracking-id: a }";
+    for (hook, neighbour, is_replaced) in
+        [(BEFORE_SYNC, "queue", true), (helm_hook, tracked, true), (helm_hook, "queue", false)]
+    {
+        let [earlier, text] = ["v1", "v2"].map(|version| {
+            let definition = format!("kind: CustomResourceDefinition\nmetadata: {{ name: orders, {hook} }}");
+            let other = service(neighbour, "ClusterIP");
+            format!("{definition}\nspec: {{ names: {{ shortNames: [{version}] }} }}\n{other}")
+        });
+        assert_eq!(compare(&earlier, &text).summary.dangers.contains(Danger::Destroy), is_replaced, "{text}");
+    }
+}
+
+#[test]
 fn same_payload_has_no_changes_but_keeps_its_dangers() {
     let found = compare(&release("queue:1.0"), &release("queue:1.0"));
     assert_eq!((found.summary.lines.len(), found.unchanged_dangers.len()), (0, 1));

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use super::documents::Groups;
 use super::tree::Node;
 
-const HOOK_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/hook", "helm.sh/hook"];
+const ARGOCD_HOOK: &str = "argocd.argoproj.io/hook";
+const HELM_HOOK: &str = "helm.sh/hook";
 
 /// Returns a name without the words that have a digit: `migrate` for `migrate-1.2.0`. Many charts name a hook after its
 /// version.
@@ -25,7 +26,7 @@ pub(super) fn pair_renamed_jobs(groups: &mut Groups<'_, '_>) {
             ([], &[job]) => (1, job),
             _ => continue,
         };
-        let phases = HOOK_ANNOTATIONS.map(|key| annotation(job, key));
+        let phases = [ARGOCD_HOOK, HELM_HOOK].map(|key| annotation(job, key));
         if phases.iter().any(Option::is_some) && !is_test_hook(job) {
             unmatched.entry((namespace, without_version(name), phases)).or_default()[side].push(identity);
         }
@@ -40,19 +41,24 @@ pub(super) fn pair_renamed_jobs(groups: &mut Groups<'_, '_>) {
 
 /// Whether the object is a pod or a job that only `helm test` runs. Its name is often random.
 pub(super) fn is_test_hook(object: &Node<'_>) -> bool {
-    let hook = annotation(object, "helm.sh/hook");
+    let hook = annotation(object, HELM_HOOK);
     matches!(object.text_of("kind"), Some("Pod" | "Job"))
         && matches!(hook, Some("test" | "test-success" | "test-failure"))
 }
 
+/// Whether Argo CD applies the new objects. One of them can't always tell, because a CRD gets no tracking ID.
+pub(super) fn are_synced(groups: &Groups<'_, '_>) -> bool {
+    let mut objects = groups.values().flat_map(|[_, news]| news);
+    objects.any(|object| annotation(object, "argocd.argoproj.io/tracking-id").is_some())
+}
+
 /// Whether an annotation lets Argo CD or Helm delete an object that holds data, in order to create it again.
-pub(super) fn can_be_recreated(old: &Node<'_>, new: &Node<'_>) -> bool {
+pub(super) fn can_be_recreated(old: &Node<'_>, new: &Node<'_>, is_synced: bool) -> bool {
     let is_forced =
         |object| annotation(object, "argocd.argoproj.io/sync-options").is_some_and(|list| list.contains("Force=true"));
     // Argo CD also runs a hook for `pre-install` in every sync.
-    let is_synced = annotation(new, "argocd.argoproj.io/tracking-id").is_some();
-    let runs = |key| annotation(new, key).is_some_and(|phases| is_synced || annotation(old, key) != Some(phases));
-    let runs_as_hook = runs("argocd.argoproj.io/hook") || runs("helm.sh/hook");
+    let runs = |phases| is_synced || annotation(old, HELM_HOOK) != Some(phases);
+    let runs_as_hook = annotation(new, ARGOCD_HOOK).is_some() || annotation(new, HELM_HOOK).is_some_and(runs);
     match new.text_of("kind") {
         Some("PersistentVolumeClaim" | "PersistentVolume") => runs_as_hook || is_forced(old) || is_forced(new),
         Some("Namespace" | "CustomResourceDefinition") => runs_as_hook,

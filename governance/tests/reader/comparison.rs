@@ -140,18 +140,24 @@ fn only_a_hook_job_with_a_successor_counts_as_renamed() {
 }
 
 #[test]
-fn changed_definition_is_replaced_if_argo_cd_runs_it_as_a_hook() {
-    let helm_hook = "annotations: { helm.sh/hook: pre-install }";
-    let tracked = "queue, annotations: { argocd.argoproj.io/tracking-id: a }";
-    for (hook, neighbour, is_replaced) in
-        [(BEFORE_SYNC, "queue", true), (helm_hook, tracked, true), (helm_hook, "queue", false)]
-    {
-        let [earlier, text] = ["v1", "v2"].map(|version| {
-            let definition = format!("kind: CustomResourceDefinition\nmetadata: {{ name: orders, {hook} }}");
-            let other = service(neighbour, "ClusterIP");
-            format!("{definition}\nspec: {{ names: {{ shortNames: [{version}] }} }}\n{other}")
-        });
-        assert_eq!(compare(&earlier, &text).summary.dangers.contains(Danger::Destroy), is_replaced, "{text}");
+fn unchanged_object_with_data_is_replaced_if_each_sync_recreates_it() {
+    let tracked = service("queue, annotations: { argocd.argoproj.io/tracking-id: a }", "ClusterIP");
+    for (kind, annotations, neighbour, is_replaced) in [
+        ("CustomResourceDefinition", "argocd.argoproj.io/hook: PreSync", "", true),
+        ("CustomResourceDefinition", "helm.sh/hook: 'test, pre-install'", &tracked, true),
+        ("CustomResourceDefinition", "helm.sh/hook: pre-install", "", false),
+        ("CustomResourceDefinition", "helm.sh/hook: crd-install", &tracked, false),
+        ("Namespace", "helm.sh/hook: pre-install, helm.sh/hook-delete-policy: before-hook-creation", &tracked, true),
+        ("Namespace", "helm.sh/hook: pre-install, helm.sh/hook-delete-policy: hook-failed", &tracked, false),
+        ("PersistentVolumeClaim", "argocd.argoproj.io/sync-options: 'Force=true,Replace=true'", "", true),
+        ("PersistentVolumeClaim", "argocd.argoproj.io/sync-options: Force=true", "", false),
+        ("PersistentVolumeClaim", "argocd.argoproj.io/hook: Skip", "", false),
+        ("Job", "argocd.argoproj.io/hook: PreSync", "", false),
+    ] {
+        let text = format!("kind: {kind}\nmetadata: {{ name: orders, annotations: {{ {annotations} }} }}\n{neighbour}");
+        let expected = Vec::from_iter(is_replaced.then(|| format!("[destroy] Replace {kind} orders")));
+        assert_eq!(shown_lines(&compare(&text, &text)), expected, "{text}");
+        assert_eq!(summary(YAML, Some(&text), &text).dangers.contains(Danger::Destroy), is_replaced, "{text}");
     }
 }
 

@@ -162,6 +162,18 @@ fn unchanged_object_with_data_is_replaced_if_each_sync_recreates_it() {
 }
 
 #[test]
+fn tracking_id_is_no_change_of_its_own_if_the_name_changes() {
+    let settings = |hash: &str, application: &str| {
+        let annotations = format!("{{ argocd.argoproj.io/tracking-id: '{application}:/ConfigMap:shop/env-{hash}' }}");
+        format!("kind: ConfigMap\nmetadata: {{ name: env-{hash}, annotations: {annotations} }}\n")
+    };
+    for (text, field) in [(settings("bbdf5g7h2k", "api"), "name"), (settings("2c4h6k8m9t", "web"), "tracking-id")] {
+        let lines = shown_lines(&compare(&settings("2c4h6k8m9t", "api"), &text));
+        assert!(matches!(&lines[..], [line] if line.contains(field)), "{lines:?}");
+    }
+}
+
+#[test]
 fn same_payload_has_no_changes_but_keeps_its_dangers() {
     let found = compare(&release("queue:1.0"), &release("queue:1.0"));
     assert_eq!((found.summary.lines.len(), found.unchanged_dangers.len()), (0, 1));

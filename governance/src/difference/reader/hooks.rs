@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::documents::Groups;
 use super::tree::Node;
 
+pub(super) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 const ARGOCD_HOOK: &str = "argocd.argoproj.io/hook";
 const HELM_HOOK: &str = "helm.sh/hook";
 const DELETE_POLICIES: [&str; 2] = ["argocd.argoproj.io/hook-delete-policy", "helm.sh/hook-delete-policy"];
@@ -54,7 +55,7 @@ pub(super) fn is_test_hook(object: &Node<'_>) -> bool {
 /// Whether Argo CD applies the new objects. One of them can't always tell, because a CRD gets no tracking ID.
 pub(super) fn are_synced(groups: &Groups<'_, '_>) -> bool {
     let mut objects = groups.values().flat_map(|[_, news]| news);
-    objects.any(|object| annotation(object, "argocd.argoproj.io/tracking-id").is_some())
+    objects.any(|object| annotation(object, TRACKING_ID).is_some())
 }
 
 /// Whether a change can make Argo CD or Helm delete an object that holds data, in order to create it again.

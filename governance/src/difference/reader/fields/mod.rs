@@ -18,6 +18,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::dangers::{FieldEffect, ObjectKind, Scope, field_effect, without_exposure};
 use super::harmless::{self, is_secret_list, may_hold_secrets};
+use super::hooks::TRACKING_ID;
 use super::known::{Key, Values, normalize_key};
 use super::model::{ChangeAction, FieldRank, ObjectChange};
 use super::other_tools::{is_cloud_template, is_patch};
@@ -44,6 +45,8 @@ pub(super) struct Subject<'k> {
     pub is_old_in_before: bool,
     /// Whether `before` is the payload of the last deployment.
     pub is_old_a_release: bool,
+    /// Whether the two trees have different names, as two revisions of a generated ConfigMap do.
+    pub is_renamed: bool,
     /// Whether the trees come from a cluster, and have [`SERVER_FIELDS`].
     pub is_live: bool,
     /// Whether the trees are hunks of a diff, so that the keys above a value can be missing.
@@ -264,6 +267,10 @@ impl<'o> Comparison<'o> {
             let is_server_field = self.subject.is_live && SERVER_FIELDS.contains(&key) && context.key != "data";
             // The name of a variable is part of the description of its value.
             if is_server_field || has_value && key == "name" || old.map(|node| node.hash) == new.map(|node| node.hash) {
+                continue;
+            }
+            // Argo CD's tracking ID only repeats the new name.
+            if self.subject.is_renamed && key == TRACKING_ID && context.key == "annotations" {
                 continue;
             }
             if key.starts_with(UNKNOWN_PARENT) {

@@ -2,6 +2,8 @@
 
 use crate::fake_server::FakeServer;
 use crate::process::{FinishedProcess, RunToCompletion, Sandbox};
+use governance::danger::Danger;
+use governance::difference::read_changes;
 use serde_json::{Value, json};
 
 /// `$last` is the last flag. A sync runs the file `on-sync`.
@@ -81,6 +83,23 @@ fn live_objects_include_a_hook_only_if_argo_cd_prints_it() {
         job.run_with("--argocd --live", SYNC).expect(0, &[]);
         let sent: Value = serde_json::from_str(&job.server.stub.calls_to("POST", "/requests")[0].body).unwrap();
         assert_eq!(sent["payload"]["before"].as_str().unwrap().contains("kind: Role"), is_printed);
+    }
+}
+
+#[test]
+fn hook_with_data_counts_as_replaced_if_argo_cd_fails_or_prints_nothing() {
+    let hook = "---\n{ kind: Namespace, metadata: { name: shop, annotations: { helm.sh/hook: pre-install } } }";
+    for has_command in [true, false] {
+        let job = Job::new("pending", "");
+        job.sandbox.write_file("edit", hook);
+        if has_command {
+            job.sandbox.write_file("hook", "");
+        }
+        job.run_with("--argocd --live", SYNC).expect(0, &[]);
+        let sent: Value = serde_json::from_str(&job.server.stub.calls_to("POST", "/requests")[0].body).unwrap();
+        let changes = read_changes(&serde_json::from_value(sent["payload"].clone()).unwrap());
+        let namespace = changes.objects.iter().find(|object| object.name == "Namespace shop").unwrap();
+        assert!(namespace.dangers.contains(Danger::Destroy), "{namespace:#?}");
     }
 }
 

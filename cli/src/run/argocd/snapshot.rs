@@ -58,10 +58,11 @@ impl Snapshot {
     }
 }
 
-/// A failure isn't an error, because Argo CD before 3.2 lacks the command. The hook then counts as new.
+/// A failure isn't an error, because Argo CD before 3.2 lacks the command.
 fn read_hook(args: &SyncArgs, object: &Value, live: &[Value], namespace: &Value) -> Option<Value> {
-    let printed = args.read("get-resource", &hook_flags(object)?).ok()?;
-    find_hook(parse_objects(&printed, namespace).ok()?, object, live)
+    let printed = args.read("get-resource", &hook_flags(object)?);
+    let found = printed.and_then(|text| parse_objects(&text, namespace));
+    find_hook(found.unwrap_or_default(), object, live)
 }
 
 /// A failure isn't an error, because that commit can be gone. Its hooks then count as new.

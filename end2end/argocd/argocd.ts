@@ -28,7 +28,7 @@ async function install() {
     return JSON.stringify({ apiVersion: "v1", kind, metadata, ...fields });
   };
   const certificate = { "tls.crt": readFileSync(clusterFile("webhook.crt"), "utf8"), "tls.key": readFileSync(clusterFile("webhook.key"), "utf8") };
-  const everything = { sourceRepos: ["*"], destinations: [{ server: "*", namespace: "*" }] };
+  const everything = { sourceRepos: ["*"], destinations: [{ server: "*", namespace: "*" }], clusterResourceWhitelist: [{ group: "*", kind: "*" }] };
   const objects = [
     object("ConfigMap", "argocd-cm", { data: Object.fromEntries(USERS.map((user) => [`accounts.${user}`, "login,apiKey"])) }),
     object("ConfigMap", "argocd-rbac-cm", { data: { "policy.default": "role:admin" } }),

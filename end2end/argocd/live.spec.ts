@@ -107,6 +107,39 @@ test("with LIVE, a hook's binding is a danger only if the sync changes or restor
   expect(widening.payload.dangers).toEqual(["privilege"]);
 });
 
+test("with LIVE, a new hook that deletes someone else's claim is a danger", async ({ site, shop }) => {
+  await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0") });
+  await judgeLiveChanges(site, shop);
+  await succeeds(`echo '${volumeClaim()}' | kubectl create --namespace ${shop.name} -f -`);
+  const annotations = { "argocd.argoproj.io/hook": "PreSync", "argocd.argoproj.io/hook-delete-policy": "HookSucceeded" };
+  // Argo CD waits for a hook's claim to be bound.
+  const spec = { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, hostPath: { path: "/data" }, claimRef: { namespace: shop.name, name: "data" } };
+  await succeeds(`echo '${JSON.stringify({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: shop.name }, spec })}' | kubectl create -f -`);
+  const request = await release(site, shop, shop.commit("Add scratch space", { "api/data.json": volumeClaim({ annotations }) }));
+  expect(request.payload.dangers).toEqual(["destroy"]);
+  expect(request.policies).toContainEqual(DANGERS);
+  await expect.poll(() => shop.read("pvc/data", ".metadata.name")).toBe("");
+});
+
+test("with LIVE, an unchanged Helm hook without a tracking ID is a danger", async ({ site, shop }) => {
+  const trackBy = (method: string) => succeeds(`kubectl patch configmap argocd-cm --namespace argocd --patch '{"data":{"application.resourceTrackingMethod":"${method}"}}'`);
+  const metadata = { name: `${shop.name}-jobs`, annotations: { "helm.sh/hook": "pre-install" } };
+  const readUid = () => shop.read(`namespace/${metadata.name}`, ".metadata.uid");
+  await trackBy("label");
+  try {
+    await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), "api/jobs.json": JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata }) });
+    await judgeLiveChanges(site, shop);
+    expect(await shop.passes(`argocd app manifests ${shop.name}`)).not.toContain("tracking-id");
+    const uid = await readUid();
+    const request = await releaseVersion(site, shop, "1.1.0");
+    expect(request.payload.dangers).toEqual(["destroy"]);
+    expect(request.policies).toContainEqual(DANGERS);
+    expect(await readUid()).not.toBe(uid);
+  } finally {
+    await trackBy("annotation");
+  }
+});
+
 test("with LIVE, sync options decide what counts as a change", async ({ site, shop }) => {
   const claim = (name: string, options: string) => ({ [`api/${name}.json`]: volumeClaim({ name, annotations: { "argocd.argoproj.io/sync-options": options } }) });
   await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), ...claim("kept", "Prune=false"), ...claim("data", "") });

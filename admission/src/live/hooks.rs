@@ -7,12 +7,10 @@ use crate::argocd::HOOK_ANNOTATIONS;
 use crate::json::{items, remove, set, text};
 use crate::sync_command::revision_flags;
 use governance::difference::without_version;
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 const FINALIZERS: &[&str] = &["metadata", "finalizers"];
-const KINDS_WITH_DATA: [&str; 4] =
-    ["PersistentVolumeClaim", "PersistentVolume", "Namespace", "CustomResourceDefinition"];
 const DELETED_ON_SUCCESS: [(&str, &str); 2] =
     [("argocd.argoproj.io/hook-delete-policy", "HookSucceeded"), ("helm.sh/hook-delete-policy", "hook-succeeded")];
 
@@ -33,15 +31,7 @@ pub fn find_hook(printed: Vec<Value>, hook: &Value, live: &[Value]) -> Option<Va
     if live.iter().any(is_same) {
         return None;
     }
-    printed.into_iter().find(is_same).map(without_finalizer).or_else(|| assume_data(hook))
-}
-
-/// Returns an empty namesake of a hook that can hold data. A sync deletes that object even if Argo CD can't show it.
-fn assume_data(hook: &Value) -> Option<Value> {
-    let mut metadata = hook["metadata"].as_object()?.clone();
-    metadata.retain(|key, _| key == "name" || key == "namespace");
-    let namesake = json!({ "apiVersion": hook["apiVersion"], "kind": hook["kind"], "metadata": metadata });
-    KINDS_WITH_DATA.contains(&text(hook, &["kind"])).then_some(namesake)
+    printed.into_iter().find(is_same).map(without_finalizer)
 }
 
 /// Returns the flags with which `argocd app manifests` renders the last successful sync. `None` if the sources have changed

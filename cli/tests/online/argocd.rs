@@ -87,15 +87,17 @@ fn live_objects_include_a_hook_only_if_argo_cd_prints_it() {
 }
 
 #[test]
-fn hook_with_data_counts_as_replaced_if_argo_cd_fails_or_prints_nothing() {
+fn hook_with_data_counts_as_replaced_without_a_tracking_id_or_a_live_object() {
     let hook = "---\n{ kind: Namespace, metadata: { name: shop, annotations: { helm.sh/hook: pre-install } } }";
-    for has_command in [true, false] {
+    for (flags, printed) in
+        [("--argocd", None), ("--argocd --live", None), ("--argocd --live", Some("")), ("--argocd --live", Some(hook))]
+    {
         let job = Job::new("pending", "");
         job.sandbox.write_file("edit", hook);
-        if has_command {
-            job.sandbox.write_file("hook", "");
+        if let Some(printed) = printed {
+            job.sandbox.write_file("hook", printed);
         }
-        job.run_with("--argocd --live", SYNC).expect(0, &[]);
+        job.run_with(flags, SYNC).expect(0, &[]);
         let sent: Value = serde_json::from_str(&job.server.stub.calls_to("POST", "/requests")[0].body).unwrap();
         let changes = read_changes(&serde_json::from_value(sent["payload"].clone()).unwrap());
         let namespace = changes.objects.iter().find(|object| object.name == "Namespace shop").unwrap();

@@ -140,25 +140,11 @@ fn only_a_hook_job_with_a_successor_counts_as_renamed() {
 }
 
 #[test]
-fn unchanged_object_with_data_is_replaced_if_each_sync_recreates_it() {
-    let tracked = service("queue, annotations: { argocd.argoproj.io/tracking-id: a }", "ClusterIP");
-    for (kind, annotations, neighbour, is_replaced) in [
-        ("CustomResourceDefinition", "argocd.argoproj.io/hook: PreSync", "", true),
-        ("CustomResourceDefinition", "helm.sh/hook: 'test, pre-install'", &tracked, true),
-        ("CustomResourceDefinition", "helm.sh/hook: pre-install", "", false),
-        ("CustomResourceDefinition", "helm.sh/hook: crd-install", &tracked, false),
-        ("Namespace", "helm.sh/hook: pre-install, helm.sh/hook-delete-policy: before-hook-creation", &tracked, true),
-        ("Namespace", "helm.sh/hook: pre-install, helm.sh/hook-delete-policy: hook-failed", &tracked, false),
-        ("PersistentVolumeClaim", "argocd.argoproj.io/sync-options: 'Force=true,Replace=true'", "", true),
-        ("PersistentVolumeClaim", "argocd.argoproj.io/sync-options: Force=true", "", false),
-        ("PersistentVolumeClaim", "argocd.argoproj.io/hook: Skip", "", false),
-        ("Job", "argocd.argoproj.io/hook: PreSync", "", false),
-    ] {
-        let text = format!("kind: {kind}\nmetadata: {{ name: orders, annotations: {{ {annotations} }} }}\n{neighbour}");
-        let expected = Vec::from_iter(is_replaced.then(|| format!("[destroy] Replace {kind} orders")));
-        assert_eq!(shown_lines(&compare(&text, &text)), expected, "{text}");
-        assert_eq!(summary(YAML, Some(&text), &text).dangers.contains(Danger::Destroy), is_replaced, "{text}");
-    }
+fn recreated_claim_is_a_new_danger_in_each_release() {
+    let text = "kind: PersistentVolumeClaim\nmetadata: { name: orders, annotations: { helm.sh/hook: pre-upgrade } }\n";
+    let found = compare(text, text);
+    assert_eq!(shown_lines(&found), ["[destroy] Replace PersistentVolumeClaim orders, forced by helm.sh/hook"]);
+    assert_eq!(found.unchanged_dangers, []);
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod messages;
 mod names;
 mod plans;
 mod properties;
+mod recreation;
 mod secrets;
 mod sql;
 mod versions;

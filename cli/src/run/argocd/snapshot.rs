@@ -4,7 +4,7 @@ use super::command::SyncArgs;
 use admission::live::{current_version, earlier_hooks, find_hook, hook_flags, last_sync_flags};
 use governance::Payload;
 use governance::danger::Dangers;
-use governance::difference::read_changes;
+use governance::difference::{SYNC_COMMENT, read_changes};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -32,6 +32,7 @@ impl Snapshot {
         let mut live = parse_objects(&args.read("manifests", &["--source", "live"])?, namespace)?;
         // The sync prunes again what a finalizer has kept, so approvers must see that.
         let has_leftover = live.iter().any(|object| object["metadata"]["deletionTimestamp"].is_string());
+        let heading = heading(&objects);
         let mut before = None;
         if sends_live || has_leftover {
             for object in &objects {
@@ -39,9 +40,10 @@ impl Snapshot {
             }
             let synced = render_last_sync(args, &application, namespace).unwrap_or_default();
             live.extend(earlier_hooks(synced, &objects, &live));
-            before = Some(to_yaml(&current_version(live, &objects, &application)));
+            before = Some(to_yaml(&heading, &current_version(live, &objects, &application)));
         }
-        Ok(Self { rendered, payload: to_yaml(&objects), before, is_syncing: !application["operation"].is_null() })
+        let payload = to_yaml(&heading, &objects);
+        Ok(Self { rendered, payload, before, is_syncing: !application["operation"].is_null() })
     }
 
     /// Returns the dangers by the name of their object, and under `application` all that can't be ruled out.
@@ -81,6 +83,13 @@ fn parse_objects(text: &str, namespace: &Value) -> Result<Vec<Value>, String> {
     Ok(objects)
 }
 
-fn to_yaml(objects: &[Value]) -> String {
-    Vec::from_iter(objects.iter().map(governance::yaml::write)).join("---\n")
+/// Argo CD deletes more of Helm's hooks than Helm does, so a payload that has any must say who applies it.
+fn heading(objects: &[Value]) -> String {
+    let has_helm_hook = objects.iter().any(|object| object["metadata"]["annotations"]["helm.sh/hook"].is_string());
+    if has_helm_hook { format!("{SYNC_COMMENT}\n") } else { String::new() }
+}
+
+fn to_yaml(heading: &str, objects: &[Value]) -> String {
+    let documents = Vec::from_iter(objects.iter().map(governance::yaml::write));
+    format!("{heading}{}", documents.join("---\n"))
 }

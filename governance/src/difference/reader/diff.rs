@@ -14,7 +14,7 @@ use super::hooks::is_test_hook;
 use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::tree::Value;
 use super::yaml::{self, Documents};
-use super::{secrets, sql};
+use super::{recreation, secrets, sql};
 use crate::change_summary::PayloadFormat;
 use crate::change_summary::advice::with_advice;
 use crate::danger::{Danger, Dangers};
@@ -332,6 +332,12 @@ impl<'a> File<'a> {
             };
             if object.action == ChangeAction::Destroy && old.is_some_and(is_test_hook) {
                 object.dangers = Dangers::NONE;
+            }
+            let cause = new.and_then(|new| recreation::find_cause(new, self.is_argocd));
+            let cause = cause.or_else(|| recreation::find_cause_in_change(old?, new?));
+            // Unlike Helm and Argo CD, kubectl ignores these annotations.
+            if let Some(cause) = cause.filter(|_| self.is_helm || self.is_argocd) {
+                recreation::mark_replaced(object, cause);
             }
             match certainty {
                 Certainty::LacksContext => changes.add_note(with_advice(

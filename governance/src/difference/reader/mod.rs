@@ -29,6 +29,7 @@ mod other_tools;
 mod outline;
 mod page;
 mod plan;
+mod recreation;
 mod secrets;
 mod sql;
 mod states;
@@ -50,6 +51,7 @@ pub use hooks::without_version;
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use page::PageSummary;
+pub use recreation::{SYNC_COMMENT, kind_holds_data};
 pub use secrets::{SECRET_MASK, secrets_in_line};
 pub(crate) use states::compare_states;
 

@@ -45,6 +45,8 @@ pub(super) struct Subject<'k> {
     pub is_old_in_before: bool,
     /// Whether `before` is the payload of the last deployment.
     pub is_old_a_release: bool,
+    /// Whether the payload says that Argo CD applies it.
+    pub is_synced: bool,
     /// Whether the two trees have different names, as two revisions of a generated ConfigMap do.
     pub is_renamed: bool,
     /// Whether the trees come from a cluster, and have [`SERVER_FIELDS`].
@@ -87,9 +89,14 @@ pub(super) fn pair_unequal<'n, 'a>(old: Vec<&'n Node<'a>>, new: Vec<&'n Node<'a>
         let mut has_equal = |item: &&Node<'a>| {
             counts.get_mut(&item.hash).filter(|count| **count > 0).map(|count| *count -= 1).is_some()
         };
-        items.iter().copied().filter(|item| !has_equal(item)).collect::<Vec<_>>().into_iter()
+        items.iter().copied().filter(|item| !has_equal(item)).collect()
     };
-    let (mut old, mut new) = (without_equal(&old, &new), without_equal(&new, &old));
+    pair_in_order(without_equal(&old, &new), without_equal(&new, &old))
+}
+
+pub(super) fn pair_in_order<'n, 'a>(old: Vec<&'n Node<'a>>, new: Vec<&'n Node<'a>>) -> Vec<Pair<'n, 'a>> {
+    let mut old = old.into_iter();
+    let mut new = new.into_iter();
     std::iter::from_fn(|| Some((old.next(), new.next())).filter(|(old, new)| old.is_some() || new.is_some())).collect()
 }
 

@@ -1,0 +1,98 @@
+//! Knows when Argo CD and Helm delete an object with data, in order to create it again.
+
+use super::hooks::{ARGOCD_HOOK, HELM_HOOK, TRACKING_ID, annotation};
+use super::model::{ChangeAction, ObjectChange};
+use super::tree::Node;
+use crate::danger::{Danger, Dangers};
+
+const SYNC_OPTIONS: &str = "argocd.argoproj.io/sync-options";
+const HELM_DELETE_POLICY: &str = "helm.sh/hook-delete-policy";
+const VOLUMES: [&str; 2] = ["PersistentVolumeClaim", "PersistentVolume"];
+const DEFINITION: &str = "CustomResourceDefinition";
+
+const SYNC_PHASES: &[&str] = &["PreSync", "Sync", "PostSync", "SyncFail"];
+const INSTALL_PHASES: &[&str] = &["pre-install", "post-install"];
+const UPGRADE_PHASES: &[&str] = &["pre-upgrade", "post-upgrade"];
+const ROLLBACK_PHASES: &[&str] = &["pre-rollback", "post-rollback"];
+
+/// The line with which a payload says that Argo CD applies it. It can add a danger, but never removes one.
+pub const SYNC_COMMENT: &str = "# Applied by argocd app sync";
+
+/// Whether deleting a Kubernetes object of this kind deletes data that its manifest can't restore.
+pub fn kind_holds_data(kind: &str) -> bool {
+    VOLUMES.contains(&kind) || matches!(kind, "Namespace" | DEFINITION)
+}
+
+/// The output of `argocd app manifests` lacks [`SYNC_COMMENT`], but most of its objects have a tracking ID.
+pub(super) fn is_tracked(object: &Node<'_>) -> bool {
+    annotation(object, TRACKING_ID).is_some()
+}
+
+/// Returns the annotation that lets a release delete this object's data, even if nothing has changed. Both tools delete by
+/// name, so that also holds for an object that looks new.
+pub(super) fn find_cause(object: &Node<'_>, is_synced: bool) -> Option<&'static str> {
+    if !holds_data(object) || gets_new_name(object) {
+        None
+    } else if has_any(object, ARGOCD_HOOK, SYNC_PHASES) {
+        Some(ARGOCD_HOOK)
+    } else if is_deleted_as_helm_hook(object, is_synced) {
+        Some(HELM_HOOK)
+    } else {
+        (is_forced_volume(object) && has_any(object, SYNC_OPTIONS, &["Replace=true"])).then_some(SYNC_OPTIONS)
+    }
+}
+
+/// Returns the annotation that lets this change delete the object's data.
+pub(super) fn find_cause_in_change(old: &Node<'_>, new: &Node<'_>) -> Option<&'static str> {
+    let has_new_phases = |key| annotation(new, key).is_some_and(|phases| annotation(old, key) != Some(phases));
+    let new_hook = [ARGOCD_HOOK, HELM_HOOK].into_iter().find(|key| holds_data(new) && has_new_phases(*key));
+    new_hook.or((is_forced_volume(old) || is_forced_volume(new)).then_some(SYNC_OPTIONS))
+}
+
+/// Call this after comparing the object's fields.
+pub(super) fn mark_replaced(object: &mut ObjectChange, cause: &str) {
+    // Without an old version, every field would read as a change.
+    if matches!(object.action, ChangeAction::Create | ChangeAction::Apply) {
+        object.fields.retain(|field| !field.dangers.is_empty());
+        object.field_counts.remove(&Dangers::NONE);
+    }
+    object.action = ChangeAction::Replace;
+    object.dangers |= Danger::Destroy.into();
+    object.forced_by = vec![cause.to_owned()];
+}
+
+fn is_deleted_as_helm_hook(object: &Node<'_>, is_synced: bool) -> bool {
+    let runs_in = |phases| has_any(object, HELM_HOOK, phases);
+    // Argo CD can't tell an installation from an upgrade. With `hook-failed`, it deletes a hook if any part of a sync fails.
+    let in_sync = is_synced && (runs_in(INSTALL_PHASES) || runs_in(UPGRADE_PHASES));
+    // Any payload can be that of an upgrade, which rolls back if it fails.
+    let in_upgrade = (runs_in(UPGRADE_PHASES) || runs_in(ROLLBACK_PHASES)) && can_helm_delete(object);
+    in_sync || in_upgrade
+}
+
+/// Helm never deletes a CRD as a hook. It ignores `helm.sh/resource-policy` on other hooks.
+fn can_helm_delete(hook: &Node<'_>) -> bool {
+    let has_default_policy = annotation(hook, HELM_DELETE_POLICY).is_none_or(str::is_empty);
+    let has_deleting_policy = has_any(hook, HELM_DELETE_POLICY, &["before-hook-creation", "hook-succeeded"]);
+    hook.text_of("kind") != Some(DEFINITION) && (has_default_policy || has_deleting_policy)
+}
+
+fn gets_new_name(object: &Node<'_>) -> bool {
+    let has = |key| object.get("metadata").is_some_and(|metadata| metadata.get(key).is_some());
+    has("generateName") && !has("name")
+}
+
+fn holds_data(object: &Node<'_>) -> bool {
+    object.text_of("kind").is_some_and(kind_holds_data)
+}
+
+fn is_forced_volume(object: &Node<'_>) -> bool {
+    let is_volume = object.text_of("kind").is_some_and(|kind| VOLUMES.contains(&kind));
+    is_volume && has_any(object, SYNC_OPTIONS, &["Force=true"])
+}
+
+/// Whether a comma-separated annotation has one of these values. Helm ignores their case.
+fn has_any(object: &Node<'_>, key: &str, values: &[&str]) -> bool {
+    let mut listed = annotation(object, key).unwrap_or_default().split(',');
+    listed.any(|own| values.iter().any(|value| own.trim().eq_ignore_ascii_case(value)))
+}

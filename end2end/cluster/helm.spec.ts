@@ -13,6 +13,8 @@ const test = base.extend<{ gate: Gate }>({
 });
 
 const CLAIM = "{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: '{{ .Release.Name }}' }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }";
+const SETTINGS = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }";
+const hookClaim = (name: string, annotations: string) => CLAIM.replace("'{{ .Release.Name }}'", `${name}, annotations: { ${annotations} }`);
 
 /** The values of the stock chart's upgrades, each with a part of a line that approvers read. */
 const UPGRADES = [
@@ -30,6 +32,18 @@ async function installStockChart(gate: Gate) {
   await gate.connect("");
   await gate.passes("rm -rf stock; helm create stock; helm install api ./stock --set replicaCount=3,image.tag=1");
   await gate.connect();
+}
+
+async function passesOnceApproved(gate: Gate, script: string) {
+  const request = await gate.approve(await gate.denied(script));
+  await gate.passes(script);
+  return request;
+}
+
+/** Returns each claim as `NAME=UID`. */
+async function claims(gate: Gate): Promise<string[]> {
+  const printed = await gate.asAdmin("kubectl get pvc --output 'jsonpath={range .items[*]}{.metadata.name}={.metadata.uid} {end}'");
+  return printed.trim().split(" ");
 }
 
 const lines = (request: any): string => request.payload.summary.lines.map((line: { text: string }) => line.text).join("\n");
@@ -79,6 +93,49 @@ test("the stock chart takes one approval for each upgrade through countersign ru
   expect(all).toMatchObject(Array(4).fill({ action: "release.deploy", state: "succeeded" }));
   expect(lines(await gate.request(all[2].id))).toContain("replicas 3 → 1");
   expect(await gate.asAdmin("kubectl get deploy,hpa,ingress --output 'jsonpath={.items[*].kind} {.items[*].spec.replicas}'")).toBe("Deployment 3");
+});
+
+test("approvers see each hook whose data an upgrade deletes, and no other", async ({ gate }) => {
+  await writeChart("hooks", [
+    hookClaim("always", "helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/resource-policy: keep"),
+    hookClaim("kept", "helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: hook-failed"),
+    hookClaim("once", "helm.sh/hook: pre-install"),
+    SETTINGS,
+  ]);
+  await gate.connect("");
+  await gate.passes("helm install a ./hooks; helm get manifest a >current.yaml; helm template a ./hooks >release.yaml");
+  await gate.connect();
+
+  const upgrade = "helm upgrade a ./hooks";
+  const inPipeline = () => gate.runApproved("--action release.deploy --payload release.yaml --before current.yaml", upgrade);
+  for (const deploy of [() => passesOnceApproved(gate, upgrade), inPipeline]) {
+    const before = await claims(gate);
+    await deploy();
+    const after = await claims(gate);
+    expect(before.filter((claim) => !after.includes(claim))).toEqual([expect.stringMatching(/^always=/)]);
+    const request = await gate.request((await requests(gate))[0].id);
+    expect(request.payload.dangers).toEqual(["destroy"]);
+    expect(lines(request).match(/Replace .*/g)).toEqual(["Replace PersistentVolumeClaim always, forced by helm.sh/hook"]);
+  }
+  expect(await requests(gate)).toMatchObject(Array(2).fill({ state: "succeeded" }));
+});
+
+test("a second install can't delete the claim that the first one left behind", async ({ gate }) => {
+  const scratch = hookClaim("scratch", "helm.sh/hook: pre-install, helm.sh/hook-delete-policy: hook-succeeded");
+  await writeChart("leftover", [hookClaim("data", "helm.sh/hook: pre-install"), scratch, SETTINGS]);
+  await gate.connect();
+  const install = "helm install a ./leftover";
+  expect((await passesOnceApproved(gate, install)).payload.dangers).toEqual([]);
+  await gate.asAdmin("helm uninstall a; kubectl wait --for delete pvc/scratch");
+  const left = await claims(gate);
+  expect(left).toEqual([expect.stringMatching(/^data=/)]);
+
+  await writeChart("leftover", [hookClaim("data", "helm.sh/hook: pre-install"), SETTINGS]);
+  await gate.approve(await gate.denied(install));
+  expect((await gate.asAna(install)).output).toContain("left PersistentVolumeClaim data behind");
+  await expect.poll(async () => (await gate.rest.get("/requests?status=pending")).items, { timeout: 15_000 }).toHaveLength(1);
+  await passesOnceApproved(gate, "helm upgrade a ./leftover");
+  expect(await claims(gate)).toEqual(left);
 });
 
 test("a release finishes despite defaults, and the printed command deploys one that differs each time", async ({ gate }) => {

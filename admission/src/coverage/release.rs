@@ -5,7 +5,8 @@ use crate::change::Change;
 use crate::json::text;
 use crate::release::{Release, superseded};
 use crate::review::{Operation, RELEASE_PREFIX};
-use governance::{Action, Digest};
+use governance::difference::{ChangeAction, kind_holds_data, read_changes};
+use governance::{Action, Digest, Payload};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -87,6 +88,17 @@ impl Release {
         change.operation == Operation::Delete && self.is_stored_hook(change)
     }
 
+    /// Whether the change gives up a hook's data, although approvers didn't see that hook replaced. An uninstall leaves hooks
+    /// behind, and the next install deletes them. Its manifests can't show whether any exist.
+    pub fn loses_hook_data(&self, change: &Change) -> bool {
+        if self.is_uninstall || !kind_holds_data(&change.kind) || !self.is_stored_hook(change) {
+            return false;
+        }
+        let is_given_up = change.operation == Operation::Delete || is_temporary(&change.new);
+        let mut listed = self.hooks.find(change, &self.namespace);
+        is_given_up && !is_temporary(&change.old) && !listed.any(|(_, hook)| reads_as_replaced(hook))
+    }
+
     /// Whether the change retires a Secret of this release: it marks one as superseded, or an uninstall deletes one.
     pub fn retires_record(&self, change: &Change) -> bool {
         let revision = change.object.name.strip_prefix(&format!("{RELEASE_PREFIX}{}.v", self.name));
@@ -107,7 +119,7 @@ impl Release {
     pub fn tolerated_paths(&self, change: &Change, free_paths: &BTreeSet<String>) -> Option<Vec<String>> {
         if self.retires_record(change) {
             return Some(Vec::new());
-        } else if self.is_unknown_way_back() {
+        } else if self.is_unknown_way_back() || self.loses_hook_data(change) {
             return None;
         }
         let is_owned = self.owns(change);
@@ -144,4 +156,15 @@ impl Release {
         let is_wanted = !self.is_uninstall && self.objects.lists(change, &self.namespace);
         change.operation == Operation::Delete && self.owns(change) && !is_kept && !is_wanted
     }
+}
+
+/// Whether Helm deletes this hook as soon as it has run.
+fn is_temporary(hook: &Value) -> bool {
+    let policies = text(hook, &["metadata", "annotations", "helm.sh/hook-delete-policy"]);
+    policies.split(',').any(|policy| policy.trim().eq_ignore_ascii_case("hook-succeeded"))
+}
+
+fn reads_as_replaced(hook: &Value) -> bool {
+    let payload = Payload::Json { json: hook.clone().into(), before: None };
+    read_changes(&payload).objects.iter().any(|object| object.action == ChangeAction::Replace)
 }

@@ -116,6 +116,40 @@ fn release_covers_no_other_object() {
 }
 
 #[test]
+fn release_deletes_a_hook_with_data_only_if_it_is_temporary_or_shown_as_replaced() {
+    let claim = "PersistentVolumeClaim";
+    for (kind, phase, [old_policy, new_policy], operation, is_covered) in [
+        (claim, "pre-install", ["", ""], "DELETE", false),
+        ("Namespace", "pre-install", ["", ""], "DELETE", false),
+        (claim, "pre-install", ["", "hook-succeeded"], "DELETE", false),
+        (claim, "pre-install", ["", "hook-succeeded"], "UPDATE", false),
+        (claim, "pre-install", ["", "hook-failed"], "UPDATE", true),
+        (claim, "pre-install", ["hook-succeeded"; 2], "DELETE", true),
+        (claim, "pre-install,pre-upgrade", ["", ""], "DELETE", true),
+        ("ConfigMap", "pre-install", ["", ""], "DELETE", true),
+    ] {
+        let hook = |policy: &str| {
+            let annotations = json!({ "helm.sh/hook": phase, "helm.sh/hook-delete-policy": policy });
+            json!({ "apiVersion": "v1", "kind": kind, "metadata": { "name": "data", "annotations": annotations } })
+        };
+        let hooks = json!([{ "manifest": hook(new_policy).to_string(), "events": ["pre-install"] }]);
+        let install = edited("helm4-install.try1-denied", |request| {
+            edit_release(&mut request["object"], |release| release["hooks"] = hooks.clone());
+        });
+        let call = edited("helm4-upgrade.try2-allowed-18", |request| {
+            request["name"] = "data".into();
+            request["kind"] = json!({ "group": "", "version": "v1", "kind": kind });
+            request["resource"] =
+                json!({ "group": "", "version": "v1", "resource": format!("{kind}s").to_lowercase() });
+            request["operation"] = operation.into();
+            request["oldObject"] = hook(old_policy);
+            request["object"] = if operation == "UPDATE" { hook(new_policy) } else { Value::Null };
+        });
+        assert_eq!(release(&install).covers(&change(&call), &BTreeSet::new()), is_covered, "{call}");
+    }
+}
+
+#[test]
 fn other_manifest_or_hook_needs_another_approval() {
     let name = "helm4-upgrade.try1-denied";
     for pointer in ["/manifest", "/hooks/0/manifest"] {

@@ -117,6 +117,9 @@ pub(super) async fn release_hint(step: &Enforcement<'_>, releases: &[ListedRelea
     let change = &step.asked.change;
     let object = one_line(&format!("{} {}", change.kind, change.object.name), 200);
     for ListedRelease { permit, release, .. } in releases.iter().filter(|found| found.is_running) {
+        if release.loses_hook_data(change) {
+            return Ok(Some(Hint::Advice(t!(cluster_gate.release_loses_hook_data, object))));
+        }
         if release.deletes_unseen(change) {
             return Ok(Some(Hint::Advice(t!(cluster_gate.release_deletes_unseen, object))));
         }

@@ -10,7 +10,7 @@ const NEIGHBOUR: &str = "kind: ConfigMap\nmetadata: { name: settings }\n";
 const HEADINGS: [(&str, &str); 4] = [
     ("", "upgrade"),
     ("# Applied by argocd app sync\n", "sync"),
-    ("# Shop\r\n# Applied by argocd app sync\r\n", "sync"),
+    ("# Shop\r# Applied by argocd app sync\r", "sync"),
     ("kind: ConfigMap\nmetadata: { name: a, annotations: { argocd.argoproj.io/tracking-id: a } }\n---\n", "sync"),
 ];
 

@@ -45,8 +45,14 @@ pub(super) fn find_cause(object: &Node<'_>, is_synced: bool) -> Option<&'static 
 /// Returns the annotation that lets this change delete the object's data.
 pub(super) fn find_cause_in_change(old: &Node<'_>, new: &Node<'_>) -> Option<&'static str> {
     let has_new_phases = |key| annotation(new, key).is_some_and(|phases| annotation(old, key) != Some(phases));
-    let new_hook = [ARGOCD_HOOK, HELM_HOOK].into_iter().find(|key| holds_data(new) && has_new_phases(*key));
-    new_hook.or((is_forced_volume(old) || is_forced_volume(new)).then_some(SYNC_OPTIONS))
+    let is_temporary = |hook: &Node<'_>| has_any(hook, HELM_DELETE_POLICY, &["hook-succeeded"]);
+    let causes = [
+        (ARGOCD_HOOK, has_new_phases(ARGOCD_HOOK)),
+        (HELM_HOOK, has_new_phases(HELM_HOOK)),
+        (HELM_DELETE_POLICY, is_temporary(new) && !is_temporary(old)),
+        (SYNC_OPTIONS, is_forced_volume(old) || is_forced_volume(new)),
+    ];
+    causes.into_iter().find_map(|(key, applies)| (applies && holds_data(new)).then_some(key))
 }
 
 /// Call this after comparing the object's fields.

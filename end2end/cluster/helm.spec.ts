@@ -132,9 +132,9 @@ test("a second install can't delete the claim that the first one left behind", a
 
   await writeChart("leftover", [hookClaim("data", "helm.sh/hook: pre-install"), SETTINGS]);
   await gate.approve(await gate.denied(install));
-  expect((await gate.asAna(install)).output).toContain("left PersistentVolumeClaim data behind");
+  expect((await gate.asAna(`${install} --rollback-on-failure`)).output).toContain("PersistentVolumeClaim data exists already");
   await expect.poll(async () => (await gate.rest.get("/requests?status=pending")).items, { timeout: 15_000 }).toHaveLength(1);
-  await passesOnceApproved(gate, "helm upgrade a ./leftover");
+  await passesOnceApproved(gate, "helm upgrade --install --no-hooks a ./leftover");
   expect(await claims(gate)).toEqual(left);
 });
 

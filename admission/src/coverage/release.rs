@@ -91,7 +91,8 @@ impl Release {
     /// Whether the change gives up a hook's data, although approvers didn't see that hook replaced. An uninstall leaves hooks
     /// behind, and the next install deletes them. Its manifests can't show whether any exist.
     pub fn loses_hook_data(&self, change: &Change) -> bool {
-        if self.is_uninstall || !kind_holds_data(&change.kind) || !self.is_stored_hook(change) {
+        let is_approved_uninstall = self.is_uninstall && !self.is_way_back;
+        if is_approved_uninstall || !kind_holds_data(&change.kind) || !self.is_stored_hook(change) {
             return false;
         }
         let is_given_up = change.operation == Operation::Delete || is_temporary(&change.new);

@@ -146,6 +146,13 @@ fn release_deletes_a_hook_with_data_only_if_it_is_temporary_or_shown_as_replaced
             request["object"] = if operation == "UPDATE" { hook(new_policy) } else { Value::Null };
         });
         assert_eq!(release(&install).covers(&change(&call), &BTreeSet::new()), is_covered, "{call}");
+        if operation == "DELETE" {
+            let mut uninstall = release(&install);
+            uninstall.is_uninstall = true;
+            assert!(uninstall.covers(&change(&call), &BTreeSet::new()), "{call}");
+            let way_back = release(&install).way_back(&uninstall, false, &ReleaseHistory::default()).unwrap();
+            assert_eq!(way_back.covers(&change(&call), &BTreeSet::new()), is_covered, "{call}");
+        }
     }
 }
 

@@ -110,3 +110,8 @@ pub(crate) fn mask(value: Option<&mut Value>) {
         *value = MASK.into();
     }
 }
+
+/// Returns the comma-separated values of an annotation.
+pub(crate) fn listed<'a>(object: &'a Value, annotation: &str) -> Vec<&'a str> {
+    text(object, &["metadata", "annotations", annotation]).split_terminator(',').map(str::trim).collect()
+}

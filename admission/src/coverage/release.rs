@@ -2,7 +2,7 @@
 
 use super::compare::Comparison;
 use crate::change::Change;
-use crate::json::text;
+use crate::json::{listed, text};
 use crate::release::{Release, superseded};
 use crate::review::{Operation, RELEASE_PREFIX};
 use governance::difference::{ChangeAction, kind_holds_data, read_changes};
@@ -161,8 +161,7 @@ impl Release {
 
 /// Whether Helm deletes this hook as soon as it has run.
 fn is_temporary(hook: &Value) -> bool {
-    let policies = text(hook, &["metadata", "annotations", "helm.sh/hook-delete-policy"]);
-    policies.split(',').any(|policy| policy.trim().eq_ignore_ascii_case("hook-succeeded"))
+    listed(hook, "helm.sh/hook-delete-policy").iter().any(|policy| policy.eq_ignore_ascii_case("hook-succeeded"))
 }
 
 fn reads_as_replaced(hook: &Value) -> bool {

@@ -1,10 +1,10 @@
 //! Argo CD lists no hooks among the live objects. A hook that stays in the cluster is read from there, because someone can
 //! have edited or deleted it. Any other hook is compared with its manifest from the last sync.
 
-use super::{identity, listed};
+use super::identity;
 use crate::application::{revisions, sources};
 use crate::argocd::HOOK_ANNOTATIONS;
-use crate::json::{items, remove, set, text};
+use crate::json::{items, listed, remove, set, text};
 use crate::sync_command::revision_flags;
 use governance::difference::without_version;
 use serde_json::Value;

@@ -57,8 +57,3 @@ fn identity(object: &Value) -> [String; 4] {
 fn is_built_in(object: &Value) -> bool {
     !is_custom(group(object))
 }
-
-/// Returns the comma-separated values of an annotation.
-fn listed<'a>(object: &'a Value, annotation: &str) -> Vec<&'a str> {
-    text(object, &["metadata", "annotations", annotation]).split_terminator(',').map(str::trim).collect()
-}

@@ -1,9 +1,8 @@
 //! Reads the sync options of an Application and its objects, which change what a sync does to an object.
 
 use super::hooks::is_hook;
-use super::listed;
 use crate::application::{LAST_SYNCED, NEVER_PRUNED, manifest_key, status_key};
-use crate::json::{get, get_mut, items, remove, text};
+use crate::json::{get, get_mut, items, listed, remove, text};
 use crate::manifest::group;
 use serde_json::Value;
 

@@ -336,7 +336,9 @@ impl<'a> File<'a> {
             let cause = new.and_then(|new| recreation::find_cause(new, self.is_argocd));
             let cause = cause.or_else(|| recreation::find_cause_in_change(old?, new?));
             // Unlike Helm and Argo CD, kubectl ignores these annotations.
-            if let Some(cause) = cause.filter(|_| self.is_helm || self.is_argocd) {
+            if let Some(cause) = cause
+                && (self.is_helm || self.is_argocd)
+            {
                 recreation::mark_replaced(object, cause);
             }
             match certainty {

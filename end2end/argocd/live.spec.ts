@@ -2,7 +2,7 @@
 import { expect } from "@playwright/test";
 import type { Site } from "../engines/site";
 import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { succeeds } from "../support/cluster";
+import { defineKind, succeeds } from "../support/cluster";
 import { expectExit } from "../support/pipeline";
 import { open, release, test } from "./fixtures";
 import { deployment, networkPolicy, secret, statefulSet, volumeClaim, type Shop } from "./shop";
@@ -138,6 +138,24 @@ test("with LIVE, an unchanged Helm hook without a tracking ID is a danger", asyn
   } finally {
     await trackBy("annotation");
   }
+});
+
+test("with LIVE, an unchanged custom resource that a sync recreates is a danger", async ({ site, shop }) => {
+  const database = (name: string, annotations: object) => ({ [`api/${name}.json`]: JSON.stringify({ apiVersion: "example.com/v1", kind: "Database", metadata: { name, annotations } }) });
+  const readUids = () => Promise.all(["forced", "hook", "plain"].map((name) => shop.read(`database/${name}`, ".metadata.uid")));
+  await defineKind("Database");
+  await shop.setUp("gitlab", {
+    "api/checkout.json": deployment("1.0.0"),
+    ...database("forced", { "argocd.argoproj.io/sync-options": "Force=true,Replace=true" }),
+    ...database("hook", { "argocd.argoproj.io/hook": "PreSync" }),
+    ...database("plain", {}),
+  });
+  await judgeLiveChanges(site, shop);
+  const before = await readUids();
+  const request = await releaseVersion(site, shop, "1.1.0");
+  expect(JSON.stringify(request.payload.summary).match(/Replace Database \w+/g)).toEqual(["Replace Database forced", "Replace Database hook"]);
+  expect(request.policies).toContainEqual(DANGERS);
+  expect((await readUids()).map((uid) => before.includes(uid))).toEqual([false, false, true]);
 });
 
 test("with LIVE, sync options decide what counts as a change", async ({ site, shop }) => {

@@ -2,7 +2,7 @@
 import { test as base, expect } from "@playwright/test";
 import { writeFileSync } from "node:fs";
 
-import { Gate, clusterFile, succeeds } from "../support/cluster";
+import { Gate, clusterFile, defineKind, succeeds } from "../support/cluster";
 
 const test = base.extend<{ gate: Gate }>({
   gate: async ({}, use, info) => {
@@ -136,6 +136,28 @@ test("a second install can't delete the claim that the first one left behind", a
   await expect.poll(async () => (await gate.rest.get("/requests?status=pending")).items, { timeout: 15_000 }).toHaveLength(1);
   await passesOnceApproved(gate, "helm upgrade --install --no-hooks a ./leftover");
   expect(await claims(gate)).toEqual(left);
+});
+
+test("a custom resource that is a hook is deleted only if approvers saw it replaced", async ({ gate }) => {
+  const database = (name: string, phases: string) => `{ apiVersion: example.com/v1, kind: Database, metadata: { name: ${name}, annotations: { helm.sh/hook: '${phases}' } } }`;
+  const readUid = (name: string) => gate.asAdmin(`kubectl get database ${name} --output 'jsonpath={.metadata.uid}'`);
+  await defineKind("Database");
+  await writeChart("databases", [database("always", "pre-install,pre-upgrade"), database("once", "pre-install"), SETTINGS]);
+  await gate.connect();
+  const install = "helm install a ./databases";
+  await passesOnceApproved(gate, install);
+  const always = await readUid("always");
+  const once = await readUid("once");
+
+  const upgrade = await passesOnceApproved(gate, "helm upgrade a ./databases");
+  expect(upgrade.payload.dangers).toEqual(["destroy"]);
+  expect(lines(upgrade)).toBe("Replace Database always, forced by helm.sh/hook");
+  expect(await readUid("always")).not.toBe(always);
+
+  await gate.asAdmin("helm uninstall a");
+  await gate.approve(await gate.denied(install));
+  expect((await gate.asAna(install)).output).toContain("Database once exists already");
+  expect(await readUid("once")).toBe(once);
 });
 
 test("a release finishes despite defaults, and the printed command deploys one that differs each time", async ({ gate }) => {

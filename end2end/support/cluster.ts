@@ -204,3 +204,12 @@ export class Gate {
     for (const server of this.servers) await server.stop();
   }
 }
+
+/** Creates the CRD of a kind in example.com/v1, and waits until the API server serves it. */
+export async function defineKind(kind: string) {
+  const plural = `${kind.toLowerCase()}s`;
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+  const spec = { group: "example.com", scope: "Namespaced", names: { kind, plural }, versions };
+  const definition = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name: `${plural}.example.com` }, spec };
+  await succeeds(`echo '${JSON.stringify(definition)}' | kubectl apply -f -; timeout 30 sh -c 'until kubectl get ${plural}; do sleep 0.2; done'`);
+}

@@ -5,7 +5,7 @@ use crate::change::Change;
 use crate::json::{listed, text};
 use crate::release::{Release, superseded};
 use crate::review::{Operation, RELEASE_PREFIX};
-use governance::difference::{ChangeAction, kind_holds_data, read_changes};
+use governance::difference::{ChangeAction, can_hold_data, read_changes};
 use governance::{Action, Digest, Payload};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -92,7 +92,7 @@ impl Release {
     /// behind, and the next install deletes them. Its manifests can't show whether any exist.
     pub fn loses_hook_data(&self, change: &Change) -> bool {
         let is_approved_uninstall = self.is_uninstall && !self.is_way_back;
-        if is_approved_uninstall || !kind_holds_data(&change.kind) || !self.is_stored_hook(change) {
+        if is_approved_uninstall || !self.is_stored_hook(change) || !can_hold_data(|path| text(&change.old, path)) {
             return false;
         }
         let is_given_up = change.operation == Operation::Delete || is_temporary(&change.new);

@@ -79,3 +79,46 @@ fn helm_diff_marks_a_hook_that_it_prints() {
         assert_eq!(verdict(&summary(TEXT, None, &diff)), expected, "{diff}");
     }
 }
+
+#[test]
+fn recreated_object_is_a_danger_unless_its_kind_is_known_to_have_no_data() {
+    let causes = [
+        "argocd.argoproj.io/hook: PreSync",
+        "helm.sh/hook: pre-upgrade",
+        "argocd.argoproj.io/sync-options: 'Force=true,Replace=true'",
+    ];
+    for (version, kind, expected) in [
+        ("postgresql.cnpg.io/v1", "Cluster", "destroy"),
+        ("", "Cluster", "destroy"),
+        ("argoproj.io/v1alpha1", "Application", "destroy"),
+        ("secretsmanager.aws.upbound.io/v1beta1", "Secret", "destroy"),
+        ("snapshot.storage.k8s.io/v1", "VolumeSnapshot", "destroy"),
+        ("objectstorage.k8s.io/v1alpha1", "BucketClaim", "destroy"),
+        ("v1", "Secret", ""),
+        ("batch/v1", "Job", ""),
+        ("apps/v1", "StatefulSet", ""),
+        ("rbac.authorization.k8s.io/v1", "RoleBinding", ""),
+        ("storage.k8s.io/v1", "StorageClass", ""),
+        ("external-secrets.io/v1", "ExternalSecret", ""),
+        ("argoproj.io/v1alpha1", "Workflow", ""),
+    ] {
+        let unchanged = |annotations| {
+            let text = format!("apiVersion: '{version}'\n{}spec: {{ size: 3 }}\n", object(kind, annotations));
+            verdict(&summary(YAML, Some(&text), &text))
+        };
+        assert_eq!(causes.map(unchanged), [expected; 3], "{version} {kind}");
+        assert_eq!(unchanged("helm.sh/hook: pre-install"), "", "{version} {kind}");
+    }
+}
+
+#[test]
+fn stateful_set_holds_data_if_either_version_deletes_its_claims() {
+    let hook = object("StatefulSet", "helm.sh/hook: pre-upgrade");
+    let with =
+        |policy| format!("{hook}spec: {{ persistentVolumeClaimRetentionPolicy: {{ whenDeleted: {policy} }} }}\n");
+    for (old, new, expected) in
+        [("Delete", "Delete", "destroy"), ("Delete", "Retain", "destroy"), ("Retain", "Retain", "")]
+    {
+        assert_eq!(verdict(&summary(YAML, Some(&with(old)), &with(new))), expected, "{old} to {new}");
+    }
+}

@@ -333,7 +333,7 @@ impl<'a> File<'a> {
             if object.action == ChangeAction::Destroy && old.is_some_and(is_test_hook) {
                 object.dangers = Dangers::NONE;
             }
-            let cause = new.and_then(|new| recreation::find_cause(new, self.is_argocd));
+            let cause = new.and_then(|new| recreation::find_cause(old, new, self.is_argocd));
             let cause = cause.or_else(|| recreation::find_cause_in_change(old?, new?));
             // Unlike Helm and Argo CD, kubectl ignores these annotations.
             if let Some(cause) = cause

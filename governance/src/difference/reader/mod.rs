@@ -51,7 +51,7 @@ pub use hooks::without_version;
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use page::PageSummary;
-pub use recreation::{SYNC_COMMENT, kind_holds_data};
+pub use recreation::{SYNC_COMMENT, can_hold_data};
 pub use secrets::{SECRET_MASK, secrets_in_line};
 pub(crate) use states::compare_states;
 

@@ -1,13 +1,15 @@
 //! Knows when Argo CD and Helm delete an object with data, in order to create it again.
 
+use super::dangers::ObjectKind;
 use super::hooks::{ARGOCD_HOOK, HELM_HOOK, TRACKING_ID, annotation};
+use super::known::{self, Effect};
 use super::model::{ChangeAction, ObjectChange};
 use super::tree::Node;
 use crate::danger::{Danger, Dangers};
 
 const SYNC_OPTIONS: &str = "argocd.argoproj.io/sync-options";
 const HELM_DELETE_POLICY: &str = "helm.sh/hook-delete-policy";
-const VOLUMES: [&str; 2] = ["PersistentVolumeClaim", "PersistentVolume"];
+const CLAIM_RETENTION: &[&str] = &["spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted"];
 const DEFINITION: &str = "CustomResourceDefinition";
 
 const SYNC_PHASES: &[&str] = &["PreSync", "Sync", "PostSync", "SyncFail"];
@@ -18,9 +20,23 @@ const ROLLBACK_PHASES: &[&str] = &["pre-rollback", "post-rollback"];
 /// The line with which a payload says that Argo CD applies it. It can add a danger, but never removes one.
 pub const SYNC_COMMENT: &str = "# Applied by argocd app sync";
 
-/// Whether deleting a Kubernetes object of this kind deletes data that its manifest can't restore.
-pub fn kind_holds_data(kind: &str) -> bool {
-    VOLUMES.contains(&kind) || matches!(kind, "Namespace" | DEFINITION)
+/// Whether deleting a Kubernetes object can delete data that its manifest can't restore. `text_at` returns the object's text
+/// at a path, which is empty if it has none.
+pub fn can_hold_data<'a>(text_at: impl Fn(&[&str]) -> &'a str) -> bool {
+    let kind = text_at(&["kind"]);
+    let is_storage = matches!(kind, "PersistentVolumeClaim" | "PersistentVolume" | "Namespace" | DEFINITION);
+    if is_storage || text_at(CLAIM_RETENTION) == "Delete" {
+        return true;
+    }
+    match text_at(&["apiVersion"]).split_once('/') {
+        Some((group, _)) => group.contains('.') && !is_stateless(kind, group),
+        // This is the core group, or a part of a diff that doesn't show the group.
+        None => !kind.is_empty() && !ObjectKind::from_kubernetes(kind).is_known,
+    }
+}
+
+fn is_stateless(kind: &str, group: &str) -> bool {
+    known::of_object(&format!("{kind}.{group}")).any(|effect| effect == Effect::Stateless)
 }
 
 /// The output of `argocd app manifests` lacks [`SYNC_COMMENT`], but most of its objects have a tracking ID.
@@ -30,16 +46,15 @@ pub(super) fn is_tracked(object: &Node<'_>) -> bool {
 
 /// Returns the annotation that lets a release delete this object's data, even if nothing has changed. Both tools delete by
 /// name, so that also holds for an object that looks new.
-pub(super) fn find_cause(object: &Node<'_>, is_synced: bool) -> Option<&'static str> {
-    if !holds_data(object) || gets_new_name(object) {
-        None
-    } else if has_any(object, ARGOCD_HOOK, SYNC_PHASES) {
-        Some(ARGOCD_HOOK)
-    } else if is_deleted_as_helm_hook(object, is_synced) {
-        Some(HELM_HOOK)
-    } else {
-        (is_forced_volume(object) && has_any(object, SYNC_OPTIONS, &["Replace=true"])).then_some(SYNC_OPTIONS)
-    }
+pub(super) fn find_cause(old: Option<&Node<'_>>, new: &Node<'_>, is_synced: bool) -> Option<&'static str> {
+    let causes = [
+        (ARGOCD_HOOK, has_any(new, ARGOCD_HOOK, SYNC_PHASES)),
+        (HELM_HOOK, is_deleted_as_helm_hook(new, is_synced)),
+        (SYNC_OPTIONS, is_forced(new) && has_any(new, SYNC_OPTIONS, &["Replace=true"])),
+    ];
+    let (cause, _) = causes.into_iter().find(|(_, applies)| *applies)?;
+    let has_data = old.is_some_and(holds_data) || holds_data(new);
+    (has_data && !gets_new_name(new)).then_some(cause)
 }
 
 /// Returns the annotation that lets this change delete the object's data.
@@ -50,9 +65,10 @@ pub(super) fn find_cause_in_change(old: &Node<'_>, new: &Node<'_>) -> Option<&'s
         (ARGOCD_HOOK, has_new_phases(ARGOCD_HOOK)),
         (HELM_HOOK, has_new_phases(HELM_HOOK)),
         (HELM_DELETE_POLICY, is_temporary(new) && !is_temporary(old)),
-        (SYNC_OPTIONS, is_forced_volume(old) || is_forced_volume(new)),
+        (SYNC_OPTIONS, is_forced(old) || is_forced(new)),
     ];
-    causes.into_iter().find_map(|(key, applies)| (applies && holds_data(new)).then_some(key))
+    let (cause, _) = causes.into_iter().find(|(_, applies)| *applies)?;
+    (holds_data(old) || holds_data(new)).then_some(cause)
 }
 
 /// Call this after comparing the object's fields.
@@ -89,12 +105,16 @@ fn gets_new_name(object: &Node<'_>) -> bool {
 }
 
 fn holds_data(object: &Node<'_>) -> bool {
-    object.text_of("kind").is_some_and(kind_holds_data)
+    can_hold_data(|path| {
+        let node = path.iter().try_fold(object, |parent, key| parent.get(key));
+        node.and_then(Node::text).unwrap_or_default()
+    })
 }
 
-fn is_forced_volume(object: &Node<'_>) -> bool {
-    let is_volume = object.text_of("kind").is_some_and(|kind| VOLUMES.contains(&kind));
-    is_volume && has_any(object, SYNC_OPTIONS, &["Force=true"])
+/// Argo CD replaces a namespace or a CRD in place.
+fn is_forced(object: &Node<'_>) -> bool {
+    let is_updated = matches!(object.text_of("kind"), Some("Namespace" | DEFINITION));
+    !is_updated && has_any(object, SYNC_OPTIONS, &["Force=true"])
 }
 
 /// Whether a comma-separated annotation has one of these values. Helm ignores their case.

@@ -114,6 +114,18 @@ fn a_comment_is_no_value_but_withholds_the_promise() {
 }
 
 #[test]
+fn empty_lines_keep_the_promise_only_between_documents() {
+    let padded = |version| chart(version).replace("---\n", "\n\n---\n");
+    for (before, text) in [(padded("1.0.0"), chart("1.1.0")), (chart("1.0.0"), padded("1.1.0"))] {
+        assert_eq!(summary(YAML, Some(&before), &text).headline, "1.0.0 → 1.1.0. Nothing else changed.");
+    }
+    assert_eq!(headline("  replicas", "\n  replicas"), "1.0.0 → 1.1.0. No other value changed.");
+    let before = "image: shop:1\nbanner: |+\n  Hello\n---\na: b\n";
+    let text = "image: shop:2\nbanner: |+\n  Hello\n\n---\na: b\n";
+    assert_eq!(summary(YAML, Some(before), text).headline, "1 → 2, and 1 other change");
+}
+
+#[test]
 fn other_edits_on_the_line_of_the_version_withhold_the_promise() {
     assert_eq!(headline("example/shop:1.1.0", "example/shop:1.1.0 # New"), "1.0.0 → 1.1.0. No other value changed.");
     let before = "args: [--image=app:1.0.0, --min, '1', --max, '9']\n";

@@ -202,15 +202,28 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
 }
 
 fn edited_lines(before: &str, text: &str) -> Option<Vec<model::EditedLine>> {
-    let before = before.trim_end().lines();
-    let text = text.trim_end().lines();
+    let before = lines_from_end(before).map(|(_, line)| line);
+    let text = lines_from_end(text);
     let has_as_many = before.clone().count() == text.clone().count();
-    let edited = (1..).zip(before.zip(text)).filter(|(_, (old, new))| old != new);
-    let sizes = edited.clone().map(|(_, (old, new))| old.len() + new.len() + size_of::<model::EditedLine>());
+    let edited = before.zip(text).filter(|(old, (_, new))| old != new);
+    let sizes = edited.clone().map(|(old, (_, new))| old.len() + new.len() + size_of::<model::EditedLine>());
     let is_short = sizes.sum::<usize>() <= MAX_EDITED_BYTES;
     let copy =
-        |(number, (old, new)): (usize, (&str, &str))| model::EditedLine { number, old: old.into(), new: new.into() };
+        |(old, (number, new)): (&str, (usize, &str))| model::EditedLine { number, old: old.into(), new: new.into() };
     (has_as_many && is_short).then(|| edited.map(copy).collect())
+}
+
+/// Returns the lines with their numbers, without the empty ones that end a document. `helm get manifest` prints more of those
+/// than `helm template`.
+fn lines_from_end(text: &str) -> impl Iterator<Item = (usize, &str)> + Clone {
+    let lines = text.trim_end().lines();
+    let numbers = 1..=lines.clone().count();
+    let mut is_at_end = false;
+    numbers.rev().zip(lines.rev()).filter(move |(_, line)| {
+        let is_padding = is_at_end && line.is_empty();
+        is_at_end = is_padding || *line == "---";
+        !is_padding
+    })
 }
 
 pub(super) use plan::is_text_plan;

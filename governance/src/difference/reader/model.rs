@@ -317,7 +317,7 @@ impl PayloadChanges {
     }
 }
 
-/// A line of the payload, and the one with the same number in `before`.
+/// A line of the payload, and the one in its place in `before`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct EditedLine {
     pub number: usize,

@@ -1,7 +1,7 @@
 //! What a Helm release removes. A review holds only the new release, so this comes from the one before it.
 
 use crate::json::{set, text};
-use crate::manifest::Manifest;
+use crate::manifest::{Manifest, identity};
 use crate::release::{Release, ReleaseHistory};
 use governance::change_summary::defaults_to_one_replica;
 use serde_json::{Value, json};
@@ -34,6 +34,16 @@ impl Release {
         };
         let earlier = [Some(&current.objects), is_rollback.then(|| history.left_by_failure())];
         earlier.into_iter().flatten().flat_map(|objects| objects.dropped_by(&self.objects).into_objects()).collect()
+    }
+
+    /// Finds the objects that Helm deletes on the way from `before` to `payload`. It leaves a dropped hook in the cluster.
+    pub(crate) fn find_dropped_between(&self, before: &Manifest, payload: &Manifest) -> Manifest {
+        let is_hook = |object: &&Value| object["metadata"]["annotations"]["helm.sh/hook"].is_string();
+        let ordinary = before.objects().iter().filter(|object| !is_hook(object));
+        // Helm ignores the annotation inside a List. Only its own record shows that.
+        let deletable = BTreeSet::from_iter(ordinary.chain(self.dropped.objects()).map(identity));
+        let dropped = before.dropped_by(payload).into_objects();
+        dropped.into_iter().filter(|object| deletable.contains(&identity(object))).collect()
     }
 
     /// Finds the workloads that have a number of replicas in `earlier`, and none here.

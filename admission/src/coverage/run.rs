@@ -50,7 +50,7 @@ impl Release {
     ///
     /// Fails with the name of something that it's known to remove besides.
     pub fn under_run(&self, payload: &Manifest, before: &Manifest, mut terms: Terms) -> Result<Self, String> {
-        let dropped = before.dropped_by(payload);
+        let dropped = self.find_dropped_between(before, payload);
         if let Some(unseen) = self.dropped.dropped_by(&dropped).objects().first() {
             return Err(label(unseen));
         }

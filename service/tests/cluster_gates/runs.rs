@@ -96,6 +96,26 @@ async fn release_under_a_run_removes_only_what_its_approvers_saw_removed() {
 }
 
 #[tokio::test]
+async fn dropped_hook_neither_needs_nor_gives_the_right_to_delete() {
+    let mut hook = claim();
+    hook["metadata"]["annotations"]["helm.sh/hook"] = "pre-install".into();
+    for (dropped, is_in_manifest, passes) in [(&hook, false, true), (&hook, true, false), (&claim(), false, false)] {
+        let gate = pipeline_gate().await;
+        let old = [deployment("1", 1), dropped.clone()];
+        let new = [deployment("2", 1)];
+        if is_in_manifest {
+            gate.deploy(&release(1, &old)).await;
+        }
+        gate.protect("Deletions", &["resource.delete"], json!({ "scope": "environment" })).await;
+        gate.start_pipeline(&new, Some(&old)).await;
+        let answer = gate.send(&release(2, &new).start()).await;
+        assert_eq!(answer.allowed, passes, "{}", answer.text);
+        assert_eq!(answer.text.contains("Deletions"), !passes, "{}", answer.text);
+        assert!(!gate.send(&delete(dropped)).await.allowed);
+    }
+}
+
+#[tokio::test]
 async fn comparison_shows_a_removal_only_if_its_base_is_older_than_the_request() {
     let (old, new) = ([deployment("1", 1), claim()], [deployment("2", 1)]);
     for (seconds, passes) in [(60, true), (0, false)] {

@@ -94,6 +94,11 @@ fn recreated_object_is_a_danger_unless_its_kind_is_known_to_have_no_data() {
         ("secretsmanager.aws.upbound.io/v1beta1", "Secret", "destroy"),
         ("snapshot.storage.k8s.io/v1", "VolumeSnapshot", "destroy"),
         ("objectstorage.k8s.io/v1alpha1", "BucketClaim", "destroy"),
+        ("external-secrets.io/v1alpha1", "PushSecret", "destroy"),
+        ("kyverno.io/v1", "ClusterPolicy", "destroy"),
+        ("monitoring.coreos.com/v1", "Prometheus", "destroy"),
+        ("operator.tekton.dev/v1alpha1", "TektonConfig", "destroy"),
+        ("monitoring.coreos.com/v1", "ServiceMonitor", ""),
         ("v1", "Secret", ""),
         ("batch/v1", "Job", ""),
         ("apps/v1", "StatefulSet", ""),
@@ -120,5 +125,14 @@ fn stateful_set_holds_data_if_either_version_deletes_its_claims() {
         [("Delete", "Delete", "destroy"), ("Delete", "Retain", "destroy"), ("Retain", "Retain", "")]
     {
         assert_eq!(verdict(&summary(YAML, Some(&with(old)), &with(new))), expected, "{old} to {new}");
+    }
+}
+
+#[test]
+fn only_a_forced_apply_can_delete_a_definition() {
+    for (options, expected) in [("Force=true", "destroy"), ("Force=true,Replace=true", "")] {
+        let definition = object(DEFINITION, &format!("argocd.argoproj.io/sync-options: '{options}'"));
+        let with = |scope| format!("{definition}spec: {{ scope: {scope} }}\n");
+        assert_eq!(verdict(&summary(YAML, Some(&with("Cluster")), &with("Namespaced"))), expected, "{options}");
     }
 }

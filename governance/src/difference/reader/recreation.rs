@@ -111,9 +111,10 @@ fn holds_data(object: &Node<'_>) -> bool {
     })
 }
 
-/// Argo CD replaces a namespace or a CRD in place.
+/// With `Replace=true`, Argo CD updates a namespace or a CRD in place.
 fn is_forced(object: &Node<'_>) -> bool {
-    let is_updated = matches!(object.text_of("kind"), Some("Namespace" | DEFINITION));
+    let contains_others = matches!(object.text_of("kind"), Some("Namespace" | DEFINITION));
+    let is_updated = contains_others && has_any(object, SYNC_OPTIONS, &["Replace=true"]);
     !is_updated && has_any(object, SYNC_OPTIONS, &["Force=true"])
 }
 

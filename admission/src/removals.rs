@@ -1,7 +1,7 @@
 //! What a Helm release removes. A review holds only the new release, so this comes from the one before it.
 
 use crate::json::{set, text};
-use crate::manifest::{Manifest, identity};
+use crate::manifest::{Manifest, identity, label};
 use crate::release::{Release, ReleaseHistory};
 use governance::change_summary::defaults_to_one_replica;
 use serde_json::{Value, json};
@@ -61,6 +61,11 @@ impl Release {
         let mut object = self.objects.objects().get(position).filter(|_| self.unscaled.contains(&position))?.clone();
         set(&mut object, &["spec", "replicas"], 1.into());
         Some(object)
+    }
+
+    /// Returns the name of an object that becomes a hook. Helm deletes it, although a payload still lists it.
+    pub fn find_object_turned_hook(&self) -> Option<String> {
+        self.dropped.pair_with(&self.hooks).into_iter().find_map(|(object, hook)| object.and(hook)).map(label)
     }
 
     /// Returns the objects that approvers saw removed.

@@ -114,6 +114,9 @@ impl Run<'_> {
                 return Ok(RunVerdict::Denied { hint: Some(manifests::with_access_command(step, hint)) });
             }
         };
+        if let Some(object) = release.find_object_turned_hook() {
+            return Ok(RunVerdict::denied(t!(cluster_gate.run_turns_into_hook, object, number)));
+        }
         // The caller chooses `before`, so the dangers are those that the gate has found itself.
         let terms = Terms { actions: asked.proposal.actions.clone(), assessment: asked.summary.assessment() };
         // With `same_as`, this cluster can be past the base already. A base that was chosen after the request opened

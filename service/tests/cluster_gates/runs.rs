@@ -116,6 +116,18 @@ async fn dropped_hook_neither_needs_nor_gives_the_right_to_delete() {
 }
 
 #[tokio::test]
+async fn denial_says_what_helps_if_an_object_becomes_a_hook() {
+    let gate = pipeline_gate().await;
+    let old = [deployment("1", 1), password("a")];
+    let mut hook = password("a");
+    hook["metadata"]["annotations"]["helm.sh/hook"] = "pre-install".into();
+    gate.deploy(&release(1, &old)).await;
+    gate.start_pipeline(&[deployment("1", 1), hook.clone()], Some(&old)).await;
+    let upgrade = Release { hooks: vec![hook], ..release(2, &old[..1]) };
+    gate.send(&upgrade.start()).await.expect_denied("Secret database becomes a hook").expect_denied("another name");
+}
+
+#[tokio::test]
 async fn comparison_shows_a_removal_only_if_its_base_is_older_than_the_request() {
     let (old, new) = ([deployment("1", 1), claim()], [deployment("2", 1)]);
     for (seconds, passes) in [(60, true), (0, false)] {

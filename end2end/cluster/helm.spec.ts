@@ -1,6 +1,6 @@
 // Everyday Helm behind an enforcing gate, on a real API server.
 import { test as base, expect } from "@playwright/test";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 
 import { Gate, clusterFile, defineKind, succeeds } from "../support/cluster";
 
@@ -93,6 +93,30 @@ test("the stock chart takes one approval for each upgrade through countersign ru
   expect(all).toMatchObject(Array(4).fill({ action: "release.deploy", state: "succeeded" }));
   expect(lines(await gate.request(all[2].id))).toContain("replicas 3 → 1");
   expect(await gate.asAdmin("kubectl get deploy,hpa,ingress --output 'jsonpath={.items[*].kind} {.items[*].spec.replicas}'")).toBe("Deployment 3");
+});
+
+test("the manual's recipe shows only what differs from the deployed release", async ({ gate }) => {
+  const hook = "{ apiVersion: v1, kind: Secret, metadata: { name: migrate, annotations: { helm.sh/hook: 'pre-install,pre-upgrade' } }, stringData: { url: '{{ .Values.url }}' } }";
+  await gate.connect("");
+  await gate.passes("rm -rf chart; helm create chart; echo '{ url: a, image: { tag: 1.4.1 } }' >values.yaml");
+  writeFileSync(clusterFile("chart/templates/hook.yaml"), hook);
+  await gate.passes("helm install api chart -f values.yaml");
+  expect((await gate.asAna("helm upgrade api chart --set url=a,image.tag=1.4.2,replicaCount=-1")).output).toContain("UPGRADE FAILED");
+  await gate.connect();
+
+  const manual = readFileSync(new URL("../../docs/helm.md", import.meta.url), "utf8").replaceAll(" --namespace shop", "");
+  const recipe = manual.match(/(?<=^\$ )(revision=|helm ).*/gm)?.join("\n");
+  const withValues = (values: string) => `echo '${values}' >values.yaml; ${recipe}`;
+  const upgrade = "helm upgrade --install api chart -f values.yaml";
+  const earlier = `${recipe}; (helm get manifest api --revision 1; helm get hooks api --revision 1) >release.yaml`;
+  for (const [render, deploy, line] of [
+    [withValues("{ url: a, image: { tag: 1.4.2 } }"), upgrade, "1.4.1 → 1.4.2. Nothing else changed."],
+    [earlier, "helm rollback api 1", "1.4.2 → 1.4.1. Nothing else changed."],
+    [withValues("{ url: b, image: { tag: 1.4.1 } }"), upgrade, "[secret] Secret migrate: stringData.url changed"],
+  ] as const) {
+    await gate.passes(render);
+    expect(await gate.runApproved("--action release.deploy --payload release.yaml --before current.yaml", deploy)).toContain(line);
+  }
 });
 
 test("approvers see each hook whose data an upgrade deletes, and no other", async ({ gate }) => {

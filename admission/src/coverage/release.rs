@@ -92,7 +92,7 @@ impl Release {
     /// behind, and the next install deletes them. Its manifests can't show whether any exist.
     pub fn loses_hook_data(&self, change: &Change) -> bool {
         let is_approved_uninstall = self.is_uninstall && !self.is_way_back;
-        if is_approved_uninstall || !self.is_stored_hook(change) || !can_hold_data(|path| text(&change.old, path)) {
+        if is_approved_uninstall || !self.is_stored_hook(change) || !can_hold_data(&change.old.to_string()) {
             return false;
         }
         let is_given_up = change.operation == Operation::Delete || is_temporary(&change.new);

@@ -136,3 +136,12 @@ fn only_a_forced_apply_can_delete_a_definition() {
         assert_eq!(verdict(&summary(YAML, Some(&with("Cluster")), &with("Namespaced"))), expected, "{options}");
     }
 }
+
+#[test]
+fn external_secret_holds_data_only_if_it_generates_its_value() {
+    let hook = object("ExternalSecret", "argocd.argoproj.io/hook: PreSync");
+    for (source, expected) in [("generatorRef", "destroy"), ("storeRef", "")] {
+        let text = format!("{hook}spec: {{ dataFrom: [{{ sourceRef: {{ {source}: {{ name: key }} }} }}] }}\n");
+        assert_eq!(verdict(&summary(YAML, Some(&text), &text)), expected, "{source}");
+    }
+}

@@ -5,11 +5,11 @@ use super::hooks::{ARGOCD_HOOK, HELM_HOOK, TRACKING_ID, annotation};
 use super::known::{self, Effect};
 use super::model::{ChangeAction, ObjectChange};
 use super::tree::Node;
+use super::yaml;
 use crate::danger::{Danger, Dangers};
 
 const SYNC_OPTIONS: &str = "argocd.argoproj.io/sync-options";
 const HELM_DELETE_POLICY: &str = "helm.sh/hook-delete-policy";
-const CLAIM_RETENTION: &[&str] = &["spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted"];
 const DEFINITION: &str = "CustomResourceDefinition";
 
 const SYNC_PHASES: &[&str] = &["PreSync", "Sync", "PostSync", "SyncFail"];
@@ -20,19 +20,31 @@ const ROLLBACK_PHASES: &[&str] = &["pre-rollback", "post-rollback"];
 /// The line with which a payload says that Argo CD applies it. It can add a danger, but never removes one.
 pub const SYNC_COMMENT: &str = "# Applied by argocd app sync";
 
-/// Whether deleting a Kubernetes object can delete data that its manifest can't restore. `text_at` returns the object's text
-/// at a path, which is empty if it has none.
-pub fn can_hold_data<'a>(text_at: impl Fn(&[&str]) -> &'a str) -> bool {
-    let kind = text_at(&["kind"]);
+/// Whether deleting a Kubernetes object can delete data that its manifest can't restore. An unreadable one can.
+pub fn can_hold_data(manifest: &str) -> bool {
+    yaml::parse(manifest).complete.first().is_none_or(holds_data)
+}
+
+fn holds_data(object: &Node<'_>) -> bool {
+    let kind = object.text_of("kind").unwrap_or_default();
     let is_storage = matches!(kind, "PersistentVolumeClaim" | "PersistentVolume" | "Namespace" | DEFINITION);
-    if is_storage || text_at(CLAIM_RETENTION) == "Delete" {
+    if is_storage || object.get("spec").is_some_and(owns_data) {
         return true;
     }
-    match text_at(&["apiVersion"]).split_once('/') {
+    match object.text_of("apiVersion").and_then(|version| version.split_once('/')) {
         Some((group, _)) => group.contains('.') && !is_stateless(kind, group),
         // This is the core group, or a part of a diff that doesn't show the group.
         None => !kind.is_empty() && !ObjectKind::from_kubernetes(kind).is_known,
     }
+}
+
+/// A StatefulSet can delete its claims, and an ExternalSecret can have the only copy of a key that it generated.
+fn owns_data(spec: &Node<'_>) -> bool {
+    let mut is_found = false;
+    spec.for_each(&mut |node| {
+        is_found |= node.text_of("whenDeleted") == Some("Delete") || node.get("generatorRef").is_some()
+    });
+    is_found
 }
 
 fn is_stateless(kind: &str, group: &str) -> bool {
@@ -102,13 +114,6 @@ fn can_helm_delete(hook: &Node<'_>) -> bool {
 fn gets_new_name(object: &Node<'_>) -> bool {
     let has = |key| object.get("metadata").is_some_and(|metadata| metadata.get(key).is_some());
     has("generateName") && !has("name")
-}
-
-fn holds_data(object: &Node<'_>) -> bool {
-    can_hold_data(|path| {
-        let node = path.iter().try_fold(object, |parent, key| parent.get(key));
-        node.and_then(Node::text).unwrap_or_default()
-    })
 }
 
 /// With `Replace=true`, Argo CD updates a namespace or a CRD in place.

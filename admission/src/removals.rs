@@ -38,7 +38,6 @@ impl Release {
 
     /// Finds the objects that Helm deletes on the way from `before` to `payload`. It leaves a dropped hook in the cluster.
     pub(crate) fn find_dropped_between(&self, before: &Manifest, payload: &Manifest) -> Manifest {
-        let is_hook = |object: &&Value| object["metadata"]["annotations"]["helm.sh/hook"].is_string();
         let ordinary = before.objects().iter().filter(|object| !is_hook(object));
         // Helm ignores the annotation inside a List. Only its own record shows that.
         let deletable = BTreeSet::from_iter(ordinary.chain(self.dropped.objects()).map(identity));
@@ -64,8 +63,9 @@ impl Release {
     }
 
     /// Returns the name of an object that becomes a hook. Helm deletes it, although a payload still lists it.
-    pub fn find_object_turned_hook(&self) -> Option<String> {
-        self.dropped.pair_with(&self.hooks).into_iter().find_map(|(object, hook)| object.and(hook)).map(label)
+    pub fn find_object_turned_hook(&self, payload: &Manifest) -> Option<String> {
+        let mut listed = self.dropped.pair_with(payload).into_iter().filter_map(|(old, new)| old.and(new));
+        listed.find(|object| is_hook(object)).map(label)
     }
 
     /// Returns the objects that approvers saw removed.
@@ -77,4 +77,8 @@ impl Release {
     pub(crate) fn deletes_definition(&self) -> bool {
         self.deleted().objects().iter().any(|object| object["kind"] == DEFINITION_KIND)
     }
+}
+
+fn is_hook(object: &Value) -> bool {
+    object["metadata"]["annotations"]["helm.sh/hook"].is_string()
 }

@@ -49,8 +49,18 @@ impl Release {
     /// `before` and `payload`. `terms` are those of its own proposal.
     ///
     /// Fails with the name of something that it's known to remove besides.
-    pub fn under_run(&self, payload: &Manifest, before: &Manifest, mut terms: Terms) -> Result<Self, String> {
-        let dropped = self.find_dropped_between(before, payload);
+    pub fn under_run(
+        &self,
+        payload: &Manifest,
+        before: &Manifest,
+        mut terms: Terms,
+        tolerates_dropped_hooks: bool,
+    ) -> Result<Self, String> {
+        let dropped = if tolerates_dropped_hooks {
+            self.find_dropped_between(before, payload)
+        } else {
+            before.dropped_by(payload)
+        };
         if let Some(unseen) = self.dropped.dropped_by(&dropped).objects().first() {
             return Err(label(unseen));
         }

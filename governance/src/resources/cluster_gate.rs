@@ -62,8 +62,12 @@ pub const GATE_TOLERANCES: &[&str] = &[
 /// The further tolerances that let a Helm release finish with one approval.
 pub const RELEASE_TOLERANCES: &[&str] = &[t!(cluster_gate.tolerates_runs), t!(cluster_gate.tolerates_defaults)];
 
-/// The further tolerances for Argo CD.
-pub const SYNC_TOLERANCES: &[&str] = &[t!(cluster_gate.tolerates_confirmation), t!(cluster_gate.tolerates_return)];
+/// The further tolerances for Argo CD and for hooks.
+pub const SYNC_TOLERANCES: &[&str] = &[
+    t!(cluster_gate.tolerates_confirmation),
+    t!(cluster_gate.tolerates_return),
+    t!(cluster_gate.tolerates_dropped_hook),
+];
 
 /// The effect of a cluster's gate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

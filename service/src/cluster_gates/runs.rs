@@ -114,7 +114,7 @@ impl Run<'_> {
                 return Ok(RunVerdict::Denied { hint: Some(manifests::with_access_command(step, hint)) });
             }
         };
-        if let Some(object) = release.find_object_turned_hook() {
+        if let Some(object) = release.find_object_turned_hook(self.manifest) {
             return Ok(RunVerdict::denied(t!(cluster_gate.run_turns_into_hook, object, number)));
         }
         // The caller chooses `before`, so the dangers are those that the gate has found itself.
@@ -126,7 +126,7 @@ impl Run<'_> {
         };
         let comparison = self.read_comparison().await?;
         let before = self.load_before(&request, comparison.as_ref().filter(|one| is_settled(one))).await?;
-        let release = match release.under_run(self.manifest, &before, terms) {
+        let release = match release.under_run(self.manifest, &before, terms, step.gate.settings.has_sync_tolerances()) {
             Ok(release) => release,
             Err(object) => return Ok(RunVerdict::denied(t!(cluster_gate.run_removes_unseen, object, number))),
         };

@@ -99,8 +99,14 @@ async fn release_under_a_run_removes_only_what_its_approvers_saw_removed() {
 async fn dropped_hook_neither_needs_nor_gives_the_right_to_delete() {
     let mut hook = claim();
     hook["metadata"]["annotations"]["helm.sh/hook"] = "pre-install".into();
-    for (dropped, is_in_manifest, passes) in [(&hook, false, true), (&hook, true, false), (&claim(), false, false)] {
+    for (dropped, is_in_manifest, is_upgraded, passes) in [
+        (&hook, false, false, true),
+        (&hook, false, true, false),
+        (&hook, true, false, false),
+        (&claim(), false, false, false),
+    ] {
         let gate = pipeline_gate().await;
+        gate.keep_free_paths(|path| !is_upgraded || path != "(tolerances 3)").await;
         let old = [deployment("1", 1), dropped.clone()];
         let new = [deployment("2", 1)];
         if is_in_manifest {

@@ -123,14 +123,18 @@ async fn dropped_hook_neither_needs_nor_gives_the_right_to_delete() {
 
 #[tokio::test]
 async fn denial_says_what_helps_if_an_object_becomes_a_hook() {
-    let gate = pipeline_gate().await;
-    let old = [deployment("1", 1), password("a")];
-    let mut hook = password("a");
-    hook["metadata"]["annotations"]["helm.sh/hook"] = "pre-install".into();
-    gate.deploy(&release(1, &old)).await;
-    gate.start_pipeline(&[deployment("1", 1), hook.clone()], Some(&old)).await;
-    let upgrade = Release { hooks: vec![hook], ..release(2, &old[..1]) };
-    gate.send(&upgrade.start()).await.expect_denied("Secret database becomes a hook").expect_denied("another name");
+    for phase in ["pre-install", "test"] {
+        let gate = pipeline_gate().await;
+        let old = [deployment("1", 1), password("a")];
+        let mut hook = password("a");
+        hook["metadata"]["annotations"]["helm.sh/hook"] = phase.into();
+        gate.deploy(&release(1, &old)).await;
+        gate.start_pipeline(&[deployment("1", 1), hook.clone()], Some(&old)).await;
+        // The gate leaves a release's tests out of its hooks.
+        let hooks = if phase == "test" { vec![] } else { vec![hook] };
+        let upgrade = Release { hooks, ..release(2, &old[..1]) };
+        gate.send(&upgrade.start()).await.expect_denied("Secret database becomes a hook").expect_denied("another name");
+    }
 }
 
 #[tokio::test]

@@ -75,7 +75,6 @@ pub(crate) fn classify(
     change: &Change,
     accounts: &ArgoCdAccounts,
     key: &SecretKey,
-    has_sync_tolerances: bool,
     now: Timestamp,
 ) -> Option<Classified> {
     if !change.is_application() || !matches!(review.operation, Operation::Create | Operation::Update) {
@@ -116,7 +115,7 @@ pub(crate) fn classify(
             remove_if_empty(application, &AUTOMATED[..2]);
         }
     }
-    if has_sync_tolerances {
+    if change.has_sync_tolerances {
         mask_confirmation(&mut change, now);
     }
     let rest = describe_write(review, change);
@@ -129,7 +128,7 @@ pub(crate) fn classify(
         return Some(change.finish());
     }
     let started_by = operation["initiatedBy"]["username"].as_str().filter(|_| review.user() == accounts.server);
-    let action = SyncHistory::new(&change).action(has_sync_tolerances);
+    let action = SyncHistory::new(&change).action(change.has_sync_tolerances);
     Some(describe_sync(change, operation.clone(), started_by, is_controller).with_action(action))
 }
 

@@ -54,6 +54,7 @@ pub struct Change {
     /// Whether the gate's tolerances apply to the change.
     pub(crate) has_tolerances: bool,
     pub(crate) has_release_tolerances: bool,
+    pub(crate) has_sync_tolerances: bool,
     /// The whole cleaned objects with their generated values, for comparing with a manifest.
     pub(crate) old: Value,
     pub(crate) new: Value,
@@ -183,6 +184,7 @@ impl Change {
             tool: None,
             has_tolerances: false,
             has_release_tolerances: false,
+            has_sync_tolerances: false,
             old,
             new,
             new_uid: review.object["metadata"]["uid"].as_str().unwrap_or_default().to_owned(),

@@ -29,14 +29,14 @@ pub fn classify(review: &Review, context: Context<'_>) -> Classified {
     if is_exempt(review) || (context.has_tolerances && is_routine(review)) {
         return Classified::Exempt;
     }
-    let Context { secret_key: key, has_tolerances, has_release_tolerances, .. } = context;
+    let Context { secret_key: key, has_tolerances, has_release_tolerances, has_sync_tolerances, .. } = context;
     let change = Change::start(review, clean(&review.old_object, key), clean(&review.object, key));
-    let change = Change { has_tolerances, has_release_tolerances, ..change };
+    let change = Change { has_tolerances, has_release_tolerances, has_sync_tolerances, ..change };
     if let Some(hook) = argocd::classify_hook(review, &change, context.argocd) {
         return hook;
     }
     if let Some(classified) = helm::classify(review, &change, key, context.allowance)
-        .or_else(|| argocd::classify(review, &change, context.argocd, key, context.has_sync_tolerances, context.now))
+        .or_else(|| argocd::classify(review, &change, context.argocd, key, context.now))
     {
         let ends_nothing = review.dry_run && matches!(classified, Classified::Finished { .. });
         return if ends_nothing { Classified::Exempt } else { classified };

@@ -6,6 +6,7 @@ use crate::manifest::Manifest;
 use crate::release::Release;
 use crate::review::Operation;
 use crate::secrets;
+use governance::difference::HELM_COMMENT;
 use governance::visible::one_line;
 use governance::{Action, yaml};
 use serde::{Deserialize, Serialize};
@@ -19,6 +20,16 @@ pub(crate) struct Documents {
     /// `None` if the old versions are unknown.
     pub before: Option<String>,
     pub after: String,
+}
+
+impl Documents {
+    pub fn join(self, next: Self) -> Self {
+        // Helm's comment counts only as the first line.
+        let goes_first = next.after.starts_with(HELM_COMMENT) && !self.after.starts_with(HELM_COMMENT);
+        let (first, second) = if goes_first { (next, self) } else { (self, next) };
+        let before = first.before.zip(second.before).map(|(first, second)| first + &second);
+        Self { before, after: first.after + &second.after }
+    }
 }
 
 impl Change {
@@ -136,10 +147,16 @@ impl Change {
 
 impl Release {
     /// Returns the release's objects and hooks. `current` is the release that it replaces, if that is known.
-    pub(crate) fn documents(&self, title: &str, current: Option<&Self>) -> Documents {
+    pub(crate) fn documents(&self, title: &str, current: Option<&Self>, tolerates_renamed_jobs: bool) -> Documents {
         let current = if self.is_uninstall { Some(self) } else { current };
         let is_known = current.is_some() || self.revision == 1;
-        let heading = format!("# {title}\n");
+        let mut heading = format!("# {title}\n");
+        let has_job = self.hooks.objects().iter().any(|hook| hook["kind"] == "Job");
+        // Inside a List, a Job only looks like a hook, and Helm deletes it.
+        let deletes_hook = current.is_some_and(|current| current.objects.has_hook_dropped_by(&self.objects));
+        if tolerates_renamed_jobs && has_job && !deletes_hook {
+            heading = format!("{HELM_COMMENT}\n{heading}");
+        }
         let (mut before, mut after) = (heading.clone(), heading);
         let none = Manifest::default();
         let objects = if self.is_uninstall { &none } else { &self.objects };

@@ -230,7 +230,7 @@ impl Proposal {
                 let further =
                     release.further_actions(history).into_iter().filter(|action| !change.actions.contains(action));
                 actions.extend(further);
-                release.documents(&title, history.replaced_by(release))
+                release.documents(&title, history.replaced_by(release), change.has_sync_tolerances)
             }
             None => change.documents(),
         };
@@ -264,8 +264,7 @@ impl Proposal {
             all.titles.extend(next.titles);
             all.notes.extend(next.notes);
             all.pruned.extend(next.pruned);
-            all.documents.after.push_str(&next.documents.after);
-            all.documents.before = all.documents.before.zip(next.documents.before).map(|(all, next)| all + &next);
+            all.documents = all.documents.join(next.documents);
             all.is_opaque |= next.is_opaque;
             all.edits_nothing &= next.edits_nothing;
             all.deletes |= next.deletes;

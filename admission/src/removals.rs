@@ -10,6 +10,11 @@ use std::collections::BTreeSet;
 pub(crate) const DEFINITION_KIND: &str = "CustomResourceDefinition";
 
 impl Manifest {
+    /// Whether `next` lacks one of these objects that has a hook's annotation.
+    pub fn has_hook_dropped_by(&self, next: &Self) -> bool {
+        self.pair_with(next).into_iter().any(|(old, new)| old.is_some_and(is_hook) && new.is_none())
+    }
+
     /// Returns the objects that `newer` lacks, each with only the fields that identify it.
     pub(crate) fn dropped_by(&self, newer: &Self) -> Self {
         let identify = |object: &Value| {

@@ -95,6 +95,12 @@ test("the stock chart takes one approval for each upgrade through countersign ru
   expect(await gate.asAdmin("kubectl get deploy,hpa,ingress --output 'jsonpath={.items[*].kind} {.items[*].spec.replicas}'")).toBe("Deployment 3");
 });
 
+/** Returns the manual's lines that write current.yaml and release.yaml. */
+function readRecipe() {
+  const manual = readFileSync(new URL("../../docs/helm.md", import.meta.url), "utf8").replaceAll(" --namespace shop", "");
+  return manual.match(/(?<=^\$ )(echo |revision=|helm ).*/gm)?.join("\n");
+}
+
 test("the manual's recipe shows only what differs from the deployed release", async ({ gate }) => {
   const hook = "{ apiVersion: v1, kind: Secret, metadata: { name: migrate, annotations: { helm.sh/hook: 'pre-install,pre-upgrade' } }, stringData: { url: '{{ .Values.url }}' } }";
   await gate.connect("");
@@ -104,11 +110,10 @@ test("the manual's recipe shows only what differs from the deployed release", as
   expect((await gate.asAna("helm upgrade api chart --set url=a,image.tag=1.4.2,replicaCount=-1")).output).toContain("UPGRADE FAILED");
   await gate.connect();
 
-  const manual = readFileSync(new URL("../../docs/helm.md", import.meta.url), "utf8").replaceAll(" --namespace shop", "");
-  const recipe = manual.match(/(?<=^\$ )(revision=|helm ).*/gm)?.join("\n");
+  const recipe = readRecipe();
   const withValues = (values: string) => `echo '${values}' >values.yaml; ${recipe}`;
   const upgrade = "helm upgrade --install api chart -f values.yaml";
-  const earlier = `${recipe}; (helm get manifest api --revision 1; helm get hooks api --revision 1) >release.yaml`;
+  const earlier = `${recipe}; (head -n 1 current.yaml; helm get manifest api --revision 1; helm get hooks api --revision 1) >release.yaml`;
   for (const [render, deploy, line] of [
     [withValues("{ url: a, image: { tag: 1.4.2 } }"), upgrade, "1.4.1 → 1.4.2. Nothing else changed."],
     [earlier, "helm rollback api 1", "1.4.2 → 1.4.1. Nothing else changed."],
@@ -117,6 +122,29 @@ test("the manual's recipe shows only what differs from the deployed release", as
     await gate.passes(render);
     expect(await gate.runApproved("--action release.deploy --payload release.yaml --before current.yaml", deploy)).toContain(line);
   }
+});
+
+test("a migration that is named after its version destroys nothing", async ({ gate }) => {
+  const pod = "{ restartPolicy: Never, containers: [{ name: migrate, image: 'api:{{ .Values.tag }}' }] }";
+  // This cluster runs no pods, so the Job needs none to complete.
+  const job = `{ apiVersion: batch/v1, kind: Job, metadata: { name: 'migrate-{{ .Values.tag }}', annotations: { helm.sh/hook: pre-upgrade } }, spec: { completions: 0, template: { spec: ${pod} } } }`;
+  await succeeds("rm -rf chart");
+  await writeChart("chart", [job, SETTINGS]);
+  await gate.connect("");
+  await gate.passes("helm install api chart --set tag=1");
+  await gate.connect();
+
+  const upgrade = "helm upgrade api chart -f values.yaml";
+  const byHand = () => passesOnceApproved(gate, upgrade);
+  const inPipeline = () => gate.runApproved("--action release.deploy --payload release.yaml --before current.yaml", upgrade);
+  for (const [tag, deploy] of [[2, byHand], [3, inPipeline]] as const) {
+    await gate.passes(`echo 'tag: ${tag}' >values.yaml; ${readRecipe()}`);
+    await deploy();
+    const request = await gate.request((await requests(gate))[0].id);
+    expect(request).toMatchObject({ state: "succeeded", payload: { dangers: [] } });
+    expect(lines(request)).toContain(`image ${tag - 1} → ${tag}`);
+  }
+  expect(await gate.asAdmin("kubectl get jobs --output 'jsonpath={.items[*].metadata.name}'")).toBe("migrate-2 migrate-3");
 });
 
 test("approvers see each hook whose data an upgrade deletes, and no other", async ({ gate }) => {

@@ -1,5 +1,5 @@
 use crate::{actions, another, capture, change, classify, edited, leaves, names};
-use admission::{Classified, Obstacle, Release, ReleaseHistory, Tool};
+use admission::{Classified, Obstacle, Proposal, Release, ReleaseHistory, Tool};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
@@ -223,4 +223,22 @@ fn upgrade_deletes_nothing_that_helm_keeps() {
     assert!(
         !following("helm4-install", &capture("helm4-upgrade.try1-denied")).covers(&change(&kept), &BTreeSet::new())
     );
+}
+
+#[test]
+fn joined_releases_name_helm_first_if_one_has_a_hook_job() {
+    let propose = |kind: &str| {
+        let hook = json!({ "apiVersion": "v1", "kind": kind, "metadata": { "name": "migrate" } });
+        let hooks = json!([{ "manifest": hook.to_string(), "events": ["pre-install"] }]);
+        let install = edited("helm4-install.try1-denied", |request| {
+            edit_release(&mut request["object"], |release| release["hooks"] = hooks.clone());
+        });
+        Proposal::new(&change(&install), BTreeSet::new(), &ReleaseHistory::default())
+    };
+    for kinds in [["Job", "Pod"], ["Pod", "Job"], ["Pod", "Pod"]] {
+        let payload = Proposal::join(kinds.map(propose)).unwrap().payload();
+        for text in [payload.before().unwrap(), payload.text()] {
+            assert_eq!(text.starts_with("# Applied by Helm\n"), kinds.contains(&"Job"), "{kinds:?}");
+        }
+    }
 }

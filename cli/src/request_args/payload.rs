@@ -6,6 +6,7 @@
 use crate::client::CliFailure;
 use crate::encoding::{Encoding, decode};
 use governance::Action;
+use governance::difference::is_empty_payload;
 use governance::payload::{Digest, ExactJson, JsonError, digest, digest_to_compare};
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
 use governance::wire::requests::PayloadBody;
@@ -126,7 +127,7 @@ impl PayloadInput {
     /// Returns a warning if the payload is empty, which often means that the command that produced it failed.
     pub fn warning(&self) -> Option<String> {
         let text = self.body.as_ref()?.text.as_ref()?;
-        text.trim().is_empty().then(|| t!(requests.payload_empty, file = display_name(self.file().unwrap_or_default())))
+        is_empty_payload(text).then(|| t!(requests.payload_empty, file = display_name(self.file().unwrap_or_default())))
     }
 
     /// Returns the path of the pipe that the payload came from, which can't be read again. Stdin doesn't count, because

@@ -25,9 +25,9 @@ pub use language::{Language, quoted_string_end};
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
 pub(crate) use reader::compare_states;
 pub use reader::{
-    ChangeAction, FieldChange, FieldValue, LineKind, ObjectChange, PageSummary, PayloadChanges, PayloadLine, PlanSign,
-    SECRET_MASK, SYNC_COMMENT, Section, can_hold_data, find_secrets, find_secrets_as, has_secrets, read_changes,
-    read_changes_since_base, secrets_in_line, without_version,
+    ChangeAction, FieldChange, FieldValue, HELM_COMMENT, LineKind, ObjectChange, PageSummary, PayloadChanges,
+    PayloadLine, PlanSign, SECRET_MASK, SYNC_COMMENT, Section, can_hold_data, find_secrets, find_secrets_as,
+    has_secrets, is_empty_payload, read_changes, read_changes_since_base, secrets_in_line, without_version,
 };
 pub use redacted::{redacted_diff, redacted_text};
 pub use word_diff::changed_ranges;

@@ -114,6 +114,30 @@ fn renamed_hook_jobs_are_compared_with_their_earlier_versions() {
 }
 
 #[test]
+fn policies_see_a_renamed_helm_hook_only_if_the_first_line_names_helm() {
+    let helm_hook = "annotations: { helm.sh/hook: pre-upgrade }";
+    for (heading, hook, kind, destroys) in [
+        ("# Applied by Helm\n", helm_hook, "Job", false),
+        ("# Applied by Helm\r\n", helm_hook, "Job", false),
+        ("---\n# Applied by Helm\n", helm_hook, "Job", true),
+        ("# Applied by Helm\n", BEFORE_SYNC, "Job", true),
+        ("# Applied by Helm\n", helm_hook, "ConfigMap", true),
+    ] {
+        let text = |version| format!("{heading}{}", with_jobs(version, &["migrate"], hook).replace("Job", kind));
+        let found = summary(YAML, Some(&text("1.0")), &text("1.1"));
+        assert_eq!(found.dangers.contains(Danger::Destroy), destroys, "{heading}{hook} {kind}");
+    }
+}
+
+#[test]
+fn payload_that_only_names_helm_is_empty() {
+    let found = summary(YAML, Some("# Applied by Helm\n"), "# Applied by Helm\n");
+    let empty = summary(YAML, Some(""), "");
+    assert!(found.doubt.is_some());
+    assert_eq!((found.doubt, found.notes), (empty.doubt, empty.notes));
+}
+
+#[test]
 fn renamed_hook_job_keeps_its_old_and_new_dangers() {
     let plain = |version| with_jobs(version, &["migrate"], BEFORE_SYNC);
     let on_host = |version| plain(version).replace("{ containers:", "{ hostPID: true, containers:");

@@ -126,7 +126,8 @@ impl Run<'_> {
         };
         let comparison = self.read_comparison().await?;
         let before = self.load_before(&request, comparison.as_ref().filter(|one| is_settled(one))).await?;
-        let release = match release.under_run(self.manifest, &before, terms, step.gate.settings.has_sync_tolerances()) {
+        let tolerates_dropped_hooks = step.gate.settings.has_sync_tolerances();
+        let release = match release.under_run(self.manifest, &before, terms, tolerates_dropped_hooks) {
             Ok(release) => release,
             Err(object) => return Ok(RunVerdict::denied(t!(cluster_gate.run_removes_unseen, object, number))),
         };
@@ -136,7 +137,14 @@ impl Run<'_> {
         let own = directory.namespace_target(step.blank.cluster, &release.namespace).environment;
         let names_namespace = (own.is_some() && own == request.target.environment) || release.names_namespaces();
         if let Some(refusal) = self.refuse(&request, &targets, &needed, names_namespace) {
-            return Ok(refusal);
+            return Ok(match refusal {
+                RunVerdict::Denied { hint: Some(Hint::Reason(hint)) }
+                    if !tolerates_dropped_hooks && before.has_hook_dropped_by(self.manifest) =>
+                {
+                    RunVerdict::denied(t!(cluster_gate.run_drops_hook, hint))
+                }
+                refusal => refusal,
+            });
         }
         if self.start_permit(&request).await?.cluster != step.blank.cluster {
             return Ok(RunVerdict::denied(t!(cluster_gate.run_in_other_cluster, number)));

@@ -117,7 +117,39 @@ async fn dropped_hook_neither_needs_nor_gives_the_right_to_delete() {
         let answer = gate.send(&release(2, &new).start()).await;
         assert_eq!(answer.allowed, passes, "{}", answer.text);
         assert_eq!(answer.text.contains("Deletions"), !passes, "{}", answer.text);
+        assert_eq!(answer.text.contains("connect the cluster again"), is_upgraded, "{}", answer.text);
         assert!(!gate.send(&delete(dropped)).await.allowed);
+    }
+}
+
+fn migrating(revision: u8) -> Release {
+    let mut job = object("Job", &format!("migrate-{revision}"), json!({}));
+    job["metadata"]["annotations"]["helm.sh/hook"] = "pre-upgrade".into();
+    Release { hooks: vec![job], ..release(revision, &[deployment("1", 1)]) }
+}
+
+#[tokio::test]
+async fn renamed_job_that_only_looked_like_a_hook_needs_the_policy_for_destroy() {
+    let gate = pipeline_gate().await;
+    gate.deploy(&release(1, &migrating(1).hooks)).await;
+    gate.protect("Dangers", &["manifest.apply"], json!({ "conditions": { "changes": ["destroy"] } })).await;
+    let request = gate.ask(&migrating(2).start()).await;
+    assert!(request.policies.iter().any(|policy| policy.name == "Dangers"));
+}
+
+#[tokio::test]
+async fn renamed_hook_job_needs_the_policy_for_destroy_only_at_an_upgraded_gate() {
+    for is_upgraded in [false, true] {
+        let gate = pipeline_gate().await;
+        gate.keep_free_paths(|path| !is_upgraded || path != "(tolerances 3)").await;
+        gate.deploy(&migrating(1)).await;
+        let limited = json!({ "scope": "environment", "conditions": { "changes": ["destroy"] } });
+        gate.protect("Dangers", &["manifest.apply"], limited).await;
+        let upgrade = migrating(2);
+        gate.start_pipeline(&[deployment("1", 1), upgrade.hooks[0].clone()], None).await;
+        let answer = gate.send(&upgrade.start()).await;
+        assert_eq!(answer.allowed, !is_upgraded, "{}", answer.text);
+        assert_eq!(answer.text.contains("Dangers"), is_upgraded, "{}", answer.text);
     }
 }
 

@@ -2,12 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use super::Goal;
 use super::documents::Groups;
 use super::tree::Node;
 
 pub(super) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 pub(super) const ARGOCD_HOOK: &str = "argocd.argoproj.io/hook";
 pub(super) const HELM_HOOK: &str = "helm.sh/hook";
+
+/// The first line with which a current version says that it's a Helm release. Helm deletes no earlier hook of another name.
+pub const HELM_COMMENT: &str = "# Applied by Helm";
 
 /// Returns a name without the words that have a digit: `migrate` for `migrate-1.2.0`. Many charts name a hook after its
 /// version.
@@ -16,9 +20,20 @@ pub fn without_version(name: &str) -> String {
     Vec::from_iter(words).join("-")
 }
 
+/// Returns the annotations of the hook Jobs that can get a new name without being removed.
+pub(super) fn renamable_hooks(goal: Goal, before: Option<&str>) -> &'static [&'static str] {
+    // Only the first line counts, because a chart can write any other.
+    let first_line = before.and_then(|before| before.lines().next());
+    match (goal, first_line) {
+        (Goal::Comparison, _) => &[ARGOCD_HOOK, HELM_HOOK],
+        (_, Some(HELM_COMMENT)) => &[HELM_HOOK],
+        _ => &[],
+    }
+}
+
 /// Moves a hook Job into the group of its successor, whose name differs only in its version. Several such Jobs are paired in
 /// the order of their names, if their number stays the same.
-pub(super) fn pair_renamed_jobs(groups: &mut Groups<'_, '_>) {
+pub(super) fn pair_renamed_jobs(groups: &mut Groups<'_, '_>, hook_keys: &[&str]) {
     let mut unmatched: BTreeMap<_, [Vec<_>; 2]> = BTreeMap::new();
     for (&identity, [olds, news]) in &*groups {
         let Some(("Job", namespace, name)) = identity else { continue };
@@ -27,7 +42,7 @@ pub(super) fn pair_renamed_jobs(groups: &mut Groups<'_, '_>) {
             ([], &[job]) => (1, job),
             _ => continue,
         };
-        let phases = [ARGOCD_HOOK, HELM_HOOK].map(|key| annotation(job, key));
+        let phases = Vec::from_iter(hook_keys.iter().map(|key| annotation(job, key)));
         if phases.iter().any(Option::is_some) && !is_test_hook(job) {
             unmatched.entry((namespace, without_version(name), phases)).or_default()[side].push(identity);
         }

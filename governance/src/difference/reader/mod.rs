@@ -47,7 +47,7 @@ use crate::change_summary::PayloadFormat;
 use crate::payload::Payload;
 use crate::terminal::{strip_colours, style_code_len};
 
-pub use hooks::without_version;
+pub use hooks::{HELM_COMMENT, without_version};
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use page::PageSummary;
@@ -66,6 +66,11 @@ pub fn read_changes(payload: &Payload) -> PayloadChanges {
 /// changed here, and not as removed and added.
 pub fn read_changes_since_base(payload: &Payload) -> PayloadChanges {
     with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Comparison))
+}
+
+/// Whether a payload has no content. Helm's recipe writes its comment even if the rendering fails.
+pub fn is_empty_payload(text: &str) -> bool {
+    matches!(text.trim(), "" | HELM_COMMENT)
 }
 
 /// Calls `read` with the payload and its `before` as the page shows them, without colour codes.
@@ -185,7 +190,7 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
             }
         }
     }
-    if text.trim().is_empty() {
+    if is_empty_payload(text) {
         changes.notes.clear();
         changes.add_note(t!(reader.empty).to_owned());
     }

@@ -43,8 +43,8 @@ pub(super) struct Subject<'k> {
     pub kind: ObjectKind<'k>,
     /// Whether the old tree is from `before`, and not from the payload.
     pub is_old_in_before: bool,
-    /// Whether `before` is the payload of the last deployment.
-    pub is_old_a_release: bool,
+    /// The annotations of the hook Jobs that can have another name in `before`.
+    pub hook_keys: &'static [&'static str],
     /// Whether the payload says that Argo CD applies it.
     pub is_synced: bool,
     /// Whether the two trees have different names, as two revisions of a generated ConfigMap do.

@@ -152,9 +152,7 @@ impl Release {
         let is_known = current.is_some() || self.revision == 1;
         let mut heading = format!("# {title}\n");
         let has_job = self.hooks.objects().iter().any(|hook| hook["kind"] == "Job");
-        // Inside a List, a Job only looks like a hook, and Helm deletes it.
-        let deletes_hook = current.is_some_and(|current| current.objects.has_hook_dropped_by(&self.objects));
-        if tolerates_renamed_jobs && has_job && !deletes_hook {
+        if tolerates_renamed_jobs && has_job {
             heading = format!("{HELM_COMMENT}\n{heading}");
         }
         let (mut before, mut after) = (heading.clone(), heading);
@@ -167,8 +165,16 @@ impl Release {
         for (comment, new, old) in parts {
             for (position, (old, new)) in old.pair_with(new).into_iter().enumerate() {
                 let changed_since = self.undone.get(&position).filter(|_| comment.is_empty());
-                let old = changed_since.or(old).filter(|old| !old.is_null());
-                let (old, new) = render(comment, old.cloned(), new.cloned());
+                let mut old = changed_since.or(old).filter(|old| !old.is_null()).cloned();
+                let is_deleted = comment.is_empty() && new.is_none();
+                if let Some(old) = &mut old
+                    && is_deleted
+                    && tolerates_renamed_jobs
+                {
+                    // Inside a List, a Job only looks like a hook. Helm deletes it, so it must not read as renamed.
+                    remove(old, &["metadata", "annotations", "helm.sh/hook"]);
+                }
+                let (old, new) = render(comment, old, new.cloned());
                 before.push_str(&old);
                 after.push_str(&new);
             }

@@ -4,6 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::read::{GzDecoder, GzEncoder};
+use governance::danger::Danger;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
@@ -240,5 +241,40 @@ fn joined_releases_name_helm_first_if_one_has_a_hook_job() {
         for text in [payload.before().unwrap(), payload.text()] {
             assert_eq!(text.starts_with("# Applied by Helm\n"), kinds.contains(&"Job"), "{kinds:?}");
         }
+    }
+}
+
+/// Proposes an upgrade that replaces a Job with the hook `NAME-2`. `is_hook` says whether Helm ran the old Job as a hook.
+fn renaming_job(name: &str, is_hook: bool) -> Proposal {
+    let job = |version: u8| {
+        let metadata = json!({ "name": format!("{name}-{version}"), "annotations": { "helm.sh/hook": "pre-upgrade" } });
+        json!({ "apiVersion": "batch/v1", "kind": "Job", "metadata": metadata })
+    };
+    let with_job = |version, is_hook| {
+        let (items, hooks) = if is_hook {
+            (json!([]), json!([{ "manifest": job(version).to_string(), "events": ["pre-upgrade"] }]))
+        } else {
+            (json!([job(version)]), json!([]))
+        };
+        edited("helm4-upgrade.try1-denied", |request| {
+            edit_release(&mut request["object"], |release| {
+                release["manifest"] = json!({ "apiVersion": "v1", "kind": "List", "items": items }).to_string().into();
+                release["hooks"] = hooks;
+            });
+        })
+    };
+    let mut last = release(&with_job(1, is_hook));
+    last.revision -= 1;
+    let mut history = ReleaseHistory::default();
+    history.record(last);
+    let upgrade = change(&with_job(2, true)).with_history(&history, &BTreeMap::new());
+    Proposal::new(&upgrade, BTreeSet::new(), &history)
+}
+
+#[test]
+fn renamed_hook_hides_no_deleted_job_of_a_joined_release() {
+    for is_hook in [true, false] {
+        let joined = Proposal::join([renaming_job("migrate", true), renaming_job("seed", is_hook)]).unwrap();
+        assert_eq!(joined.summary().dangers.contains(Danger::Destroy), !is_hook, "{is_hook}");
     }
 }

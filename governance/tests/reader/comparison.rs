@@ -130,6 +130,21 @@ fn policies_see_a_renamed_helm_hook_only_if_the_first_line_names_helm() {
 }
 
 #[test]
+fn pre_release_is_part_of_the_version_in_a_hook_name() {
+    let hook = "annotations: { helm.sh/hook: pre-upgrade }";
+    let text = |version| format!("# Applied by Helm\n{}", with_jobs(version, &["migrate"], hook));
+    for (old, new, destroys) in [
+        ("1-5-0", "1-6-0-rc-1", false),
+        ("1-6-0-beta-2", "1-6-0-rc-1", false),
+        ("1.6-snapshot", "1.6", false),
+        ("1-5-0", "1-6-0-users", true),
+    ] {
+        let found = summary(YAML, Some(&text(old)), &text(new));
+        assert_eq!(found.dangers.contains(Danger::Destroy), destroys, "{old} {new}");
+    }
+}
+
+#[test]
 fn payload_that_only_names_helm_is_empty() {
     let found = summary(YAML, Some("# Applied by Helm\n"), "# Applied by Helm\n");
     let empty = summary(YAML, Some(""), "");

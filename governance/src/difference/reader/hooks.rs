@@ -13,10 +13,13 @@ pub(super) const HELM_HOOK: &str = "helm.sh/hook";
 /// The first line with which a current version says that it's a Helm release. Helm deletes no earlier hook of another name.
 pub const HELM_COMMENT: &str = "# Applied by Helm";
 
-/// Returns a name without the words that have a digit: `migrate` for `migrate-1.2.0`. Many charts name a hook after its
-/// version.
+const PRE_RELEASES: [&str; 4] = ["alpha", "beta", "rc", "snapshot"];
+
+/// Returns a name without the words that have a digit or name a pre-release: `migrate` for `migrate-1.2.0-rc-1`. Many
+/// charts name a hook after its version.
 pub fn without_version(name: &str) -> String {
-    let words = name.split('-').filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
+    let is_version = |word: &str| word.bytes().any(|byte| byte.is_ascii_digit()) || PRE_RELEASES.contains(&word);
+    let words = name.split('-').filter(|word| !is_version(word));
     Vec::from_iter(words).join("-")
 }
 

@@ -10,6 +10,7 @@ use super::outgoing::run_workers_until;
 use super::steps::approve_and_confirm;
 
 const SCALE_TO_ZERO: &str = include_str!("../../../admission/tests/captures/scale-to-zero.try1-denied.json");
+const AUTOMATIC_SYNC: &str = include_str!("../../../admission/tests/captures/argocd-real-auto-retry.json");
 
 /// The cluster eu-1, whose API server the tests play.
 struct Cluster<'a> {
@@ -226,4 +227,41 @@ async fn a_member_requests_access_and_an_approver_watches_and_ends_it() {
     ana.main().assert_shows("Ended");
     ana.main().assert_lacks("Failed");
     assert_eq!(cluster.scale(OWNER_EMAIL).await["allowed"], false);
+}
+
+#[tokio::test]
+async fn inbox_names_the_object_that_an_automatic_sync_prunes() {
+    for (claims, expected) in [
+        (&[][..], None),
+        (&["data"], Some("Remove PersistentVolumeClaim shop/data")),
+        (&["data", "logs"], Some("Remove PersistentVolumeClaim shop/data, and 1 more change")),
+    ] {
+        let acme = acme().await;
+        let cluster = Cluster::enforcing(&acme, merged(scaling(), json!({ "actions": ["cluster.sync"] }))).await;
+        let mut review: Value = serde_json::from_str(AUTOMATIC_SYNC).unwrap();
+        let request = &mut review["request"];
+        let controller = request["userInfo"]["username"].as_str().unwrap();
+        let users = json!({ "users": { controller: OWNER_EMAIL } });
+        acme.rest.patch(&format!("/clusters/{}/gate", cluster.id), users).await;
+        request["object"]["operation"]["sync"]["prune"] = true.into();
+        request["object"]["operation"]["sync"]["resources"] = json!([]);
+        let pruned = |name: &&str| {
+            let kind = "PersistentVolumeClaim";
+            json!({ "kind": kind, "namespace": "shop", "name": name, "status": "OutOfSync", "requiresPruning": true })
+        };
+        for side in ["object", "oldObject"] {
+            request[side]["status"]["resources"].as_array_mut().unwrap().extend(claims.iter().map(pruned));
+        }
+        let bo = acme.join("Bo").await;
+        acme.site.browser().post(&cluster.connect().await).json(&review).await;
+        acme.site.clock.advance(TimeDelta::seconds(5));
+        run_workers_until(&acme, async || acme.rest.get("/requests").await["items"][0]["state"] == "pending").await;
+
+        bo.open("/approvals").await;
+        let line = bo.find(".row-request").find(".row-changes");
+        match expected {
+            Some(text) => assert_eq!(line.text(), text),
+            None => line.assert_absent(),
+        }
+    }
 }

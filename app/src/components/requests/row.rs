@@ -1,6 +1,7 @@
 //! One row of a request list, with the reason, action, target, requester, progress and the user's eligibility.
 
 use chrono::TimeDelta;
+use governance::danger::Danger;
 use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
 use governance::request::Verdict;
@@ -132,9 +133,23 @@ pub fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<
     let text = match (&request.context.policy_change, &request.context.comparison) {
         (Some(change), _) => reveal_hidden(&change.text).0,
         (None, Some(comparison)) => t!(release.row, number = comparison.base.number, changes = comparison.gist()),
-        (None, None) => return None,
+        (None, None) => removal_by_sync(request)?,
     };
     Some(view! { <p class="row-changes">{text}</p> })
+}
+
+/// Names the first object that a sync prunes. Without a pipeline, a sync has no comparison that would.
+fn removal_by_sync(request: &RequestView) -> Option<String> {
+    // At an older gate, the return of a commit counts as a rollback.
+    if !matches!(request.action, Action::ClusterSync | Action::ClusterRollback) {
+        return None;
+    }
+    let summary = request.payload.summary.as_ref()?.truncated(1);
+    let line = summary.lines.first().filter(|line| line.dangers.contains(Danger::Destroy))?;
+    match summary.more {
+        0 => Some(line.text.clone()),
+        count => Some(t!(release.row_and_more, first = line.text, count)),
+    }
 }
 
 /// Shows a request's target, with the environment emphasized.

@@ -146,14 +146,4 @@ build_optimized_server() {
   keep_server serve "$OPTIMIZED" "$BUILD/started"
 }
 
-# update_optimized_server: rebuilds the server in $OPTIMIZED if a source has changed.
-update_optimized_server() {
-  ! is_current "$OPTIMIZED" || return 0
-  ensure_rust
-  start_site
-  add_wasm
-  build_optimized_server
-  rm -rf "$BUILD"
-}
-
 in_root() { (cd "$ROOT" && "$@"); }

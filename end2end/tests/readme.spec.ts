@@ -15,8 +15,7 @@ test("the README's example runs from start to end", async ({ server, page, visit
   await expect.poll(server.output).toContain("csn_");
   const token = server.output().match(/csn_\S+/)?.[0] ?? "";
 
-  // The command is installed already.
-  const script = example.replace(/^cargo install .*/, "").replace("http://127.0.0.1:3000", server.url).replace("csn_…", token);
+  const script = example.replace("http://127.0.0.1:3000", server.url).replace("csn_…", token);
   const pipeline = await Pipeline.create(server, "");
   const running = pipeline.start(script);
   const path = await waitForRequestPath(running);

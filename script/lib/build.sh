@@ -38,29 +38,32 @@ CHECKOUT_ID="$(printf '%s' "$ROOT" | { sha256sum 2>/dev/null || shasum -a 256; }
 RELEASE="$CACHE/release/$CHECKOUT_ID"
 OPTIMIZED="$CACHE/serve/$CHECKOUT_ID"
 FIRST="$CARGO_TARGET_DIR/first-start"
+# The folder of the `countersign` command that script/serve builds. It's in the checkout, so that the README can name it.
+COMMAND_FOLDER="$ROOT/target/bin"
 
-# is_current FOLDER: whether its server is newer than all sources.
-is_current() { [ -x "$1/server" ] && [ -z "$(in_root find "${SOURCES[@]}" -newer "$1/server" -print -quit)" ]; }
+# is_current PROGRAM [SOURCE…]: whether the program is newer than the server's sources and these.
+is_current() { [ -x "$1" ] && [ -z "$(in_root find "${SOURCES[@]}" "${@:2}" -newer "$1" -print -quit)" ]; }
 
-# keep_server PROFILE FOLDER STARTED: copies the server of that profile into FOLDER. It gets the time of the file STARTED, so that
-# edits made during the build are newer.
-keep_server() {
+# keep_program PROGRAM FOLDER STARTED: copies the program into FOLDER. It gets the time of the file STARTED, so that edits made
+# during the build are newer.
+keep_program() {
+  local copy="$2/${1##*/}"
   mkdir -p "$2"
-  cp "$CARGO_TARGET_DIR/$1/server" "$2/server.$$"
-  touch -r "$3" "$2/server.$$"
-  mv "$2/server.$$" "$2/server"
+  cp "$1" "$copy.$$"
+  touch -r "$3" "$copy.$$"
+  mv "$copy.$$" "$copy"
 }
 
 # release: builds the release server into $RELEASE, with its site inside.
 release() {
-  ! is_current "$RELEASE" || return 0
+  ! is_current "$RELEASE/server" || return 0
   local started
   started="$(mktemp)"
   [ -x "$RELEASE/server" ] || say "  The first release build takes about an hour on two cores."
   # It builds the site first, and server/build.rs then puts that into the server.
   step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --split --precompress \
     --bin-cargo-args=--locked --lib-cargo-args=--locked
-  keep_server release "$RELEASE" "$started"
+  keep_program "$CARGO_TARGET_DIR/release/server" "$RELEASE" "$started"
   rm "$started"
 }
 
@@ -77,22 +80,23 @@ build_static_command() {
 
 # The functions below serve and test from source. They use neither cargo-leptos nor LTO, because each adds minutes to the build.
 
-# build_first_server: builds an unoptimized server into $FIRST. It reads its site from a folder.
-build_first_server() {
-  COUNTERSIGN_SITE= build_server "Building a first server" first-start
+# build_first_programs: builds an unoptimized server and the command into $FIRST. That server reads its site from a folder.
+build_first_programs() {
+  # In one run, because the command alone would compile most of its crates again, with other features.
+  COUNTERSIGN_SITE= build_packages "Building the server and the command" first-start --package server --package cli
 }
 
-# build_server TITLE PROFILE: shows how many of the server's crates are compiled.
-build_server() {
+# build_packages TITLE PROFILE --package NAME…: shows how many of their crates are compiled.
+build_packages() {
   local COUNTS
   COUNTS="$(mktemp -d)"
-  HOW_FAR=count_crates step "$1" in_root compile_server "$2"
+  HOW_FAR=count_crates step "$1" in_root compile_packages "${@:2}"
   rm -r "$COUNTS"
 }
 
-compile_server() {
-  cargo tree --package server --edges normal,build --prefix none >"$COUNTS/tree" &&
-    cargo build --profile "$1" --package server --message-format json-render-diagnostics >"$COUNTS/messages"
+compile_packages() {
+  cargo tree "${@:2}" --edges normal,build --prefix none >"$COUNTS/tree" &&
+    cargo build --profile "$1" "${@:2}" --message-format json-render-diagnostics >"$COUNTS/messages"
 }
 
 count_crates() {
@@ -100,7 +104,7 @@ count_crates() {
   local compiled total
   # Cargo also reports a crate's build script, and reports twice what both macros and the server use.
   compiled="$(awk -F '"' '$4 == "compiler-artifact" && !/"custom-build"/ && !seen[$8]++ { n++ } END { print n + 0 }' "$COUNTS/messages")"
-  total="$(awk '!seen[$1 $2]++ { n++ } END { print n }' "$COUNTS/tree")"
+  total="$(awk 'NF && !seen[$1 $2]++ { n++ } END { print n }' "$COUNTS/tree")"
   say "$compiled of $total crates"
 }
 
@@ -142,8 +146,8 @@ add_wasm() {
 
 # build_optimized_server: builds an optimized server into $OPTIMIZED, with $BUILD/site inside.
 build_optimized_server() {
-  COUNTERSIGN_SITE="$BUILD/site" build_server "Building the optimized server" serve
-  keep_server serve "$OPTIMIZED" "$BUILD/started"
+  COUNTERSIGN_SITE="$BUILD/site" build_packages "Building the optimized server" serve --package server
+  keep_program "$CARGO_TARGET_DIR/serve/server" "$OPTIMIZED" "$BUILD/started"
 }
 
 in_root() { (cd "$ROOT" && "$@"); }

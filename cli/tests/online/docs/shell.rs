@@ -8,9 +8,8 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 
 /// Programs that tests can't run. The `stand-in` script replaces them.
-const STUBBED_PROGRAMS: [&str; 11] = [
+const STUBBED_PROGRAMS: [&str; 10] = [
     "bin/argocd",
-    "bin/cargo",
     "bin/countersign-server",
     "bin/kubectl",
     "bin/kustomize",

@@ -13,10 +13,9 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// How often freed memory is returned to the OS. Returning it immediately would make requests a fifth slower.
 const MEMORY_RELEASE_INTERVAL: Duration = Duration::from_secs(1);
 
-#[tokio::main]
-async fn main() -> ExitCode {
+fn main() -> ExitCode {
     thread::spawn(release_freed_memory);
-    match commands::run(variables::parse_command_line()).await {
+    match commands::run_blocking(variables::parse_command_line()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("{error}");

@@ -22,6 +22,13 @@ pub use issuer::load_issuer;
 /// A subcommand's error, with a message for the operator.
 pub type CommandError = Box<dyn std::error::Error + Send + Sync>;
 
+/// Starts the runtime, and runs the command. An async function is compiled where it's awaited, so awaiting [`run`] in
+/// `main` would compile every command there, after the library has finished.
+#[tokio::main]
+pub async fn run_blocking(cli: Cli) -> Result<(), CommandError> {
+    run(cli).await
+}
+
 pub async fn run(cli: Cli) -> Result<(), CommandError> {
     let mut config = cli.config;
     logging::start(config.log);

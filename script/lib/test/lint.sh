@@ -32,9 +32,16 @@ parse_browser_scripts() {
   return "$status"
 }
 
+# run_clippy [PROGRAM]: always with the tests' packages and features, because another set would compile shared crates again.
+run_clippy() {
+  local targets=(--all-targets)
+  [ $# = 0 ] || targets=(--test "$1")
+  cargo clippy "${WORKSPACE[@]}" "${targets[@]}" -- -D warnings
+}
+
 part_clippy() {
-  check "clippy" cargo clippy "${WORKSPACE[@]}" --all-targets --quiet -- -D warnings
-  check "Programs for earlier releases compile" cargo clippy "${WORKSPACE[@]}" --test released_api --quiet -- -D warnings
+  check "clippy" run_clippy
+  check "Programs for earlier releases compile" run_clippy released_api
   # In the workspace, the command gets the features that the server turns on.
   check "The command compiles alone" cargo check --package cli --quiet
   check "clippy, browser side" cargo clippy -p frontend -p app --features app/islands --profile wasm-dev \

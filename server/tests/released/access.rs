@@ -16,7 +16,7 @@ pub(super) struct Demo {
     pub webhook_url: &'static str,
 }
 
-pub(super) const DEMOS: [Demo; 2] = [
+pub(super) const DEMOS: [Demo; 3] = [
     Demo {
         release: &RELEASES[3],
         private_request: "01a2cb3b-cbfd-73b1-b4b8-e6c01e519a58",
@@ -32,6 +32,14 @@ pub(super) const DEMOS: [Demo; 2] = [
         gate_request: "01a2d00e-e031-72b3-a24c-7840cf993709",
         limited_webhook: "01a2d00e-f131-774d-a0d3-c6a879a2fb02",
         webhook_url: "http://127.0.0.1:49823/api",
+    },
+    Demo {
+        release: &RELEASES[5],
+        private_request: "01a2dbcc-596a-711e-9ba6-b52c93e7bf14",
+        access_request: "01a2dbcd-3489-7473-a8f4-3222973e3f6d",
+        gate_request: "01a2dbcd-32ab-75c6-bc50-5cb7aa461ca8",
+        limited_webhook: "01a2dbcd-3354-71a8-b59f-15d78474f14d",
+        webhook_url: "http://127.0.0.1:34987/api",
     },
 ];
 

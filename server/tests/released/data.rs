@@ -49,8 +49,9 @@ const DEMO_2: DatabaseContents = DatabaseContents {
 const DEMO_3: DatabaseContents = DatabaseContents { requests: 57, events: 332, ..DEMO_2 };
 const DEMO_4: DatabaseContents = DatabaseContents { requests: 58, events: 340, has_evidence: true, ..DEMO_3 };
 const DEMO_5: DatabaseContents = DatabaseContents { requests: 60, events: 355, ..DEMO_4 };
+const DEMO_6: DatabaseContents = DatabaseContents { requests: 64, events: 373, ..DEMO_5 };
 
-pub(super) const RELEASES: [ReleaseFixture; 5] = [
+pub(super) const RELEASES: [ReleaseFixture; 6] = [
     ReleaseFixture {
         folder: "1",
         clock_offset: TimeDelta::days(345),
@@ -74,6 +75,13 @@ pub(super) const RELEASES: [ReleaseFixture; 5] = [
     },
     ReleaseFixture { folder: "4", clock_offset: TimeDelta::days(358), sqlite: DEMO_4, postgres: DEMO_4 },
     ReleaseFixture { folder: "5", clock_offset: TimeDelta::days(359), sqlite: DEMO_5, postgres: DEMO_5 },
+    ReleaseFixture {
+        folder: "6",
+        // Within the 30 minutes of the access that has started.
+        clock_offset: TimeDelta::hours(361 * 24 + 2),
+        sqlite: DEMO_6,
+        postgres: DEMO_6,
+    },
 ];
 
 impl ReleaseFixture {

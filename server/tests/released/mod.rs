@@ -7,6 +7,7 @@ mod command_line;
 mod data;
 mod encrypted;
 mod evidence;
+mod incidents;
 mod integrations;
 mod releases;
 mod replay;

@@ -1,45 +1,57 @@
-//! The compared release, the named production, the imported project and the narrowed doubt that release 5 stored.
+//! The compared release, the named production, the imported project and the narrowed doubt that releases store since
+//! 0.5.0.
 
 use serde_json::json;
 
 use super::data::{RELEASES, get, list_all, log_in_as, open_release};
 
-const COMPARED_REQUEST: &str = "01a2d00e-8e23-7531-bc6f-74448ccdcc2c";
-const DOUBTFUL_REQUEST: &str = "01a2d00e-f4c8-7075-933d-e859d4cafb1e";
+/// These have one ID for each release.
+const COMPARED_REQUESTS: [&str; RELEASES.len() - 4] =
+    ["01a2d00e-8e23-7531-bc6f-74448ccdcc2c", "01a2dbcc-b41a-7661-837c-f971ca9fad96"];
+const DOUBTFUL_REQUESTS: [&str; RELEASES.len() - 4] =
+    ["01a2d00e-f4c8-7075-933d-e859d4cafb1e", "01a2dbcd-373e-73e9-9620-500139370f26"];
 
 #[tokio::test]
 async fn a_release_is_still_compared_with_its_last_deployment() {
-    let (_site, owner, _) = open_release(&RELEASES[4]).await;
-    let request = get(&owner, &format!("/requests/{COMPARED_REQUEST}")).await;
-    let comparison = &request["comparison"];
-    assert_eq!(comparison["base"]["number"], 32, "{request}");
-    assert_eq!(comparison["image"]["to"], "api:1.5.0");
+    for (release, id) in RELEASES[4..].iter().zip(COMPARED_REQUESTS) {
+        let (_site, owner, _) = open_release(release).await;
+        let request = get(&owner, &format!("/requests/{id}")).await;
+        let comparison = &request["comparison"];
+        assert_eq!(comparison["base"]["number"], 32, "{request}");
+        assert_eq!(comparison["image"]["to"], "api:1.5.0");
+    }
 }
 
 #[tokio::test]
 async fn an_environment_still_counts_as_production() {
-    let (_site, owner, _) = open_release(&RELEASES[4]).await;
-    let environments = list_all(&owner, "/environments").await;
-    let environment = environments.iter().find(|environment| environment["name"] == "prod-eu").unwrap();
-    assert_eq!(environment["countsAs"], "production", "{environment}");
+    for release in &RELEASES[4..] {
+        let (_site, owner, _) = open_release(release).await;
+        let environments = list_all(&owner, "/environments").await;
+        let environment = environments.iter().find(|environment| environment["name"] == "prod-eu").unwrap();
+        assert_eq!(environment["countsAs"], "production", "{environment}");
+    }
 }
 
 #[tokio::test]
 async fn an_imported_project_stays_restricted_to_its_team() {
-    let (site, ..) = open_release(&RELEASES[4]).await;
-    let target = json!({ "project": "mailer", "environment": "production" });
-    let deployment = json!({ "action": "release.deploy", "target": target, "reason": "Check" });
-    // Priya is in SRE, and Daniel isn't.
-    for (name, status) in [("priya", 201), ("daniel", 403)] {
-        let member = log_in_as(&site, name).await;
-        let opened = member.post("/api/v1/requests").json(&deployment).await;
-        assert_eq!(opened.status_code(), status, "{name}: {}", opened.text());
+    for release in &RELEASES[4..] {
+        let (site, ..) = open_release(release).await;
+        let target = json!({ "project": "mailer", "environment": "production" });
+        let deployment = json!({ "action": "release.deploy", "target": target, "reason": "Check" });
+        // Priya is in SRE, and Daniel isn't.
+        for (name, status) in [("priya", 201), ("daniel", 403)] {
+            let member = log_in_as(&site, name).await;
+            let opened = member.post("/api/v1/requests").json(&deployment).await;
+            assert_eq!(opened.status_code(), status, "{name}: {}", opened.text());
+        }
     }
 }
 
 #[tokio::test]
 async fn a_doubt_stays_narrowed() {
-    let (_site, owner, _) = open_release(&RELEASES[4]).await;
-    let request = get(&owner, &format!("/requests/{DOUBTFUL_REQUEST}")).await;
-    assert_eq!(request["possibleDangers"], json!(["destroy"]), "{request}");
+    for (release, id) in RELEASES[4..].iter().zip(DOUBTFUL_REQUESTS) {
+        let (_site, owner, _) = open_release(release).await;
+        let request = get(&owner, &format!("/requests/{id}")).await;
+        assert_eq!(request["possibleDangers"], json!(["destroy"]), "{request}");
+    }
 }

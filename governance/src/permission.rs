@@ -38,7 +38,21 @@ permissions! {
 impl Permission {
     /// Whether it manages something or starts break-glass, so that giving it is an important event.
     pub fn is_powerful(self) -> bool {
-        self == Self::BreakGlassInitiate || self.key().ends_with(".manage")
+        match self {
+            Self::PoliciesManage
+            | Self::ResourcesManage
+            | Self::MembersManage
+            | Self::RequestsManage
+            | Self::TokensManage
+            | Self::OrganizationManage
+            | Self::BreakGlassInitiate => true,
+            Self::RequestsOpen
+            | Self::RequestsReview
+            | Self::BreakGlassRevoke
+            | Self::BreakGlassReview
+            | Self::SecurityAlerts
+            | Self::AuditRead => false,
+        }
     }
 }
 

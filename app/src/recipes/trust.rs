@@ -28,14 +28,7 @@ pub(crate) struct Verifier {
 
 impl Trust<'_> {
     pub fn verifiers(&self) -> [Verifier; 5] {
-        let mut all = [self.aws(), self.google(), self.azure(), self.vault(), self.kubernetes()];
-        if self.is_for_people {
-            // A failed login must not close the shell that has the access.
-            for (_, text) in all.iter_mut().flat_map(|verifier| &mut verifier.steps) {
-                *text = text.replace(" || exit 1", "");
-            }
-        }
-        all
+        [self.aws(), self.google(), self.azure(), self.vault(), self.kubernetes()]
     }
 
     fn aws(&self) -> Verifier {
@@ -93,12 +86,13 @@ impl Trust<'_> {
              --role roles/iam.workloadIdentityUser \\\n    \
              --member \"principal://iam.googleapis.com/{pool}/subject/$subject\""
         ));
+        let or_exit = self.or_exit();
         let login = format!(
             "export GOOGLE_APPLICATION_CREDENTIALS=\"$GOOGLE_TOKEN_FILE.json\"\n\
              gcloud iam workload-identity-pools create-cred-config \\\n  \
              \"{pool}/providers/countersign\" \\\n  \
              --service-account \"$SERVICE_ACCOUNT\" --credential-source-file \"$GOOGLE_TOKEN_FILE\" \\\n  \
-             --output-file \"$GOOGLE_APPLICATION_CREDENTIALS\" || exit 1\n\
+             --output-file \"$GOOGLE_APPLICATION_CREDENTIALS\"{or_exit}\n\
              export CLOUDSDK_AUTH_CREDENTIAL_FILE_OVERRIDE=\"$GOOGLE_APPLICATION_CREDENTIALS\""
         );
         let is_too_long = self.subjects.iter().any(|subject| subject.len() > MAX_GOOGLE_SUBJECT_BYTES);
@@ -127,15 +121,18 @@ impl Trust<'_> {
              --issuer {}",
             shell_quote(self.issuer)
         ));
-        let login = "az login --service-principal --username \"$AZURE_CLIENT_ID\" \\\n  \
-                     --tenant \"$AZURE_TENANT_ID\" --federated-token \"$(cat \"$AZURE_FEDERATED_TOKEN_FILE\")\" || exit 1";
+        let or_exit = self.or_exit();
+        let login = format!(
+            "az login --service-principal --username \"$AZURE_CLIENT_ID\" \\\n  \
+             --tenant \"$AZURE_TENANT_ID\" --federated-token \"$(cat \"$AZURE_FEDERATED_TOKEN_FILE\")\"{or_exit}"
+        );
         Verifier {
             name: "Azure",
             warning: None,
             steps: vec![
                 (t!(credentials.azure_credentials), credentials),
                 self.flag("api://AzureADTokenExchange"),
-                (t!(credentials.azure_login), with_token("AZURE_FEDERATED_TOKEN_FILE", login)),
+                (t!(credentials.azure_login), with_token("AZURE_FEDERATED_TOKEN_FILE", &login)),
             ],
         }
     }
@@ -160,9 +157,10 @@ impl Trust<'_> {
             role["claim_mappings"] = json!({ "request_number": "request_number" });
         }
         let role = pretty(&role);
+        let or_exit = self.or_exit();
         let login = format!(
             "VAULT_TOKEN=$(vault write -field=token auth/countersign/login \\\n  \
-             role={name} jwt=@\"$VAULT_JWT_FILE\") || exit 1\n\
+             role={name} jwt=@\"$VAULT_JWT_FILE\"){or_exit}\n\
              export VAULT_TOKEN"
         );
         Verifier {
@@ -210,8 +208,11 @@ impl Trust<'_> {
             "kubectl create rolebinding {} --namespace \"$NAMESPACE\" \\\n  --clusterrole {role}{users}",
             self.name
         );
-        let login = "kubectl config set users.countersign.tokenFile \"$KUBE_TOKEN_FILE\"\n\
-                     kubectl config set-context --current --user countersign || exit 1";
+        let or_exit = self.or_exit();
+        let login = format!(
+            "kubectl config set users.countersign.tokenFile \"$KUBE_TOKEN_FILE\"\n\
+             kubectl config set-context --current --user countersign{or_exit}"
+        );
         // A person keeps their own kubeconfig, so they get a copy beside the token.
         let copy = "kubectl config view --flatten --minify > \"$KUBE_TOKEN_FILE.config\"\n\
                     export KUBECONFIG=\"$KUBE_TOKEN_FILE.config\"\n";
@@ -236,6 +237,11 @@ impl Trust<'_> {
         let variable = variable_for(audience).unwrap_or_default();
         let instruction = if self.is_for_people { t!(credentials.add_access_flag) } else { t!(credentials.add_flag) };
         (instruction, format!("--credential {variable}={audience}"))
+    }
+
+    /// Returns the end of a login's line. A failed login stops a job, but must not close the shell that has the access.
+    const fn or_exit(&self) -> &'static str {
+        if self.is_for_people { "" } else { " || exit 1" }
     }
 
     const fn login_instruction(&self) -> &'static str {

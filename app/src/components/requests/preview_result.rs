@@ -1,5 +1,6 @@
 //! The result of a request preview: the policies that would apply and their eligible approvers.
 
+use governance::event::frozen_environment;
 use governance::gate::Gate;
 use leptos::prelude::*;
 use words::view;
@@ -61,7 +62,8 @@ pub fn RequestPreviewResult(preview: GatePreview) -> impl IntoView {
 /// Describes the number of policies and the freezes that break-glass would bypass.
 fn describe_bypass(policy_count: usize, skipped: &[String]) -> String {
     // A freeze is a sentence. Anything else is a name, such as "the permission resources.manage".
-    let (others, freeze_texts): (Vec<_>, Vec<_>) = skipped.iter().cloned().partition(|text| text.starts_with("the "));
+    let (freeze_texts, others): (Vec<_>, Vec<_>) =
+        skipped.iter().cloned().partition(|text| frozen_environment(text).is_some());
     let policy_count = (policy_count > 0).then(|| t!(new_request.skipped_policies, count = policy_count));
     let freezes = (!freeze_texts.is_empty()).then(|| t!(new_request.skipped_freezes, count = freeze_texts.len()));
     let what: Vec<String> = policy_count.into_iter().chain(freezes).chain(others).collect();

@@ -1,6 +1,6 @@
 //! Creating, using and ending delegations.
 
-use crate::support::{SampleOrganization, World, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, field_error, open_deployment, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::RequestId;
@@ -10,7 +10,7 @@ use governance::request::Verdict;
 use governance::samples::production_gate_body;
 use governance::wire::delegations::DelegationBody;
 use governance::wire::policies::BindBody;
-use governance::wire::requests::{OpenBody, RequestView, ReviewBody, TargetBody};
+use governance::wire::requests::{RequestView, ReviewBody};
 use governance::wire::service_accounts::ServiceAccountBody;
 use governance::{Permission, Refusal, StateName};
 use service::page::PageRequest;
@@ -32,16 +32,6 @@ async fn world_with_approvers(approvers: &[&str]) -> (World, SampleOrganization)
         BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
     (world, cast)
-}
-
-async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
-    let body = OpenBody {
-        action: "release.deploy".into(),
-        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
-        reason: "Fix checkout".into(),
-        ..OpenBody::default()
-    };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
 pub fn delegation_body(delegate: &str, first: &str, last: &str) -> DelegationBody {

@@ -1,6 +1,6 @@
 //! In-app notifications about requests.
 
-use crate::support::{SampleOrganization, World, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, field_error, open_deployment, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::event::NotificationKind::{self, Commented, Decided, Expiring, Lapsed, Waiting};
@@ -12,7 +12,7 @@ use governance::samples::production_gate_body;
 use governance::wire::directory::{MemberBody, TeamBody};
 use governance::wire::notifications::{NotificationPreferences, NotificationView, ReadBody};
 use governance::wire::policies::BindBody;
-use governance::wire::requests::{ClaimBody, OpenBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
+use governance::wire::requests::{ClaimBody, ResultBody, ResultStatus, ReviewBody};
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
 use service::directory::{members, teams};
 use service::notifications::{bell, late, list, mark_read, mark_request_read, preferences, set_preferences, unread};
@@ -40,16 +40,6 @@ fn sre_policy() -> PolicyBody {
     let quorum = QuorumBody { min_approvals: 1, required_team_ids: vec!["SRE".into()], ..QuorumBody::default() };
     let approvers = governance::policy::draft::ApproversBody { teams: vec!["SRE".into()], ..Default::default() };
     PolicyBody { name: "SRE".into(), quorum, approvers: Some(approvers), ..production_gate_body() }
-}
-
-async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
-    let body = OpenBody {
-        action: "release.deploy".into(),
-        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
-        reason: "Fix checkout".into(),
-        ..OpenBody::default()
-    };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
 async fn review(world: &World, caller: &Caller, id: RequestId, verdict: Verdict) {

@@ -2,9 +2,9 @@
 
 use crate::break_glass::break_glass_fixture;
 use crate::requests::inbox_plans::{has_sort_step, has_table_scan, query_plan};
-use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, open_deployment, world_with_cast};
 use chrono::{Days, TimeDelta};
-use governance::ids::{RequestId, TemplateId};
+use governance::ids::TemplateId;
 use governance::insights::{Age, Period};
 use governance::policy::PolicyBody;
 use governance::policy::draft::QuorumBody;
@@ -12,7 +12,7 @@ use governance::request::Verdict;
 use governance::samples::{noon, production_gate_body};
 use governance::wire::insights::InsightsView;
 use governance::wire::policies::BindBody;
-use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
+use governance::wire::requests::ReviewBody;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, QueryTrait, Set};
 use service::insights::{self, NamedSegment, PeriodComparison, RequestFilter, RequestSegment, upkeep};
 use service::page::PageRequest;
@@ -33,16 +33,6 @@ async fn world_with_policy() -> (World, SampleOrganization) {
         BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
     (world, cast)
-}
-
-async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
-    let body = OpenBody {
-        action: "release.deploy".into(),
-        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
-        reason: "Fix checkout".into(),
-        ..OpenBody::default()
-    };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
 /// Opens a request and reviews it `minutes` later.

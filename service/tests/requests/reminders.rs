@@ -1,6 +1,6 @@
 //! Reminders and escalations for requests that stay pending.
 
-use crate::support::{SampleOrganization, World, world_with_cast};
+use crate::support::{SampleOrganization, World, open_deployment, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::event::EventKind;
@@ -13,7 +13,7 @@ use governance::request::Verdict;
 use governance::samples::production_gate_body;
 use governance::wire::directory::{MemberBody, TeamBody};
 use governance::wire::policies::BindBody;
-use governance::wire::requests::{ClaimBody, OpenBody, RequestView, ReviewBody, TargetBody};
+use governance::wire::requests::{ClaimBody, RequestView, ReviewBody};
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryTrait, Statement};
 use service::directory::{members, teams};
 use service::notifications::list;
@@ -48,16 +48,6 @@ async fn world_with_policies(bodies: &[PolicyBody]) -> (World, SampleOrganizatio
         bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
     }
     (world, cast)
-}
-
-async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
-    let body = OpenBody {
-        action: "release.deploy".into(),
-        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
-        reason: "Fix checkout".into(),
-        ..OpenBody::default()
-    };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
 async fn approve(world: &World, caller: &Caller, id: RequestId) -> RequestView {

@@ -15,6 +15,7 @@ use governance::wire::accounts::SetupBody;
 use governance::wire::directory::{
     AcceptBody, ClusterBody, EnvironmentBody, InvitationBody, OrgRoleBody, ProjectBody, TeamBody, TokenBody,
 };
+use governance::wire::requests::{OpenBody, TargetBody};
 use migration::{Migrator, MigratorTrait};
 use sea_orm::ConnectionTrait;
 use secrecy::SecretString;
@@ -300,4 +301,15 @@ pub fn field_error<T: std::fmt::Debug>(result: Result<T, Error>, field: &str) ->
 /// Asserts that the result is an error, and returns its message.
 pub fn error_text<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
     result.expect_err("expected an error").to_string()
+}
+
+/// Opens a request to deploy to api / production.
+pub async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
+    let body = OpenBody {
+        action: "release.deploy".into(),
+        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
+        reason: "Fix checkout".into(),
+        ..OpenBody::default()
+    };
+    requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }

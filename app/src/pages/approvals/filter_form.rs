@@ -17,7 +17,9 @@ use crate::components::requests::badges::state_appearance;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::resources::cluster_label;
 use crate::kit::{ActiveFilter, Checkbox, Choice, Filters, Select};
-use crate::pages::filters::{choice_label, environment_name_choices, has_chip, service_account_choice};
+use crate::pages::filters::{
+    choice_label, count_folded_filters, environment_name_choices, has_chip, service_account_choice,
+};
 
 /// The options of the inbox's filter selects.
 pub struct InboxFilterChoices {
@@ -109,7 +111,7 @@ pub fn filter_form(
 ) -> (AnyView, Vec<ActiveFilter>) {
     let fields = choices.into_selects(query);
     let filters = active_filters(query, &fields);
-    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT && has_chip(name)).count() as u64;
+    let active = count_folded_filters(&query.active_params());
     let selects = fields.into_iter().map(|FilterSelect { name, label, blank, choices }| {
         view! { <Select name label blank choices selected=query.value(name) /> }
     });

@@ -119,7 +119,7 @@ pub mod field {
     pub const AGE: &str = "age";
     pub const BASIS: &str = "basis";
     pub const DATE: &str = "date";
-    pub const TEXT: &str = "q";
+    pub const TEXT: &str = crate::pages::filters::TEXT;
 }
 
 impl InboxQuery {

@@ -12,7 +12,7 @@ use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{ActiveFilter, Checkbox, Filters, Glyph, Icon, Menu, MenuItem, Select};
 use crate::moment::Moment;
 use crate::pages::approvals::{InboxQuery, InboxTab};
-use crate::pages::filters::{FilterChoices, Period, choice_label, has_chip, period_menu};
+use crate::pages::filters::{FilterChoices, Period, choice_label, count_folded_filters, has_chip, period_menu};
 
 /// Renders the filter form. The request and session filters have no control, so they're kept in hidden fields and
 /// removed through their chips.
@@ -23,7 +23,7 @@ pub fn filter_form(query: &AuditQuery, choices: &FilterChoices, moment: Moment) 
         hidden_fields.map(|(name, value)| view! { <input type="hidden" name=*name value=value.clone() /> }).collect();
     let kinds: Vec<String> =
         params.iter().filter(|(name, _)| *name == field::KIND).map(|(_, value)| value.clone()).collect();
-    let active = params.iter().filter(|(name, _)| *name != field::TEXT && has_chip(name)).count() as u64;
+    let active = count_folded_filters(&params);
     let value = |name: &str| query.value(name);
     let (text, actor, resource) = (value(field::TEXT), value(field::ACTOR), value(field::RESOURCE));
     let prominent = query.prominent;

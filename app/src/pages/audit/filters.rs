@@ -44,7 +44,7 @@ pub mod field {
     pub const REQUEST: &str = "request";
     pub const SESSION: &str = "session";
     pub const PROMINENT: &str = "prominent";
-    pub const TEXT: &str = "q";
+    pub const TEXT: &str = crate::pages::filters::TEXT;
 }
 
 impl AuditQuery {

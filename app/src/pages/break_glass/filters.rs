@@ -32,7 +32,7 @@ pub mod field {
     pub const SESSIONS: &str = "status";
     pub const HOLDER: &str = "holder";
     pub const RESOURCE: &str = "resource";
-    pub const TEXT: &str = "q";
+    pub const TEXT: &str = crate::pages::filters::TEXT;
 }
 
 impl SessionListQuery {

@@ -21,7 +21,9 @@ use crate::kit::{
     Pagination, Select, Variant,
 };
 use crate::moment::Moment;
-use crate::pages::filters::{FilterChoices, choice_label, has_chip, ignored_filters_notice, period_menu};
+use crate::pages::filters::{
+    FilterChoices, choice_label, count_folded_filters, has_chip, ignored_filters_notice, period_menu,
+};
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -210,7 +212,7 @@ fn filter_form(query: &SessionListQuery, choices: &FilterChoices, moment: Moment
     let reviews = STATUS_OPTIONS.map(|(sessions, label)| Choice::new(sessions.key(), label)).to_vec();
     let review = query.sessions.key();
     let period = Some(period_menu(query.days, moment, |days| query.url_for_days(days)));
-    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT && has_chip(name)).count() as u64;
+    let active = count_folded_filters(&query.active_params());
     view! {
         <Filters label=t!(break_glass.filters_label) search=t!(break_glass.search_placeholder) searched=text active period>
             <Select name=field::HOLDER label=t!(break_glass.person_label) blank=t!(break_glass.anyone) choices=members selected=holder />

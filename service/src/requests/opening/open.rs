@@ -124,7 +124,7 @@ pub async fn submit(
     submission: Submission,
     key: Option<&Idempotency>,
 ) -> Result<SubmittedRequest, Error> {
-    let Submission { body, bound, options, leg, commit_author, secret_hash } = &submission;
+    let Submission { body, leg, commit_author, secret_hash, .. } = &submission;
     if leg.as_ref().is_some_and(|leg| leg.len() > MAX_LEG_BYTES) {
         return Err(Error::field("leg", t!(requests.leg_too_long, max = MAX_LEG_BYTES)));
     }
@@ -143,18 +143,7 @@ pub async fn submit(
     let (reading, job) = (reading.as_ref(), job.as_ref());
     let origin = job.and_then(|job| job.origin.as_ref());
     let early = comparison::compare_new(system, caller, body, reading, origin, &mut memory).await?;
-    let call = OpenCall {
-        system,
-        caller,
-        body,
-        bound,
-        options,
-        leg: leg.as_deref(),
-        reading,
-        job,
-        early: early.as_ref(),
-        key,
-    };
+    let call = OpenCall { system, caller, submission: &submission, reading, job, early: early.as_ref(), key };
     let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
     if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {
         call.attempt().record_refusal(system).await?;
@@ -173,10 +162,7 @@ async fn load_job(system: &System, caller: &Caller, secret_hash: Option<&str>) -
 struct OpenCall<'a> {
     system: &'a System,
     caller: &'a Caller,
-    body: &'a OpenBody,
-    bound: &'a BoundInputs,
-    options: &'a OptionsBody,
-    leg: Option<&'a str>,
+    submission: &'a Submission,
     reading: Option<&'a PayloadReading>,
     job: Option<&'a VerifiedJob>,
     early: Option<&'a EarlyComparison>,
@@ -185,13 +171,15 @@ struct OpenCall<'a> {
 
 impl<'a> OpenCall<'a> {
     fn attempt(self) -> Attempt<'a> {
-        Attempt { caller: self.caller, key: self.key, job: self.job, triggered_by: self.body.triggered_by.as_deref() }
+        let triggered_by = self.submission.body.triggered_by.as_deref();
+        Attempt { caller: self.caller, key: self.key, job: self.job, triggered_by }
     }
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
 async fn validate_and_open(call: OpenCall<'_>) -> Result<SubmittedRequest, Error> {
-    let OpenCall { system, caller, body, key, .. } = call;
+    let OpenCall { system, caller, key, .. } = call;
+    let body = &call.submission.body;
     let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
     loop {
         match try_open(call, &payload).await? {
@@ -208,7 +196,8 @@ async fn try_open(
     call: OpenCall<'_>,
     payload: &CheckedPayload,
 ) -> Result<Result<SubmittedRequest, SchemaChanged>, Error> {
-    let OpenCall { system, caller, body, key, .. } = call;
+    let OpenCall { system, caller, key, .. } = call;
+    let body = &call.submission.body;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
@@ -326,7 +315,8 @@ async fn validate(
     payload: Result<Option<Payload>, FieldErrors>,
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
-    let OpenCall { system, caller, body, bound, options, reading, .. } = call;
+    let OpenCall { system, caller, reading, .. } = call;
+    let Submission { body, bound, options, leg, .. } = call.submission;
     let mut errors = FieldErrors::default();
     let mut collect_errors = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
     let action = facts.directory.actions().find(&body.action);
@@ -399,7 +389,7 @@ async fn validate(
             earlier_starters,
             awaited_session: awaited_session.map(|session| session.id),
             job: call.job.cloned(),
-            leg: call.leg.map(str::to_owned),
+            leg: leg.clone(),
             ..NewRequest::new(action, target, reason, payload)
         }),
         _ => Err(Error::internal("a validated request lacks a required field")),

@@ -16,6 +16,7 @@ use governance::audience::{Attention, AwaitedApprovers, expiry_warning_period, e
 use governance::event::NotificationKind;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 /// The maximum number of requests checked per organization in one round.
@@ -109,7 +110,8 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
             None => return Ok(0),
         },
     };
-    let pending = store::pending_requests(&tx, organization, progress.before, REQUEST_BATCH_SIZE, system.now()).await?;
+    let (pending, awaited_sessions) =
+        store::pending_requests(&tx, organization, progress.before, REQUEST_BATCH_SIZE, system.now()).await?;
     let open = store::notified_approvers(&tx, pending.iter().map(|request| request.id)).await?;
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
     let facts = facts::load(&tx, organization).await?;
@@ -124,6 +126,11 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
     };
     // Most requests are up to date. Check them outside the write transaction, so that writers don't wait.
     let is_stale = move |request: &Request| {
+        // Of a request's own facts, only this one changes who is asked.
+        let mut facts = Cow::Borrowed(&facts);
+        if let Some(session) = awaited_sessions.get(&request.id) {
+            facts.to_mut().sessions = facts.sessions.clone().awaited_by(request.id, *session);
+        }
         let approvers: BTreeSet<MemberId> =
             request.asked_approvers(&facts, &muted).difference(&muted).copied().collect();
         // Notifications created before a member muted this kind stay.

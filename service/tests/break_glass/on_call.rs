@@ -167,6 +167,29 @@ async fn request_that_only_break_glass_can_run_asks_no_one() {
 }
 
 #[tokio::test]
+async fn sweep_syncs_no_request_that_only_break_glass_can_run() {
+    let scene = OnCall::new().await;
+    let OnCall { cast, flo, .. } = &scene;
+    let system = scene.system();
+    scene.start(&["environment.freeze", "release.deploy"], production()).await;
+    gated::freeze(system, flo, cast.production, "Stop").await.unwrap();
+    let target = json!({ "project": "api", "environment": "production" });
+    let mut release = Submission::new(body(json!({ "action": "release.deploy", "target": target })));
+    release.options = OptionsBody { not_before: Some("next-window".into()), ..OptionsBody::default() };
+
+    let mut statements = Vec::new();
+    for team in ["day", "night"] {
+        requests::submit(system, &cast.el, release.clone(), None).await.unwrap();
+        requests::upkeep::run(system).await.unwrap();
+        scene.world.create_team(&cast.di, team, &[&cast.ana]).await;
+        let before = system.store.statement_count();
+        requests::upkeep::run(system).await.unwrap();
+        statements.push(system.store.statement_count() - before);
+    }
+    assert_eq!(statements[0], statements[1], "a second request costs the sweep nothing");
+}
+
+#[tokio::test]
 async fn member_can_request_what_their_roles_grants_and_session_allow() {
     let scene = OnCall::new().await;
     let OnCall { cast, flo, .. } = &scene;

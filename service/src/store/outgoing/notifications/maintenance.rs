@@ -9,7 +9,7 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::audience::CHANGES_MEMBERSHIP;
 use governance::event::{EventKind, NotificationKind};
-use governance::ids::{MemberId, NotificationId, OrganizationId, RequestId};
+use governance::ids::{BreakGlassSessionId, MemberId, NotificationId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use sea_orm::sea_query::{Expr, LockBehavior, LockType, OnConflict};
 use sea_orm::{
@@ -84,27 +84,25 @@ pub async fn last_membership_change(tx: &Tx, organization: OrganizationId, after
     Ok(last.flatten())
 }
 
-/// Returns pending requests with numbers below `before`, the newest first.
+/// Returns pending requests with numbers below `before`, the newest first, and the break-glass sessions that some of
+/// them await.
 pub async fn pending_requests(
     tx: &Tx,
     organization: OrganizationId,
     before: Option<i64>,
     limit: u64,
     now: Timestamp,
-) -> Result<Vec<Request>, Error> {
+) -> Result<(Vec<Request>, BTreeMap<RequestId, BreakGlassSessionId>), Error> {
     let mut query = requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::State.eq(StateName::Pending.word()));
     if let Some(before) = before {
         query = query.filter(requests::Column::Number.lt(before));
     }
-    from_rows(
-        tx,
-        Reader::system(organization),
-        query.order_by_desc(requests::Column::Number).limit(limit).all(&**tx).await?,
-        now,
-    )
-    .await
+    let rows = query.order_by_desc(requests::Column::Number).limit(limit).all(&**tx).await?;
+    let awaited = |row: &requests::Model| Some((RequestId(row.id), BreakGlassSessionId(row.awaited_session_id?)));
+    let sessions = rows.iter().filter_map(awaited).collect();
+    Ok((from_rows(tx, Reader::system(organization), rows, now).await?, sessions))
 }
 
 /// Returns, for each request, the members who have an unhandled "waiting" notification.

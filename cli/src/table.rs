@@ -2,8 +2,8 @@
 
 use crate::output::{DIM, sanitize};
 use anstyle::Style;
-use governance::visible::cut;
 use std::io::{self, Write};
+use unicode_width::UnicodeWidthStr;
 
 const GAP: usize = 2;
 /// The width for a pipe, and for a terminal that doesn't tell its own.
@@ -35,7 +35,7 @@ impl Cell {
     }
 
     fn width(&self) -> usize {
-        self.text.chars().count()
+        self.text.width()
     }
 }
 
@@ -73,11 +73,22 @@ pub fn print<const N: usize>(titles: [(&str, Fit); N], rows: &[[Cell; N]], out: 
             if !text.is_empty() {
                 line += &format!("{style}{text}{style:#}");
             }
-            line += &" ".repeat(column.width - text.chars().count() + GAP);
+            line += &" ".repeat(column.width.saturating_sub(text.width()) + GAP);
         }
         writeln!(out, "{}", line.trim_end())?;
     }
     Ok(())
+}
+
+/// Shortens a text to at most `width` columns of the terminal, of which a Japanese character takes two.
+fn cut(text: &str, width: usize) -> String {
+    if text.width() <= width {
+        return text.to_owned();
+    }
+    // Whole prefixes are measured, because an emoji of several characters is narrower than their sum.
+    let prefixes = text.char_indices().map(|(end, _)| &text[..end]);
+    let kept = prefixes.take_while(|prefix| prefix.width() < width).last().unwrap_or_default();
+    format!("{kept}…")
 }
 
 fn terminal_width() -> usize {
@@ -99,5 +110,25 @@ fn shrink(columns: &mut Vec<Column>, line_width: usize) {
         let cuttable = columns.iter_mut().filter(|column| column.fit != Fit::Whole && column.width > 1);
         let Some(fullest) = cuttable.max_by_key(|column| column.width * 100 / column.fair_width()) else { break };
         fullest.width -= 1;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wide_and_combining_characters_keep_the_columns_aligned() {
+        let rows = ["決済を修正", "Fix cafe\u{301}"].map(|reason| [Cell::new(reason), Cell::new("api")]);
+        let mut out = Vec::new();
+        print([("REASON", Fit::Whole), ("TARGET", Fit::Whole)], &rows, &mut out).unwrap();
+        let out = String::from_utf8(out).unwrap();
+        assert_eq!(out.lines().skip(1).collect::<Vec<_>>(), ["決済を修正  api", "Fix cafe\u{301}    api"]);
+    }
+
+    #[test]
+    fn a_cut_text_fits_its_column() {
+        assert_eq!([10, 6, 5, 1].map(|width| cut("決済を修正", width)), ["決済を修正", "決済…", "決済…", "…"]);
+        assert_eq!(cut("Fix checkout", 6), "Fix c…");
     }
 }

@@ -54,7 +54,8 @@ fn with_progress(member: MemberId, approvals: &[MemberId]) -> RequestWithContext
     let facts = facts();
     let mut request = Request::open(request_input(), &facts, noon()).unwrap().request;
     for by in approvals {
-        request = request.review(&facts, *by, Verdict::Approve, "Read it.", noon()).unwrap().request;
+        request =
+            request.review_with_options(&facts, *by, Verdict::Approve, "Read it.", None, None, noon()).unwrap().request;
     }
     let viewer = Viewer { member, token: false };
     let view = RequestView::new(&request, None, &facts, viewer, "https://countersign.example", moment().now);

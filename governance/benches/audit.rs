@@ -41,8 +41,8 @@ fn request_events(number: u64, facts: &Facts) -> Result<Vec<(Event, Evidence)>, 
     let (id, claim) = (RequestId(Uuid::from_u128(number.into())), ClaimId(Uuid::nil()));
     let (digest, by, now) = (governance::Digest::compute(number.to_be_bytes()), Actor::member(EL), noon());
     let opened = Request::open(RequestInput { id, number, digest, ..samples::request_input() }, facts, now)?;
-    let first = opened.request.clone().review(facts, ANA, Verdict::Approve, "", now)?;
-    let second = first.request.clone().review(facts, CY, Verdict::Approve, "Fine", now)?;
+    let first = opened.request.clone().review_with_options(facts, ANA, Verdict::Approve, "", None, None, now)?;
+    let second = first.request.clone().review_with_options(facts, CY, Verdict::Approve, "Fine", None, None, now)?;
     let claimed = second.request.clone().claim(facts, by, claim, digest, now)?.outcome;
     let done = claimed.request.clone().report(facts, by, claim, Ok(String::new()), now)?;
     let all = opened.then(first).then(second).then(claimed).then(done);

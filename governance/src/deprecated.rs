@@ -390,6 +390,7 @@ impl crate::Refusal {
 }
 
 impl crate::Request {
+    #[deprecated = "use `review_with_options`: this counts every review as confirmed with a passkey"] pub fn review(self, facts: &crate::Facts, by: crate::ids::MemberId, verdict: crate::request::Verdict, comment: &str, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { self.review_with_options(facts, by, verdict, comment, None, Some(crate::factor::Confirmation { by: crate::factor::Factor::Passkey, at: now }), now) }
     #[deprecated = "use `can_stop`, which covers every wait"] pub fn can_stop_in_cool_off(&self, member: crate::ids::MemberId, facts: &crate::Facts, now: crate::Timestamp) -> bool { self.cool_off(now).is_some() && self.can_stop(member, facts, now) }
     #[deprecated = "use `open_with_options`"] pub fn open_assessed(input: crate::request::RequestInput, assessment: crate::danger::Assessment, facts: &crate::Facts, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::open_with_options(input, Default::default(), None, assessment, facts, now) }
     #[deprecated = "use `nudge_recipients`"] pub fn nudged(&self, by: crate::ids::MemberId, roster: &crate::Roster) -> Result<Vec<crate::ids::MemberId>, crate::Refusal> { Self::nudge_recipients(self, by, roster) }

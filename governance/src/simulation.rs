@@ -1,9 +1,10 @@
 //! Simulates a request and its reviews with the real decision functions ([`crate::gate::decide`], [`Request::open`],
-//! [`Request::review`]). Nothing is stored, and no one is notified.
+//! [`Request::review_with_options`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;
 use crate::danger::Assessment;
 use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict};
+use crate::factor::{Confirmation, Factor};
 use crate::facts::Facts;
 use crate::gate::{Gate, GateDecision, Proposed};
 use crate::ids::{MemberId, OrgRoleId};
@@ -33,7 +34,7 @@ pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Fa
 }
 
 /// Opens the request and applies the reviews in order, all at the same instant. Ignores whether the requester is active
-/// and has the permissions to open it: see [`missing_permission`].
+/// and has the permissions to open it: see [`missing_permission`]. Assumes that reviewers confirm with a passkey.
 pub fn dry_run_with_options(
     input: &RequestInput,
     options: &RequestOptions,
@@ -48,9 +49,12 @@ pub fn dry_run_with_options(
     let authorized = facts_with_authorized_requester(input, facts);
     let opened = Request::open_with_options(input.clone(), options.clone(), None, assessment, &authorized, at);
     let mut opened = opened.map(|outcome| outcome.request);
+    let assumed_confirmation = Some(Confirmation { by: Factor::Passkey, at });
     let mut results = Vec::new();
     for (by, verdict) in reviews {
-        let reviewed = opened.clone().and_then(|request| request.review(facts, *by, *verdict, "", at));
+        let reviewed = opened
+            .clone()
+            .and_then(|request| request.review_with_options(facts, *by, *verdict, "", None, assumed_confirmation, at));
         results.push(reviewed.map(|outcome| opened = Ok(outcome.request)));
     }
     DryRun { decision, opened, reviews: results }

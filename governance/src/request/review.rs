@@ -4,34 +4,13 @@ use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
-use crate::factor::{Confirmation, Factor};
+use crate::factor::Confirmation;
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::policy::Approval;
 use crate::refusal::Refusal;
 
 impl Request {
-    /// Shorthand for [`Request::review_with_options`]: the member reviews for themselves, acknowledges no newer
-    /// request, and counts as having confirmed with a second factor.
-    pub fn review(
-        self,
-        facts: &Facts,
-        by: MemberId,
-        verdict: Verdict,
-        comment: &str,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
-        self.review_with_options(
-            facts,
-            by,
-            verdict,
-            comment,
-            None,
-            Some(Confirmation { by: Factor::Passkey, at: now }),
-            now,
-        )
-    }
-
     /// Records a review that a member submits in person, for themselves or as a delegate. One rejection rejects the
     /// request. An approval that completes every quorum approves it.
     ///

@@ -140,7 +140,10 @@ impl HistoryRun {
         let request = self.request.clone();
         let (facts, now) = (&self.world.facts, self.now);
         match step {
-            HistoryStep::Review(by, verdict) => to_step_result(request.review(facts, by, verdict, "", now)),
+            HistoryStep::Review(by, verdict) => {
+                let confirmation = Some(Confirmation { by: Factor::Passkey, at: now });
+                to_step_result(request.review_with_options(facts, by, verdict, "", None, confirmation, now))
+            }
             HistoryStep::ApproveDespiteNewer(by, newer) => {
                 let confirmation = Some(Confirmation { by: Factor::Code, at: now });
                 to_step_result(request.review_with_options(

@@ -7,7 +7,7 @@ use governance::policy::resolve;
 use governance::replay::{Coverage, PastEnforcement, PastRequest, Replay};
 use governance::request::Verdict;
 use governance::simulation::{missing_permission, simulate};
-use governance::{Mode, Place, Request};
+use governance::{Confirmation, Factor, Mode, Place, Request};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use std::sync::Arc;
@@ -53,7 +53,9 @@ proptest! {
         let mut actual = Request::open(input, facts, world.at).map(|outcome| outcome.request);
         let mut received = Vec::new();
         for (by, verdict) in reviews {
-            let next = actual.clone().and_then(|request| request.review(facts, by, verdict, "", world.at));
+            let confirmation = Some(Confirmation { by: Factor::Passkey, at: world.at });
+            let review = |request: Request| request.review_with_options(facts, by, verdict, "", None, confirmation, world.at);
+            let next = actual.clone().and_then(review);
             received.push(next.map(|outcome| actual = Ok(outcome.request)));
         }
         prop_assert_eq!(&simulation.played.opened, &actual);

@@ -126,7 +126,7 @@ fn further_actions_or_targets_and_a_secret_artifact_stop_approving() {
 fn approvals_from_slack_end_if_a_newer_version_forbids_them() {
     let facts = org_facts([chat_policy(3)]);
     let request = approve(open_request(&facts), &facts, ANA).unwrap().request;
-    let request = request.review(&facts, BO, Verdict::Approve, "", noon()).unwrap().request;
+    let request = request.review_with_options(&facts, BO, Verdict::Approve, "", None, None, noon()).unwrap().request;
     let mut later = facts.clone();
     let policy = &mut later.policies.policies[0];
     (policy.version, policy.template.allow_chat_approval) = (2, false);

@@ -72,7 +72,15 @@ fn only_an_approved_request_can_be_claimed() {
     assert_eq!(claim(open_request(&facts), &facts), Err(Refusal::NotApproved(StateName::Pending)));
     let cancelled = approved_by(&facts, &[ANA]).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(claim(cancelled, &facts), Err(Refusal::NotApproved(StateName::Cancelled)));
-    let reject = open_request(&facts).review(&facts, ANA, governance::request::Verdict::Reject, "", noon());
+    let reject = open_request(&facts).review_with_options(
+        &facts,
+        ANA,
+        governance::request::Verdict::Reject,
+        "",
+        None,
+        None,
+        noon(),
+    );
     assert_eq!(claim(reject.unwrap().request, &facts), Err(Refusal::NotApproved(StateName::Rejected)));
 }
 

@@ -9,8 +9,8 @@ use governance::request::{Outcome, Verdict};
 use governance::resources::{Environment, Freeze};
 use governance::samples::{BO, PRODUCTION, binding, directory, facts_with, noon, policy, request_input};
 use governance::{
-    Action, Binding, Directory, Facts, Mode, Permission, Place, Policy, Refusal, Request, Roster, Scope, StateName,
-    Target, Timestamp, Violation,
+    Action, Binding, Confirmation, Directory, Factor, Facts, Mode, Permission, Place, Policy, Refusal, Request, Roster,
+    Scope, StateName, Target, Timestamp, Violation,
 };
 
 pub fn timestamp(text: &str) -> Timestamp {
@@ -90,9 +90,10 @@ pub fn approved_by(facts: &Facts, members: &[MemberId]) -> Request {
     members.iter().fold(open_request(facts), |request, member| approve(request, facts, *member).unwrap().request)
 }
 
-/// Approves the request at noon, without a comment.
+/// Approves the request at noon, confirmed with a passkey and without a comment.
 pub fn approve(request: Request, facts: &Facts, by: MemberId) -> Result<Outcome, Refusal> {
-    request.review(facts, by, Verdict::Approve, "", noon())
+    let confirmation = Some(Confirmation { by: Factor::Passkey, at: noon() });
+    request.review_with_options(facts, by, Verdict::Approve, "", None, confirmation, noon())
 }
 
 pub fn event_kinds(outcome: &Outcome) -> Vec<EventKind> {

@@ -236,8 +236,10 @@ fn escalation_to_an_empty_or_deleted_team_is_still_recorded() {
 fn reopening_restarts_the_timer_but_does_not_repeat_a_stage() {
     let mut facts = org_facts([reminder_policy()]);
     let reminded = open_request(&facts).remind(&facts.roster, hours_after_noon(4)).unwrap().request;
-    let approved =
-        reminded.review(&facts, ANA, governance::request::Verdict::Approve, "", hours_after_noon(5)).unwrap().request;
+    let approved = reminded
+        .review_with_options(&facts, ANA, governance::request::Verdict::Approve, "", None, None, hours_after_noon(5))
+        .unwrap()
+        .request;
     assert_eq!(approved.next_reminder_check(), None);
     deactivate(&mut facts, ANA);
     let claim = governance::ids::ClaimId(uuid::Uuid::nil());

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 fn reject(request: Request, facts: &Facts, by: MemberId) -> Result<Outcome, Refusal> {
-    request.review(facts, by, Verdict::Reject, "too risky", noon())
+    request.review_with_options(facts, by, Verdict::Reject, "too risky", None, None, noon())
 }
 
 fn cancelled_request(facts: &Facts) -> Request {
@@ -116,7 +116,15 @@ fn review_of_a_closed_request_is_refused_with_its_state() {
     let facts = org_facts([policy_needing(1)]);
     let rejected = reject(open_request(&facts), &facts, CY).unwrap().request;
     assert_eq!(approve(rejected, &facts, BO), Err(Refusal::Closed(StateName::Rejected)));
-    let late = open_request(&facts).review(&facts, BO, Verdict::Approve, "", noon() + TimeDelta::days(7));
+    let late = open_request(&facts).review_with_options(
+        &facts,
+        BO,
+        Verdict::Approve,
+        "",
+        None,
+        None,
+        noon() + TimeDelta::days(7),
+    );
     assert_eq!(late, Err(Refusal::Closed(StateName::Expired)), "though nobody recorded it yet");
 }
 
@@ -205,7 +213,7 @@ fn reviews_use_the_policy_version_that_the_request_was_opened_under() {
 fn review_comment_is_trimmed() {
     let facts = org_facts([policy_needing(2)]);
     let outcome = open_request(&facts)
-        .review(&facts, ANA, Verdict::Approve, "  fine \n", timestamp("2026-01-07T13:00:00Z"))
+        .review_with_options(&facts, ANA, Verdict::Approve, "  fine \n", None, None, timestamp("2026-01-07T13:00:00Z"))
         .unwrap();
     assert_eq!(outcome.request.reviews[0].comment, "fine");
     let Happening::RequestReviewed { comment, .. } = &outcome.events()[0].happening else { panic!() };

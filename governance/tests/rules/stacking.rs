@@ -81,7 +81,7 @@ fn observed_policy_makes_no_one_eligible_to_review() {
     enforced.template.approvers = only_approvers(&[ANA]);
     let mut facts = org_facts([enforced]);
     bind(&mut facts, 9, &observed, Place::Organization, Mode::Observe);
-    let rejected = open_request(&facts).review(&facts, CY, Verdict::Reject, "", noon());
+    let rejected = open_request(&facts).review_with_options(&facts, CY, Verdict::Reject, "", None, None, noon());
     assert_eq!(rejected, Err(Refusal::NotEligible));
     assert_eq!(state(&approve(open_request(&facts), &facts, ANA).unwrap().request), StateName::Approved);
 }

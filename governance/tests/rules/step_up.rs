@@ -145,3 +145,11 @@ fn factor_added_sentence_does_not_repeat_a_default_device_name() {
     assert_eq!(sentence_for(Factor::Code, "Authenticator app"), "added an authenticator app");
     assert_eq!(sentence_for(Factor::Passkey, "Passkey"), "added a passkey");
 }
+
+#[test]
+#[expect(deprecated)]
+fn the_released_short_form_of_a_review_counts_as_confirmed() {
+    let facts = org_facts([step_up_policy(1)]);
+    let approved = open_request(&facts).review(&facts, ANA, Verdict::Approve, "", noon()).unwrap();
+    assert_eq!(approved.request.reviews[0].confirmed, Some(Factor::Passkey));
+}

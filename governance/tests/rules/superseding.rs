@@ -98,13 +98,15 @@ fn cancelled_rejected_or_expired_newer_request_supersedes_nothing() {
         Request { target: Target { project: Some(API), environment: Some(STAGING), cluster: None }, ..newer.clone() };
     assert!(!elsewhere.supersedes(&older, noon()));
 
-    let approved = newer.clone().review(&facts, ANA, Verdict::Approve, "", noon()).unwrap().request;
+    let approved =
+        newer.clone().review_with_options(&facts, ANA, Verdict::Approve, "", None, None, noon()).unwrap().request;
     let executing = approved.clone().claim(&facts, Actor::member(BO), CLAIM, payload::digest(None), noon());
     for stands in [approved.clone(), executing.unwrap().outcome.request] {
         assert!(stands.supersedes(&older, noon()), "{:?}", stands.state);
     }
     let cancelled = newer.clone().cancel(&facts, Actor::member(BO), "", noon()).unwrap().request;
-    let rejected = newer.clone().review(&facts, ANA, Verdict::Reject, "", noon()).unwrap().request;
+    let rejected =
+        newer.clone().review_with_options(&facts, ANA, Verdict::Reject, "", None, None, noon()).unwrap().request;
     for gone in [cancelled, rejected] {
         assert!(!gone.supersedes(&older, noon()), "{:?}", gone.state);
     }
@@ -161,7 +163,9 @@ fn rejecting_a_superseded_request_does_not_need_the_newer_request_number() {
 #[test]
 fn other_refusals_come_before_the_superseded_refusal() {
     let facts = org_facts([policy_needing(2)]);
-    let review = |request: Request, by, now| request.review(&facts, by, Verdict::Approve, "", now).map(|_| ());
+    let review = |request: Request, by, now| {
+        request.review_with_options(&facts, by, Verdict::Approve, "", None, None, now).map(|_| ())
+    };
     let cancelled = superseded_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(review(cancelled, ANA, noon()), Err(Refusal::RequestNotFound));
     assert_eq!(review(superseded_request(&facts), EL, noon()), Err(Refusal::NotEligible));

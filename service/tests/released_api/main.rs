@@ -31,3 +31,5 @@ mod v0_3_0;
 mod v0_4_0;
 #[rustfmt::skip]
 mod v0_5_0;
+#[rustfmt::skip]
+mod v0_6_0;

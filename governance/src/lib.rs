@@ -15,6 +15,7 @@
 //! | [`changes`], [`impact`] | the effects of policy and membership changes, including unsatisfiable quorums |
 //! | [`gate`] | the decision on a newly opened request |
 //! | [`schedule`], [`options`], [`start`], [`queue`] | freeze calendars, planned starts, and when and in which order requests can run |
+//! | [`superseding`] | whether a request takes the place of an older one |
 //! | [`comparison`] | a release, compared with its target's last deployment |
 //! | [`analysis`] | exhaustive policy analysis: findings, and whether an edit is weaker or stronger |
 //! | [`break_glass`] | sessions that bypass the gate, their limits and their mandatory review |
@@ -132,6 +133,7 @@ pub mod simulation;
 pub mod single_sign_on;
 pub mod start;
 mod state;
+pub mod superseding;
 pub mod terminal;
 pub mod time;
 pub mod visible;

@@ -220,6 +220,11 @@ impl Violation {
         Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.newer_ready, newer), None)
     }
 
+    /// The request opened after one from a later run.
+    pub(crate) fn asked_late(number: u64) -> Self {
+        Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.asked_late, number), None)
+    }
+
     /// Break-glass has let an older request change the target since this one was opened.
     pub(crate) fn let_through_since(number: u64) -> Self {
         Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.let_through_since, number), None)

@@ -25,6 +25,7 @@ use crate::labels::Labels;
 use crate::queue::QueuePosition;
 use crate::restore::Restore;
 use crate::shared::Shared;
+use crate::superseding::Lineage;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -91,7 +92,11 @@ impl Target {
 
 /// A snapshot of one organization's resources. Clones share the data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Directory(Shared<Resources>);
+pub struct Directory(
+    Shared<Resources>,
+    /// The verified runs of the requests at hand. Most calls add one, which must not copy the resources.
+    Shared<BTreeMap<RequestId, Lineage>>,
+);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Resources {
@@ -122,7 +127,7 @@ impl Directory {
         environments: impl IntoIterator<Item = Environment>,
         clusters: impl IntoIterator<Item = Cluster>,
     ) -> Self {
-        Self(Shared::from(Resources {
+        let resources = Resources {
             projects: projects.into_iter().map(|project| (project.id, project)).collect(),
             environments: environments.into_iter().map(|environment| (environment.id, environment)).collect(),
             clusters: clusters.into_iter().map(|cluster| (cluster.id, cluster)).collect(),
@@ -136,7 +141,8 @@ impl Directory {
             restore: None,
             queued: None,
             ruled_out: Shared::default(),
-        }))
+        };
+        Self(Shared::from(resources), Shared::default())
     }
 
     /// Sets the actions that can be requested.
@@ -174,6 +180,19 @@ impl Directory {
 
     pub(crate) fn queue_position(&self, request: RequestId) -> QueuePosition {
         self.0.queued.filter(|(id, _)| *id == request).map(|(_, position)| position).unwrap_or_default()
+    }
+
+    /// Adds the verified runs of requests, which decide their order.
+    #[must_use]
+    pub fn with_lineages(mut self, requests: impl IntoIterator<Item = (RequestId, Lineage)>) -> Self {
+        for (request, lineage) in requests.into_iter().filter(|(_, lineage)| lineage.run.is_some()) {
+            self.1.insert(request, lineage);
+        }
+        self
+    }
+
+    pub fn lineage(&self, request: RequestId) -> Lineage {
+        self.1.get(&request).cloned().unwrap_or_default()
     }
 
     /// Adds the dangers that the doubts of requests can't concern.

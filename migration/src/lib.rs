@@ -91,6 +91,7 @@ mod m0071_recorded_outages;
 mod m0072_stacks_and_bots;
 mod m0073_reruns;
 mod m0074_runs_by_project;
+mod m0075_order_of_runs;
 mod postgres_faults;
 mod postgres_options;
 
@@ -177,6 +178,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0072_stacks_and_bots::Migration),
             Box::new(m0073_reruns::Migration),
             Box::new(m0074_runs_by_project::Migration),
+            Box::new(m0075_order_of_runs::Migration),
         ]
     }
 }

@@ -3,6 +3,7 @@
 use super::claims::{JobClaims, id};
 use super::{TrustedPipeline, gitlab_ref};
 use crate::people::CodeHost;
+use crate::superseding::{Lineage, RunRank};
 use crate::visible::one_line;
 use serde::{Deserialize, Serialize};
 
@@ -93,6 +94,20 @@ impl Origin {
             commit,
             run,
         })
+    }
+
+    /// Returns `None` unless the ID token named the ref and the run.
+    pub fn rank(&self) -> Option<RunRank> {
+        let branch = format!("{} {}", self.repository_url, self.git_ref.as_ref()?);
+        Some(RunRank::new(branch, self.run.as_ref()?.parse().ok()?))
+    }
+
+    /// Returns the lineage of a new request from this run. A leg counts only if the run is known.
+    pub fn lineage(&self, leg: Option<String>) -> Lineage {
+        match &self.run_url {
+            Some(run) => Lineage { run: Some(run.clone()), leg, rank: self.rank(), ..Lineage::default() },
+            None => Lineage::default(),
+        }
     }
 
     /// Returns the page of a job of this run.

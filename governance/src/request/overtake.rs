@@ -7,14 +7,14 @@
 use super::{Request, StateName};
 use crate::action::Action;
 use crate::ids::RequestId;
+use crate::superseding;
 
 impl Request {
     /// The built-in actions that overtake one another.
-    pub const OVERTAKING_ACTIONS: &'static [Action] = &[Action::ReleaseDeploy, Action::PromotionExecute];
+    pub const OVERTAKING_ACTIONS: &'static [Action] = superseding::OVERTAKING_ACTIONS;
 
     fn takes_part_in_overtaking(&self) -> bool {
-        let is_own_action = matches!(self.action, Action::Custom(_));
-        Self::OVERTAKING_ACTIONS.contains(&self.action) || (is_own_action && self.definition.replaces_older)
+        superseding::takes_part_in_overtaking(self.action) && self.definition.replaces_older
     }
 
     /// Returns the [`Self::supersede_key`] of the older requests that this one overtakes, once it has succeeded.

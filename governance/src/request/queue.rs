@@ -41,14 +41,15 @@ impl Request {
         let blocks: Vec<Vec<Violation>> = approved.iter().map(|other| other.claim_violations(facts, now)).collect();
         let others = || approved.iter().zip(&blocks).filter(|(other, _)| other.state_at(now) == StateName::Approved);
         let replacement = |older: &Self| {
-            let newer = others().filter(|(other, blocks)| blocks.is_empty() && other.replaces(older));
+            let newer = others().filter(|(other, blocks)| blocks.is_empty() && other.replaces(older, facts, now));
             newer.map(|(other, _)| other.number).max()
         };
         // Approvers often approve the newest first, so an older request's cool-off can end a little later.
         let goes_first = |(other, blocks): &(&Self, &Vec<Violation>)| {
             let cool_off = other.cool_off(now).filter(|_| other.action == self.action);
             other.number < self.number
-                && !self.replaces(other)
+                && !self.replaces(other, facts, now)
+                && !other.replaces(self, facts, now)
                 && blocks.iter().all(|block| Some(block) == cool_off.as_ref())
                 && replacement(other).is_none()
         };

@@ -1,23 +1,11 @@
-//! Superseding of older requests by newer ones that change the same thing (docs/rules.md, section 7).
+//! The effects on a request that another one supersedes (docs/rules.md, "Superseded requests"). The rule itself is
+//! [`Contender::supersedes`].
 //!
-//! A request supersedes the older pending requests of its organization that have the same [`Request::supersede_key`]:
-//! the same action and target ids, whether or not the target names the hosting cluster. Deploying, promoting and rolling
-//! back count as one action. The latest request reflects the current intent, so approving an older one needs an extra
-//! confirmation. The older one can still be rejected, cancelled and commented on. A request that was approved before a
-//! newer one arrived stays approved, and can be claimed until the newer one runs.
-//!
-//! Once the newer request runs (is claimed and hasn't failed), the older approval is outdated, because its approvers
-//! didn't know about the newer one. A claim is then refused (`newer-released`) until someone who can claim the request
-//! allows it. An approval given after the newer request was claimed isn't outdated, because its reviewer acknowledged
-//! the newer one. A request that no one approved is outdated only if it has waited.
-//!
-//! A release that hasn't run never supersedes a rollback, because pipelines keep releasing during an incident.
+//! Approving a pending request then needs a confirmation. An approved one can be claimed until the other
+//! [holds](Contender::holds) it. Its claim is then refused (`newer-released`) until someone allows it.
 //!
 //! Being superseded is computed, not stored. If the newer request is cancelled, rejected or expired, the next newest
 //! one supersedes the older request, if there is one.
-//!
-//! The requests of one verified pipeline run with the same action are parts of one release, such as its regions. The
-//! store leaves them out when it looks for newer and older requests, and so it does with other legs of an own action.
 //!
 //! Some actions never supersede, because their payload says what they act on, and the rules don't read payloads: policy
 //! changes, manifests, commands, tokens, break-glass sessions, and scaling, restarting, rolling back or deleting in a
@@ -30,6 +18,7 @@ use crate::event::{Actor, Happening};
 use crate::facts::{Facts, Superseding};
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
+use crate::superseding::{Contender, Cutoff, Lineage};
 
 impl StateName {
     /// Returns whether a request in this state can supersede older ones.
@@ -67,17 +56,30 @@ impl Request {
         self.action == Action::RollbackExecute
     }
 
-    /// Whether this request is newer than `older`, and changes the same thing.
-    pub(super) fn replaces(&self, older: &Self) -> bool {
-        let spares_rollback = older.is_rollback() && !self.is_rollback() && !self.state.name().has_run();
-        self.number > older.number
-            && !spares_rollback
-            && self.supersede_key().is_some_and(|key| older.supersede_key() == Some(key))
+    /// Returns the facts that decide the request's order among those for the same thing.
+    pub fn contender(&self, lineage: Lineage, now: Timestamp) -> Contender {
+        let plain = Contender::new(self.id, self.number, self.action, self.supersede_key(), self.state_at(now));
+        Contender { lineage, ..plain }
     }
 
-    /// Returns whether this request supersedes `older`, a request of the same organization, at `now`.
+    /// Asks [`Contender::supersedes`], with the verified runs that the facts have.
+    pub(super) fn replaces(&self, older: &Self, facts: &Facts, now: Timestamp) -> bool {
+        let contender = |request: &Self| request.contender(facts.directory.lineage(request.id), now);
+        contender(self).supersedes(&contender(older))
+    }
+
+    /// Returns whether this request supersedes `older`, a pending request of the same organization, if neither has a
+    /// verified run. [`Contender::supersedes`] covers those, too.
     pub fn supersedes(&self, older: &Self, now: Timestamp) -> bool {
-        older.state_at(now) == StateName::Pending && self.state_at(now).can_supersede() && self.replaces(older)
+        let contender = |request: &Self| request.contender(Lineage::default(), now);
+        older.state_at(now) == StateName::Pending && contender(self).supersedes(&contender(older))
+    }
+
+    /// Returns `None` unless the request is approved. `has_waited` says whether others can have passed it.
+    pub fn cutoff(&self, has_waited: bool) -> Option<Cutoff> {
+        let State::Approved { basis, .. } = self.state else { return None };
+        let since = if has_waited { self.outdatable_after_wait() } else { self.outdatable_since() };
+        Some(Cutoff { since, is_reviewed: basis == Basis::Quorum && !self.reviews.is_empty() })
     }
 
     /// Returns the approval time, after which running a newer request with the same key makes the approval outdated.
@@ -107,9 +109,11 @@ impl Request {
 
     pub(super) fn outdated_violation(&self, facts: &Facts) -> Option<Violation> {
         let is_outage = self.ran_since.is_some_and(|(id, _)| facts.sessions.is_outage_record(id));
+        let is_late = facts.directory.lineage(self.id).is_late();
         Some(match self.out_of_date_by(facts)? {
             record if is_outage => Violation::outage_recorded(record),
             newer if self.ran_since.is_none() => Violation::newer_ready(newer),
+            first if first < self.number && is_late => Violation::asked_late(first),
             older if older < self.number => Violation::let_through_since(older),
             newer => Violation::newer_released(newer),
         })
@@ -132,7 +136,7 @@ impl Request {
     /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it in the name
     /// of the newer request's requester. Returns `None` if `newer` doesn't supersede it.
     pub fn supersede_by(mut self, newer: &Self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
-        if !newer.supersedes(&self, now) {
+        if self.state_at(now) != StateName::Pending || !newer.replaces(&self, facts, now) {
             return None;
         }
         if facts.settings.superseding == Superseding::Cancel {

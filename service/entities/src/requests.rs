@@ -87,10 +87,17 @@ pub struct Model {
     pub awaited_session_id: Option<Uuid>,
     /// The request that last recorded an outage on this one's target while this one was open.
     pub outage_record_id: Option<Uuid>,
-    /// The leg, such as a Terraform stack, if a verified run requested one of the organization's own actions.
+    /// The leg, such as a Terraform stack, if a verified run opened the request. Before 0.7.0, only for own actions.
     pub leg: Option<String>,
     /// A recent poll by the token that opened the request.
     pub polled_at: Option<DateTimeUtc>,
+    /// The repository and ref of the verified run. `None` if the request ranks by its opening.
+    pub branch: Option<String>,
+    pub run_id: Option<i64>,
+    /// The number of the first request from a later run, if that had asked before this one.
+    pub late_behind: Option<i64>,
+    /// Whether the request only records that its run found nothing to change.
+    pub is_empty_plan: bool,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -6,12 +6,13 @@ use super::start::open_start_request;
 use crate::requests::opening::gated::authorize_end_of_bindings;
 use crate::requests::opening::superseding::supersede;
 use crate::requests::{commit_with_view, record_outcome};
+use crate::store::requests::LoadedRequest;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{LoadedRequest, superseding};
 use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::break_glass::Session;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
+use governance::superseding::Cutoff;
 use governance::wire::break_glass::{AdditionBody, LetThroughBody, ScopeBody, StartBody};
 use governance::wire::requests::{RequestRef, RequestView};
 use governance::{Permission, Place, Request, Timestamp};
@@ -58,7 +59,7 @@ pub(crate) async fn find_offer(
         return Ok(None);
     }
     let session = facts.sessions.for_holder(caller.member, now);
-    let ran_since = find_run_since_opening(tx, &current.loaded).await?;
+    let ran_since = find_run_since_opening(tx, &current.loaded, now).await?;
     let mut involved: Vec<MemberId> =
         [caller.member, request.requester].into_iter().chain(request.opener().member_id()).collect();
     let earlier = break_glass::bypassed_requesters(tx, session.map(|session| session.id)).await?;
@@ -174,11 +175,14 @@ async fn load_waiting(tx: &Tx, caller: &Caller, id: RequestId, now: Timestamp) -
             state = request.state_at(now).phrase()
         )));
     }
-    loaded.request.ran_since = find_run_since_opening(tx, &loaded).await?;
+    loaded.request.ran_since = find_run_since_opening(tx, &loaded, now).await?;
     Ok(RequestWithFacts { loaded, facts })
 }
 
-async fn find_run_since_opening(tx: &Tx, loaded: &LoadedRequest) -> Result<Option<(RequestId, u64)>, Error> {
-    let since = Some(loaded.request.opened_at);
-    superseding::find_newer_run(tx, loaded.organization, &loaded.request, since, loaded.hints.outage_record).await
+async fn find_run_since_opening(
+    tx: &Tx,
+    loaded: &LoadedRequest,
+    now: Timestamp,
+) -> Result<Option<(RequestId, u64)>, Error> {
+    loaded.find_newer_run(tx, Cutoff::unreviewed(Some(loaded.request.opened_at)), now).await
 }

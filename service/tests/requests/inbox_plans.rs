@@ -16,7 +16,7 @@ use service::store::database::cache::search_index;
 use service::store::entities::requests::Column;
 use service::store::organization::facts;
 use service::store::requests::search::{self, Order, RequestCriteria, RequestPageSpec, RequestStateFilter, TextQuery};
-use service::store::requests::superseding::select_superseded;
+use service::store::requests::superseding::select_pending;
 use service::store::requests::{insights, select_due, select_referring_to, select_with_probes, select_with_reviews};
 use service::store::{Store, Tx};
 use uuid::Uuid;
@@ -142,7 +142,7 @@ async fn reading_a_request_scans_no_other_requests() {
     let values = [Uuid::now_v7().into(), cast.organization.0.into(), noon().into()];
     let mut seen = query_plan(&tx, Statement::from_sql_and_values(backend, sql, values)).await;
     // The other tables are nearly empty here.
-    seen.retain(|line| line.contains(" other"));
+    seen.retain(|line| line.contains(" other") || line.contains(" rival"));
     assert!(!seen.is_empty() && !has_table_scan(&seen), "{seen:#?}");
 }
 
@@ -302,8 +302,7 @@ async fn related_requests_are_found_through_indexes() {
     if tx.get_database_backend() == DatabaseBackend::Postgres {
         tx.execute_unprepared("ANALYZE requests").await.unwrap();
     }
-    let older =
-        select_superseded(organization, "release.deploy".to_owned(), 20_000, noon()).order_by_desc(Column::Number);
+    let older = select_pending(organization, "release.deploy".to_owned(), noon()).order_by_desc(Column::Number);
     for (query, index) in [
         (select_referring_to(organization, Column::ResubmissionOf, Uuid::now_v7()), "requests_resubmitted"),
         (select_referring_to(organization, Column::SessionId, Uuid::now_v7()), "requests_bypassed"),

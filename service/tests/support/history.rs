@@ -157,6 +157,10 @@ impl History<'_> {
             outage_record_id: Set(None),
             leg: Set(None),
             polled_at: Set(None),
+            branch: Set(None),
+            run_id: Set(None),
+            late_behind: Set(None),
+            is_empty_plan: Set(false),
         }
     }
 

@@ -2,10 +2,10 @@
 
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::superseding;
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::ids::RequestId;
+use governance::superseding::Cutoff;
 use governance::wire::directory::TokenScope;
 
 /// Returns a sentence if break-glass has outdated the request or its planned start has passed, and for each policy
@@ -25,11 +25,10 @@ pub(in crate::requests) async fn load_warnings(
     now: Timestamp,
 ) -> Result<Vec<String>, Error> {
     let (request, facts) = (&current.loaded.request, &current.facts);
-    let outage = current.loaded.hints.outage_record;
     let fix = if current.loaded.hints.absent.newer_run {
         None
     } else {
-        superseding::find_newer_run(tx, caller.organization, request, Some(now), outage).await?
+        current.loaded.find_newer_run(tx, Cutoff::reviewed(now), now).await?
     };
     let outdated = fix.map(|(id, number)| match facts.sessions.is_outage_record(id) {
         true => t!(requests.outdated_by_outage, number),

@@ -4,7 +4,7 @@ use super::checked_payload::{CheckedPayload, schema_for};
 use super::earlier_starters::Attempt;
 use super::gated::{authorize_end_of_bindings, authorize_unless_supplied};
 use super::summarize::{PayloadReading, summarize};
-use super::superseding::supersede;
+use super::superseding::Arrival;
 use super::trigger::RequesterAttribution;
 use crate::requests::reading::comparison::{self, EarlyComparison};
 use crate::requests::reading::context::load_stored_context;
@@ -17,7 +17,7 @@ use crate::store::identity::pipeline_sessions;
 use crate::store::organization::facts;
 use crate::store::outgoing::{executors, request_jobs};
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters, same_run, watch};
+use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters, watch};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
 use governance::change_summary::ChangeSummary;
 use governance::change_summary::MAX_LEG_BYTES;
@@ -51,8 +51,8 @@ pub struct Submission {
     pub bound: BoundInputs,
     /// The planned start, the artifact and the ticket.
     pub options: OptionsBody,
-    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg. Requests for an
-    /// own action stay apart if they have verified runs and different legs.
+    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg. Requests
+    /// stay apart if they have verified runs and different legs.
     pub leg: Option<String>,
     /// The author of the job's commit, as in `triggeredBy`. Counts only if a listed bot started the job.
     pub commit_author: Option<String>,
@@ -468,16 +468,14 @@ pub(crate) async fn open_in_transaction(
         (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now()), summary)
     };
     let outcome = outcome.map_err(|refusal| people.add_advice(system, refusal))?;
-    let outcome = outcome.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
+    let mut outcome = outcome.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
+    let lineage = outcome.origin().map(|origin| origin.lineage(new.leg)).unwrap_or_default();
+    let arrival = Arrival::find(tx, caller.organization, &outcome.request, lineage, system.now()).await?;
+    outcome.request.ran_since = arrival.overtaken_by();
+    facts.directory = facts.directory.with_lineages([(id, arrival.lineage())]);
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, id, &new.bound).await?;
-    // Releases replace one another across legs, and only an ID token's job is trusted to stay apart.
-    if let (Some(leg), Action::Custom(_)) = (&new.leg, new.action)
-        && outcome.origin().is_some_and(|origin| origin.run_url.is_some())
-    {
-        same_run::set_leg(tx, id, leg).await?;
-    }
     if let Some(member) = people.co_requester {
         co_requesters::insert(tx, caller.organization, id, member).await?;
     }
@@ -488,6 +486,6 @@ pub(crate) async fn open_in_transaction(
             request_jobs::begin_round(tx, &recorded, system.now()).await?;
         }
     }
-    supersede(tx, &recorded, &facts, system.now()).await?;
+    let recorded = arrival.record(tx, recorded, &facts, system.now()).await?;
     execute::run_if_approved(tx, system, RequestWithFacts::new(tx, recorded, facts, system.now()).await?).await
 }

@@ -1,22 +1,88 @@
-//! Supersedes older requests for the same action and target when a new one is opened.
+//! Places a new request among those for the same thing. It supersedes the older ones, unless a later run has asked first.
 
 use crate::Error;
-use crate::store::Tx;
-use crate::store::requests::{self, LoadedRequest, superseding};
-use governance::{Facts, Timestamp};
+use crate::store::requests::request_with_facts::with_newer_run;
+use crate::store::requests::{self, LoadedRequest, same_run, superseding};
+use crate::store::{Reader, Tx};
+use governance::ids::{OrganizationId, RequestId};
+use governance::superseding::{Contender, Lineage};
+use governance::{Facts, Request, StateName, Timestamp};
+
+/// The place of a request that isn't stored yet.
+pub(super) struct Arrival {
+    own: Contender,
+    /// The requests from later runs, the newest first.
+    later: Vec<Contender>,
+}
+
+impl Arrival {
+    /// The organization must be locked.
+    pub async fn find(
+        tx: &Tx,
+        organization: OrganizationId,
+        request: &Request,
+        lineage: Lineage,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        let mut own = request.contender(lineage, now);
+        let mut later = superseding::from_later_runs(tx, organization, &own, now).await?;
+        later.sort_by_key(|other| std::cmp::Reverse(other.number));
+        let has_deployed = !later.is_empty() && same_run::has_deployed(tx, organization, request, &own.lineage).await?;
+        own.arrive_after(&later, has_deployed);
+        Ok(Self { own, later })
+    }
+
+    pub fn lineage(&self) -> Lineage {
+        self.own.lineage.clone()
+    }
+
+    /// Returns the later run that has already shipped, so that no one is asked about a pending request.
+    pub fn overtaken_by(&self) -> Option<(RequestId, u64)> {
+        let shipped = self.later.iter().find(|other| other.overtakes(&self.own))?;
+        (self.own.state == StateName::Pending).then_some((shipped.id, shipped.number))
+    }
+
+    /// Records what the stored request supersedes, or what supersedes it.
+    pub async fn record(
+        &self,
+        tx: &Tx,
+        loaded: LoadedRequest,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<LoadedRequest, Error> {
+        let Some(newer) = self.later.iter().find(|other| other.supersedes(&self.own)) else {
+            supersede(tx, &loaded, facts, now).await?;
+            return Ok(loaded);
+        };
+        let newer = requests::load_for_update(tx, Reader::system(loaded.organization), newer.id, now).await?;
+        let loaded = record_superseded(tx, loaded, &newer, facts, now).await?;
+        with_newer_run(tx, loaded, now).await
+    }
+}
 
 /// Marks older pending requests for the same action and target as superseded by `newer`, and cancels them if the
 /// organization's settings say so. The organization must be locked.
 pub(crate) async fn supersede(tx: &Tx, newer: &LoadedRequest, facts: &Facts, now: Timestamp) -> Result<(), Error> {
-    if newer.request.awaits_break_glass(facts) {
-        return Ok(());
-    }
     let setting = facts.settings.superseding;
-    let older_requests = superseding::load_superseded(tx, newer.organization, &newer.request, setting, now).await?;
-    for older in older_requests {
-        if let Some(outcome) = older.request.clone().supersede_by(&newer.request, facts, now) {
-            requests::record(tx, &older, &outcome, facts).await?;
-        }
+    for older in superseding::load_superseded(tx, newer.organization, &newer.request, setting, now).await? {
+        record_superseded(tx, older, newer, facts, now).await?;
     }
     Ok(())
+}
+
+/// Changes only a pending request.
+async fn record_superseded(
+    tx: &Tx,
+    older: LoadedRequest,
+    newer: &LoadedRequest,
+    facts: &Facts,
+    now: Timestamp,
+) -> Result<LoadedRequest, Error> {
+    let mut facts = facts.clone();
+    facts.directory =
+        facts.directory.with_lineages([&older, newer].map(|one| (one.request.id, one.hints.lineage.clone())));
+    match older.request.clone().supersede_by(&newer.request, &facts, now) {
+        Some(outcome) => requests::record(tx, &older, &outcome, &facts).await,
+        None => Ok(older),
+    }
 }

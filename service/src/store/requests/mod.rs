@@ -8,6 +8,7 @@ pub(crate) mod artifacts;
 pub mod bound_inputs;
 pub(crate) mod co_requesters;
 pub(crate) mod comparisons;
+pub mod contenders;
 pub(crate) mod deployments;
 pub(super) mod executor_turn;
 pub mod insights;
@@ -79,10 +80,11 @@ pub struct LoadedRequest {
 }
 
 impl LoadedRequest {
-    /// Adds what the rules must know of this request alone: its narrowed doubt, the break-glass session that it opened
-    /// for, and the recorded outage that has outdated it.
+    /// Adds what the rules must know of this request alone: its narrowed doubt, its verified run, the break-glass
+    /// session that it opened for, and the recorded outage that has outdated it.
     pub(crate) fn add_own_facts(&self, mut facts: Facts) -> Facts {
         facts.directory = facts.directory.with_ruled_out([(self.request.id, self.hints.ruled_out)]);
+        facts.directory = facts.directory.with_lineages([(self.request.id, self.hints.lineage.clone())]);
         if let Some(session) = self.hints.awaited_session {
             facts.sessions = facts.sessions.awaited_by(self.request.id, session);
         }
@@ -117,7 +119,7 @@ pub(crate) async fn read_loaded(
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(related::select_one);
-    with_newer_run(tx, load(tx, &QUERY, reader, id, now).await?).await
+    with_newer_run(tx, load(tx, &QUERY, reader, id, now).await?, now).await
 }
 
 /// Reads the requests with these IDs that the reader can read, the newest first.
@@ -329,6 +331,8 @@ pub async fn insert(
     let request = &outcome.request;
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
     let awaited_session = facts.sessions.awaited_session(request.id);
+    let lineage = facts.directory.lineage(request.id);
+    let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
         id: Set(request.id.0),
         organization_id: Set(organization.0),
@@ -373,13 +377,17 @@ pub async fn insert(
         quorum_snapshot: Set(None),
         waited_until: Set(None),
         skipped_turn_at: Set(None),
-        overtaken_by_id: Set(None),
-        overtaken_by_number: Set(None),
+        overtaken_by_id: Set(overtaken_by.map(|(id, _)| id.0)),
+        overtaken_by_number: Set(overtaken_by.map(|(_, number)| number.cast_signed())),
         awaited_session_id: Set(awaited_session.map(|id| id.0)),
         outage_record_id: Set(None),
-        leg: Set(None),
+        leg: Set(lineage.leg.clone()),
         polled_at: Set(None),
-        run: Set(outcome.origin().and_then(|origin| origin.run_url.clone())),
+        run: Set(lineage.run.clone()),
+        branch: Set(lineage.rank.as_ref().map(|rank| rank.branch.clone())),
+        run_id: Set(lineage.rank.as_ref().map(|rank| rank.run_id)),
+        late_behind: Set(lineage.late_behind.map(u64::cast_signed)),
+        is_empty_plan: Set(lineage.is_empty_plan),
     };
     tx.write_later(requests::Entity::insert(row)).await?;
     if let Some(payload) = payload {
@@ -421,6 +429,8 @@ pub async fn insert(
         has_execution: execution,
         awaited_session,
         ruled_out,
+        has_later_run: lineage.is_late(),
+        lineage,
         ..RelatedRowHints::default()
     };
     let history = artifacts::load_history(tx, organization, request).await?;

@@ -10,7 +10,8 @@ use sea_orm::QueryResult;
 use sea_orm::sea_query::{Expr, SelectStatement};
 
 /// For `superseding::find_newer_run`.
-const NEWER_RUN: &str = "(SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
+const NEWER_RUN: &str = "(requests.late_behind IS NOT NULL AND requests.state = 'approved') \
+    OR (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
         AND other.aim = requests.aim AND other.number > requests.number ORDER BY other.number LIMIT 1) IS NOT NULL \
     OR (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
         AND other.waited_until >= requests.opened_at AND other.aim || '' = requests.aim \

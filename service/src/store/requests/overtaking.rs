@@ -2,31 +2,18 @@
 //! They can get a new base, and older ones
 //! are overtaken ([`Request::overtaken_by`]). That changes no state, so they get no event.
 
-use super::{LoadedRequest, comparisons, same_run};
+use super::{LoadedRequest, comparisons, contenders};
+use crate::Error;
 use crate::store::entities::change_summaries;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::outgoing::notifications::{self, RequestKey};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
-use crate::{Error, OrInternal};
 use governance::event::EventKind;
 use governance::ids::RequestId;
-use governance::{Action, Request, StateName, Timestamp};
+use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, FromQueryResult, JoinType, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, JoinType, QueryFilter, QuerySelect, QueryTrait};
 use uuid::Uuid;
-
-#[derive(FromQueryResult)]
-struct OpenRequest {
-    id: Uuid,
-    number: i64,
-    action: String,
-    supersede_key: Option<String>,
-    overtaken_by_id: Option<Uuid>,
-    run: Option<String>,
-    /// False for another leg of an own action.
-    is_apart: bool,
-    outline: Option<String>,
-}
 
 /// `release` has just succeeded, and `before` is that request as it was loaded.
 pub(in crate::store) async fn after_success(
@@ -41,49 +28,38 @@ pub(in crate::store) async fn after_success(
         (None, Some(key)) => Expr::cust("aim || ''").eq(key),
         (None, None) => return Ok(()),
     };
-    let open = Entity::find()
-        .select_only()
-        .columns([C::Id, C::Number, C::Action, C::OvertakenById, C::Run])
-        .column_as(C::SupersedeKey, "supersede_key")
-        .column_as(same_run::is_apart_from(release.id), "is_apart")
+    let query = contenders::select(before.organization)
+        .column(C::OvertakenById)
         .column(change_summaries::Column::Outline)
         .join(JoinType::LeftJoin, comparisons::summary_of_request())
-        .filter(C::OrganizationId.eq(before.organization.0))
         .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
-        .filter(is_on_target)
-        .into_model::<OpenRequest>()
-        .all(&**tx)
-        .await?;
+        .filter(is_on_target);
+    let open = tx.query_all(&query.into_query()).await?;
     if before.hints.is_release {
         let outline = before.hints.outline()?;
         let mut affected = Vec::new();
         for other in &open {
-            let both = comparisons::parse_outline(other.outline.clone())?.zip(outline.as_ref());
+            let both = comparisons::parse_outline(other.try_get_by("outline")?)?.zip(outline.as_ref());
             if both.is_none_or(|(other, outline)| other.is_affected_by(outline)) {
-                affected.push(other.id);
+                affected.push(other.try_get_by("id")?);
             }
         }
         comparisons::make_due(tx, &affected, release.id, now).await?;
     }
 
-    let Some(key) = release.overtaken_key() else { return Ok(()) };
-    let number = i64::try_from(release.number).or_internal()?;
-    let run_url = before.hints.origin()?.and_then(|origin| origin.run_url);
-    let is_overtaken = |other: &&OpenRequest| {
-        // The requests of one run are parts of one release, such as its regions.
-        let is_same_run = run_url.is_some() && other.run == run_url;
-        other.number < number
-            && other.supersede_key.as_ref() == Some(&key)
-            && other.action != Action::RollbackExecute.key()
-            && other.is_apart
-            && other.overtaken_by_id.is_none()
-            && !is_same_run
-    };
-    let overtaken: Vec<Uuid> = open.iter().filter(is_overtaken).map(|request| request.id).collect();
+    let shipped = release.contender(before.hints.lineage.clone(), now);
+    let mut overtaken = Vec::new();
+    for row in &open {
+        let other = contenders::from_row(row, now)?;
+        let overtaken_by: Option<Uuid> = row.try_get_by("overtaken_by_id")?;
+        if overtaken_by.is_none() && shipped.overtakes(&other) {
+            overtaken.push(other.id.0);
+        }
+    }
     for ids in overtaken.chunks(MAX_ROWS_PER_STATEMENT) {
         Entity::update_many()
             .col_expr(C::OvertakenById, Expr::value(release.id.0))
-            .col_expr(C::OvertakenByNumber, Expr::value(number))
+            .col_expr(C::OvertakenByNumber, Expr::value(release.number.cast_signed()))
             .col_expr(C::NextReminderAt, Expr::value(None::<Timestamp>))
             .filter(C::Id.is_in(ids.iter().copied()))
             .exec(&**tx)

@@ -1,6 +1,6 @@
 //! Finds the requests that waited together with an approved one. The rules are in [`governance::Request::queue_position`].
 
-use super::{LoadedRequest, artifacts, from_rows, narrowed_doubts, same_run, superseding};
+use super::{LoadedRequest, artifacts, contenders, from_rows, narrowed_doubts, superseding};
 use crate::store::database::json;
 use crate::store::entities::claims;
 use crate::store::entities::requests::{self as rows, Column as C};
@@ -11,7 +11,10 @@ use governance::queue::{QueuePosition, QueueRun};
 use governance::request::State;
 use governance::{Action, Executor, Facts, StateName, Target, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, Condition, EntityTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait};
+use sea_orm::{
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder,
+    QuerySelect, QueryTrait,
+};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -49,7 +52,7 @@ pub(in crate::store) async fn position(
         .filter(on_target(request.target))
         .filter(C::Id.ne(request.id.0))
         .apply_if(request.definition.replaces_older.then_some(request.id), |query, id| {
-            query.filter(same_run::is_apart_from(id))
+            query.filter(contenders::is_not_apart_from(id))
         })
         .filter(C::Admission.is_null())
         .filter(Condition::any().add(C::AwaitedSessionId.is_null()).add(C::SessionId.is_not_null()))
@@ -73,18 +76,27 @@ pub(in crate::store) async fn position(
     let ids: Vec<Uuid> = open.into_values().flat_map(|ids| ids.into_iter().rev().take(MAX_COMPARED_REQUESTS)).collect();
     let mut approved = Vec::new();
     let mut outages = BTreeMap::new();
+    let mut facts = facts.clone();
     if !ids.is_empty() {
-        let found = rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).all(&**tx).await?;
+        let query = rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).into_query();
+        let mut found = Vec::new();
+        for result in tx.query_all(&query).await? {
+            let row = rows::Model::from_query_result(&result, "")?;
+            let lineage = contenders::lineage_from_row(&result)?;
+            facts.directory = facts.directory.with_lineages([(RequestId(row.id), lineage)]);
+            found.push(row);
+        }
         outages.extend(found.iter().filter_map(|row| Some((row.id, RequestId(row.outage_record_id?)))));
         approved = from_rows(tx, Reader::system(organization), found, now).await?;
     }
     for other in &mut approved {
+        let Some(cutoff) = other.cutoff(true) else { continue };
         other.history = artifacts::load_history(tx, organization, other).await?;
         let outage = outages.remove(&other.id.0);
-        other.ran_since =
-            superseding::find_newer_run(tx, organization, other, other.outdatable_after_wait(), outage).await?;
+        let lineage = facts.directory.lineage(other.id);
+        other.ran_since = superseding::find_newer_run(tx, organization, other, &lineage, cutoff, outage, now).await?;
     }
-    let facts = &narrowed_doubts::add_to_facts(tx, &approved, facts.clone()).await?;
+    let facts = &narrowed_doubts::add_to_facts(tx, &approved, facts).await?;
     Ok(request.queue_position(&runs, &approved, moved_at.unwrap_or(approved_at), hints.skipped_turn_at, facts, now))
 }
 

@@ -2,7 +2,7 @@
 //! joins.
 
 use super::neighbours::AbsentNeighbours;
-use super::superseding;
+use super::{contenders, superseding};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
@@ -18,10 +18,19 @@ use governance::evidence::ApprovalBasis;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Review;
+use governance::superseding::Lineage;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, FromQueryResult, Iterable, QueryResult};
 use std::collections::BTreeMap;
 use uuid::Uuid;
+
+/// Saves `superseding::find_newer_run` for a request that needs no approval. It's a probe like those of `neighbours`.
+const HAS_LATER_RUN: &str = "CASE WHEN requests.branch IS NOT NULL AND requests.state IN ('pending', 'approved') \
+    THEN requests.late_behind IS NOT NULL OR (SELECT 1 FROM requests AS other WHERE other.branch = requests.branch \
+        AND other.aim = requests.aim AND other.organization_id = requests.organization_id \
+        AND other.run_id > requests.run_id AND COALESCE(other.leg = requests.leg, TRUE) \
+        AND other.state || '' IN ('executing', 'succeeded', 'failed') ORDER BY other.run_id LIMIT 1) IS NOT NULL \
+    ELSE FALSE END";
 
 /// The parts of a request that aren't stored in its row.
 #[derive(Debug, Default)]
@@ -65,6 +74,9 @@ pub struct RelatedRowHints {
     pub(crate) is_comparison_due: bool,
     /// The job's repository, commit and run, as JSON.
     pub(in crate::store) origin: Option<String>,
+    pub(crate) lineage: Lineage,
+    /// Whether the request is open, and a later run of its branch asked before it or has started.
+    pub(super) has_later_run: bool,
     /// The way that the request was approved. Known only until it's written.
     pub(crate) basis: Option<ApprovalBasis>,
     pub(crate) absent: AbsentNeighbours,
@@ -137,6 +149,7 @@ pub(in crate::store) fn select_one() -> SelectStatement {
         .column((request_origins::Entity, request_origins::Column::Origin))
         .column((narrowed_doubts::Entity, narrowed_doubts::Column::RuledOut))
         .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
+        .expr_as(Expr::cust(HAS_LATER_RUN), "has_later_run")
         .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
         .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
         .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
@@ -163,6 +176,8 @@ pub(in crate::store) fn parse_one(
         base_doubt: base_doubt.as_deref().map(json::deserialize).transpose()?,
         is_comparison_due: first.try_get_by::<Option<Timestamp>, _>("compare_at")?.is_some(),
         origin: first.try_get_by("origin")?,
+        lineage: contenders::lineage_from_row(first)?,
+        has_later_run: first.try_get_by("has_later_run")?,
         has_execution: execution.is_some(),
         has_waited: row.waited_until.is_some() || (row.wait_state.is_some() && execution.is_none()),
         awaited_session: row.awaited_session_id.map(BreakGlassSessionId),

@@ -1,7 +1,7 @@
 //! Loads a request together with all that a decision about it depends on, and keeps that current across writes.
 
 use super::neighbours::{AbsentNeighbours, select_with_probes};
-use super::{self as requests, LoadedRequest, executor_turn, queue, superseding};
+use super::{self as requests, LoadedRequest, executor_turn, queue};
 use crate::Error;
 use crate::store::database::prepared::PreparedQuery;
 use crate::store::organization::facts;
@@ -22,7 +22,7 @@ impl RequestWithFacts {
     pub async fn load(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Self, Error> {
         let facts = facts::load_and_pin_for_change(tx, reader.organization).await?;
         let loaded = requests::load_for_update(tx, reader, id, now).await?;
-        Self::new(tx, with_newer_run(tx, loaded).await?, facts, now).await
+        Self::new(tx, with_newer_run(tx, loaded, now).await?, facts, now).await
     }
 
     /// Like [`Self::load`], without a lock.
@@ -39,7 +39,7 @@ impl RequestWithFacts {
         let found = QUERY.rows(tx, [id.0.into(), reader.organization.0.into(), now.into()]).await?;
         let mut loaded = requests::build_loaded(tx, reader, &found, now).await?;
         loaded.hints.absent = AbsentNeighbours::from_row(&found[0])?;
-        let loaded = with_newer_run(tx, loaded).await?;
+        let loaded = with_newer_run(tx, loaded, now).await?;
         Self::new(tx, loaded, facts::load(tx, reader.organization).await?, now).await
     }
 
@@ -57,7 +57,7 @@ impl RequestWithFacts {
     pub async fn record(self, tx: &Tx, outcome: &Outcome, now: Timestamp) -> Result<Self, Error> {
         let mut recorded = requests::record(tx, &self.loaded, outcome, &self.facts).await?;
         if recorded.request.state.name() != self.loaded.request.state.name() {
-            recorded = with_newer_run(tx, recorded).await?;
+            recorded = with_newer_run(tx, recorded, now).await?;
         }
         Self::new(tx, recorded, self.facts, now).await
     }
@@ -71,18 +71,22 @@ pub(crate) async fn load_for_gate(
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
     let loaded = requests::load_for_update(tx, reader, id, now).await?;
-    if loaded.hints.outage_record.is_some() { with_newer_run(tx, loaded).await } else { Ok(loaded) }
+    if loaded.hints.outage_record.is_some() { with_newer_run(tx, loaded, now).await } else { Ok(loaded) }
 }
 
 /// Adds the run that has made an approval outdated. A pending request's row already names the one that overtook it.
-pub(in crate::store) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest) -> Result<LoadedRequest, Error> {
-    let request = &loaded.request;
-    if request.state.name() != StateName::Pending && !loaded.hints.absent.newer_run {
-        // At an executor, a rollback can go before a release that needed no approval.
-        let can_be_passed = loaded.hints.has_waited || loaded.hints.has_execution;
-        let since = if can_be_passed { request.outdatable_after_wait() } else { request.outdatable_since() };
-        let outage = if request.state.name() == StateName::Approved { loaded.hints.outage_record } else { None };
-        loaded.request.ran_since = superseding::find_newer_run(tx, loaded.organization, request, since, outage).await?;
+pub(crate) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest, now: Timestamp) -> Result<LoadedRequest, Error> {
+    let hints = &loaded.hints;
+    if loaded.request.state.name() == StateName::Pending || hints.absent.newer_run {
+        return Ok(loaded);
     }
+    // At an executor, a rollback can go before a release that needed no approval.
+    let cutoff = loaded.request.cutoff(hints.has_waited || hints.has_execution);
+    loaded.request.ran_since = match cutoff {
+        Some(cutoff) if cutoff.since.is_some() || hints.has_later_run || hints.outage_record.is_some() => {
+            loaded.find_newer_run(tx, cutoff, now).await?
+        }
+        _ => None,
+    };
     Ok(loaded)
 }

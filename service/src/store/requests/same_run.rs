@@ -1,6 +1,5 @@
 //! The requests of one verified pipeline run with the same action, such as those of a matrix. They're parts of one
-//! release, so none of them replaces or outdates another. The same holds for different legs of an own action in any
-//! runs, such as two Terraform stacks.
+//! release, so none of them supersedes another.
 
 use super::queue::on_target;
 use super::search::likely;
@@ -8,36 +7,35 @@ use super::{LoadedRequest, read_many};
 use crate::Error;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::{Reader, Tx};
-use governance::ids::RequestId;
-use governance::{Request, Timestamp};
-use sea_orm::sea_query::{Expr, Query};
+use governance::ids::OrganizationId;
+use governance::superseding::Lineage;
+use governance::{Request, StateName, Timestamp};
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
+use uuid::Uuid;
 
 /// A matrix at GitHub has at most this many jobs.
 const MAX_PARTS: u64 = 256;
 
-/// Matches if the row of `requests` and the one with this alias are parts of one release, or different legs.
-/// It's never `NULL`.
-pub(in crate::store) fn is_part_with(alias: &'static str) -> Expr {
-    let (own, other) = (|column: C| Expr::col((Entity, column)), |column: C| Expr::col((alias, column)));
-    let have_runs = own(C::Run).is_not_null().and(other(C::Run).is_not_null());
-    let have_legs = own(C::Leg).is_not_null().and(other(C::Leg).is_not_null());
-    let is_same_run = have_runs.and(own(C::Run).eq(other(C::Run)));
-    let is_other_leg = have_legs.and(own(C::Leg).ne(other(C::Leg)));
-    is_same_run.or(is_other_leg).and(own(C::Action).eq(other(C::Action)))
-}
-
-/// Stores the leg of a request that was just inserted. It must have a verified run.
-pub(crate) async fn set_leg(tx: &Tx, id: RequestId, leg: &str) -> Result<(), Error> {
-    Entity::update_many().col_expr(C::Leg, Expr::value(leg)).filter(C::Id.eq(id.0)).exec(&**tx).await?;
-    Ok(())
-}
-
-/// Matches the rows of `requests` that aren't parts of one release with this request.
-pub(in crate::store) fn is_apart_from(id: RequestId) -> Expr {
-    let mut part = Query::select();
-    part.expr(Expr::value(1)).from_as(Entity, "part").and_where(Expr::col(("part", C::Id)).eq(id.0));
-    C::Run.is_null().or(Expr::exists(part.and_where(is_part_with("part")).take()).not())
+/// Whether the run of a new request has already deployed what it now asks for again. A further part of the same
+/// release resubmits nothing, and has another leg, payload or reason.
+pub(crate) async fn has_deployed(
+    tx: &Tx,
+    organization: OrganizationId,
+    request: &Request,
+    lineage: &Lineage,
+) -> Result<bool, Error> {
+    // Releases from before 0.7.0 have no stored leg.
+    let is_same_leg = C::Leg.is_null().or(C::Leg.eq(lineage.leg.clone()));
+    let mut is_same = on_target(request.target)
+        .add(C::OrganizationId.eq(organization.0))
+        .add(C::Action.eq(request.action.key()))
+        .add(is_same_leg)
+        .add(C::State.eq(StateName::Succeeded.word()));
+    if request.resubmission_of.is_none() {
+        is_same = is_same.add(C::Digest.eq(request.digest.to_string())).add(C::Reason.eq(&request.reason));
+    }
+    let query = Entity::find().select_only().column(C::Id).filter(C::Run.eq(lineage.run.clone()));
+    Ok(query.filter(likely(is_same)).into_tuple::<Uuid>().one(&**tx).await?.is_some())
 }
 
 /// Returns the other parts on the request's target, the newest first.

@@ -1,14 +1,15 @@
 //! Queries for requests with the same action and target, among which a newer one supersedes older ones. The rules are
-//! in [`governance::Request`].
+//! in [`governance::superseding`].
 
-use super::search::likely;
-use super::{LoadedRequest, fetch_ids, load_for_update, same_run};
+use super::contenders::{self, RIVAL, rival_supersedes, with_rival};
+use super::{LoadedRequest, fetch_ids, load_for_update};
 use crate::store::entities::{claims, requests};
 use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
-use governance::{Action, Superseding, Timestamp};
+use governance::superseding::{Contender, Cutoff, Lineage};
+use governance::{Superseding, Timestamp};
 use sea_orm::sea_query::{Expr, JoinType, Query, SelectStatement, SubQueryStatement, UnionType};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, Order, QueryFilter, QueryOrder, QueryResult, QuerySelect,
@@ -26,10 +27,8 @@ pub async fn load_superseded(
     now: Timestamp,
 ) -> Result<Vec<LoadedRequest>, Error> {
     let Some(supersede_key) = new.supersede_key() else { return Ok(Vec::new()) };
-    let number = i64::try_from(new.number).or_internal()?;
-    let waiting = select_superseded(organization, supersede_key, number, now).filter(same_run::is_apart_from(new.id));
-    let spared = (!new.is_rollback()).then(|| Action::RollbackExecute.key());
-    let waiting = waiting.apply_if(spared, |query, action| query.filter(likely(requests::Column::Action.ne(action))));
+    let is_superseded = with_rival(new.id, rival_supersedes(Expr::value(now)));
+    let waiting = select_pending(organization, supersede_key, now).filter(is_superseded);
     let rows = match mode {
         // The older pending requests were already marked as superseded, and there can be thousands.
         Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
@@ -44,57 +43,94 @@ pub async fn load_superseded(
     Ok(loaded)
 }
 
-/// Builds the query for [`load_superseded`].
-pub fn select_superseded(
-    organization: OrganizationId,
-    supersede_key: String,
-    number: i64,
-    now: Timestamp,
-) -> Select<requests::Entity> {
+/// Builds a query for the pending requests that change the same thing.
+pub fn select_pending(organization: OrganizationId, supersede_key: String, now: Timestamp) -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::SupersedeKey.eq(supersede_key))
-        .filter(requests::Column::Number.lt(number))
+        // Without a range of numbers, SQLite would use the index of all deadlines.
+        .filter(requests::Column::Number.gt(0))
         .filter(requests::Column::State.eq(StateName::Pending.word()))
         .filter(requests::Column::Deadline.gt(now))
 }
 
-/// Returns the id and number of the request that last changed the same thing, and didn't fail. It's a newer one that
-/// was claimed from `since` on, any that break-glass let through since `request` was opened, or `outage_record`.
-pub(crate) async fn find_newer_run(
+/// Returns the requests for the same thing from later runs of this one's branch.
+pub(crate) async fn from_later_runs(
+    tx: &Tx,
+    organization: OrganizationId,
+    own: &Contender,
+    now: Timestamp,
+) -> Result<Vec<Contender>, Error> {
+    use requests::Column as C;
+    let (Some(key), Some(rank)) = (&own.key, &own.lineage.rank) else { return Ok(Vec::new()) };
+    let of_branch = contenders::select(organization).filter(C::SupersedeKey.eq(key)).filter(C::Branch.eq(&rank.branch));
+    contenders::fetch(tx, of_branch.filter(C::RunId.gt(rank.run_id)), now).await
+}
+
+/// Returns the id and number of the request that keeps this one from running, and of several the last to be claimed.
+/// It's one that [holds](Contender::holds) it, any that break-glass let through since its opening, or `outage_record`.
+pub(super) async fn find_newer_run(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
-    since: Option<Timestamp>,
+    lineage: &Lineage,
+    cutoff: Cutoff,
     outage_record: Option<RequestId>,
+    now: Timestamp,
 ) -> Result<Option<(RequestId, u64)>, Error> {
     use requests::Column as C;
+    let own = request.contender(lineage.clone(), now);
+    let select = |is_override: bool| {
+        let claim = requests::Entity::belongs_to(claims::Entity).from(C::Id).to(claims::Column::RequestId);
+        contenders::select(organization)
+            .column(claims::Column::ClaimedAt)
+            .column_as(Expr::value(is_override), "is_override")
+            .join(JoinType::LeftJoin, claim.into())
+    };
+    // Break-glass and an outage change the target out of order, so they count whichever request is newer.
     let has_run = StateName::ALL.into_iter().filter(|state| state.has_run()).map(StateName::word);
-    let claim = requests::Entity::belongs_to(claims::Entity).from(C::Id).to(claims::Column::RequestId);
-    let runs = requests::Entity::find()
-        .select_only()
-        .columns([C::Id, C::Number])
-        .column(claims::Column::ClaimedAt)
-        .join(JoinType::InnerJoin, claim.into())
-        .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.is_in(has_run))
-        .filter(same_run::is_apart_from(request.id));
-    let mut parts = Vec::from_iter(outage_record.map(|record| runs.clone().filter(C::Id.eq(record.0))));
-    if let Some((supersede_key, since)) = request.supersede_key().zip(since) {
-        let number = i64::try_from(request.number).or_internal()?;
+    let overrides = select(true).filter(C::State.is_in(has_run)).filter(contenders::is_not_apart_from(request.id));
+    let mut parts = Vec::from_iter(outage_record.map(|record| overrides.clone().filter(C::Id.eq(record.0))));
+    if let Some(key) = &own.key {
         // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
-        let newer = runs.clone().filter(C::SupersedeKey.eq(&supersede_key)).filter(C::Number.gt(number));
-        parts.push(newer.filter(claims::Column::ClaimedAt.gte(since)));
-        let let_through = runs.filter(C::WaitedUntil.gte(request.opened_at)).filter(C::SessionId.is_not_null());
-        parts.push(let_through.filter(Expr::cust("aim || ''").eq(supersede_key)));
+        let first = lineage.late_behind.unwrap_or(own.number + 1).cast_signed();
+        let has_claim_or_came_first =
+            claims::Column::ClaimedAt.is_not_null().or(C::Number.lt(own.number.cast_signed()));
+        parts.push(
+            select(false).filter(C::SupersedeKey.eq(key)).filter(C::Number.gte(first)).filter(has_claim_or_came_first),
+        );
+        if cutoff.since.is_some() {
+            let let_through =
+                overrides.filter(C::WaitedUntil.gte(request.opened_at)).filter(C::SessionId.is_not_null());
+            parts.push(let_through.filter(Expr::cust("aim || ''").eq(key)));
+        }
     }
     let mut parts = parts.into_iter().map(QueryTrait::into_query);
     let Some(mut query) = parts.next() else { return Ok(None) };
     query.unions(parts.map(|part| (UnionType::All, part)));
-    let found: Result<Vec<(Uuid, i64, Timestamp)>, _> =
-        tx.query_all(&query).await?.iter().map(QueryResult::try_get_many_by_index).collect();
-    let last = found?.into_iter().max_by_key(|(_, number, claimed_at)| (*claimed_at, *number));
-    last.map(|(id, number, _)| Ok((RequestId(id), u64::try_from(number).or_internal()?))).transpose()
+    let mut last = None;
+    for row in tx.query_all(&query).await? {
+        let other = contenders::from_row(&row, now)?;
+        let claimed_at: Option<Timestamp> = row.try_get_by("claimed_at")?;
+        let is_override: bool = row.try_get_by("is_override")?;
+        if is_override || other.holds(claimed_at, &own, cutoff) {
+            last = std::cmp::max(last, Some((claimed_at, other.number, other.id)));
+        }
+    }
+    Ok(last.map(|(_, number, id)| (id, number)))
+}
+
+impl LoadedRequest {
+    /// Calls [`find_newer_run`] for this request.
+    pub(crate) async fn find_newer_run(
+        &self,
+        tx: &Tx,
+        cutoff: Cutoff,
+        now: Timestamp,
+    ) -> Result<Option<(RequestId, u64)>, Error> {
+        let Self { organization, request, hints, .. } = self;
+        find_newer_run(tx, *organization, request, &hints.lineage, cutoff, hints.outage_record, now).await
+    }
 }
 
 /// Sets the key of a request that a process of an earlier release has just opened. Its key names its own action.
@@ -108,27 +144,13 @@ pub(crate) async fn catch_up_key(tx: &Tx, request: &Request) -> Result<(), Error
 /// Extends a query of requests: joins each pending request with the newest request that supersedes it.
 pub(in crate::store) fn join_superseding_request(query: &mut SelectStatement, now: Expr) {
     use requests::Column as C;
-    let outer = |column: C| Expr::col((requests::Entity, column));
-    let candidate = |column: C| Expr::col(("ahead", column));
-    let superseding_states = StateName::ALL.into_iter().filter(|state| state.can_supersede()).map(StateName::word);
-    let has_run = StateName::ALL.into_iter().filter(|state| state.has_run()).map(StateName::word);
-    let rollback = Action::RollbackExecute.key();
     let mut newest = Query::select();
     newest
-        .expr(candidate(C::Id))
-        .from_as(requests::Entity, "ahead")
-        .and_where(outer(C::State).eq(StateName::Pending.word()))
-        .and_where(candidate(C::OrganizationId).eq(outer(C::OrganizationId)))
-        .and_where(candidate(C::SupersedeKey).eq(outer(C::SupersedeKey)))
-        .and_where(candidate(C::Number).gt(outer(C::Number)))
-        .and_where(candidate(C::State).is_in(superseding_states))
-        .and_where(
-            outer(C::Action).ne(rollback).or(candidate(C::Action).eq(rollback)).or(candidate(C::State).is_in(has_run)),
-        )
-        .and_where(candidate(C::AwaitedSessionId).is_null().or(candidate(C::SessionId).is_not_null()))
-        .and_where(same_run::is_part_with("ahead").not())
-        .and_where(candidate(C::Deadline).is_null().or(candidate(C::Deadline).gt(now)))
-        .order_by(("ahead", C::Number), Order::Desc)
+        .column((RIVAL, C::Id))
+        .from_as(requests::Entity, RIVAL)
+        .and_where(C::State.eq(StateName::Pending.word()))
+        .and_where(rival_supersedes(now))
+        .order_by((RIVAL, C::Number), Order::Desc)
         .limit(1);
     let is_newest = Expr::col(("newer", C::Id)).eq(Expr::from(SubQueryStatement::from(newest)));
     query

@@ -152,7 +152,7 @@ pub(in crate::store) async fn updates_after_change(
         && (overtakes_own_action || !request.state.name().can_supersede())
         && has_slack(tx, organization).await?
     {
-        let older = superseding::select_superseded(organization, key, i64::try_from(request.number).or_internal()?, at);
+        let older = superseding::select_pending(organization, key, at);
         updates(tx, C::RequestId.in_subquery(older.select_only().column(requests::Column::Id).into_query()), at)
             .await?;
     }

@@ -1,0 +1,201 @@
+//! Decides whether one request supersedes another (docs/rules.md, "Superseded requests").
+//!
+//! [`Contender::supersedes`] is the whole rule. The other functions say what follows for the superseded request. The
+//! store repeats the rule in SQL to filter lists, and a property test holds that to the function.
+
+use crate::Timestamp;
+use crate::action::Action;
+use crate::ids::RequestId;
+use crate::state::StateName;
+use std::cmp::Ordering;
+
+/// The place of a verified run among the runs of its branch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RunRank {
+    /// The repository's URL, which follows from the issuer, and the ref.
+    pub branch: String,
+    /// A code host gives a later run a higher ID.
+    pub run_id: i64,
+}
+
+impl RunRank {
+    pub const fn new(branch: String, run_id: i64) -> Self {
+        Self { branch, run_id }
+    }
+
+    /// Returns `None` unless both runs are known, and of one branch.
+    pub(crate) fn compare(one: Option<&Self>, other: Option<&Self>) -> Option<Ordering> {
+        let (one, other) = one.zip(other)?;
+        (one.branch == other.branch).then(|| one.run_id.cmp(&other.run_id))
+    }
+}
+
+/// The verified run that opened a request. The default is that of a request without one.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Lineage {
+    /// The run's URL.
+    pub run: Option<String>,
+    /// The part that the job deploys, such as a region, a service or a Terraform stack.
+    pub leg: Option<String>,
+    /// `None` if the request ranks by its opening, as one does that goes back to an earlier run.
+    pub rank: Option<RunRank>,
+    /// The number of the first request from a later run, if that had asked before this one.
+    pub late_behind: Option<u64>,
+    /// Whether the request only records that its run found nothing to change.
+    pub is_empty_plan: bool,
+}
+
+impl Lineage {
+    pub const fn is_late(&self) -> bool {
+        self.late_behind.is_some()
+    }
+
+    /// A request without a leg stands for every leg.
+    pub fn is_other_leg(&self, other: &Self) -> bool {
+        self.leg.is_some() && other.leg.is_some() && self.leg != other.leg
+    }
+
+    fn is_same_run(&self, other: &Self) -> bool {
+        self.run.is_some() && self.run == other.run
+    }
+
+    fn is_later_run(&self, other: &Self) -> bool {
+        RunRank::compare(self.rank.as_ref(), other.rank.as_ref()) == Some(Ordering::Greater)
+    }
+}
+
+/// The facts of a request that decide what it supersedes, and what supersedes it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Contender {
+    pub id: RequestId,
+    pub number: u64,
+    pub action: Action,
+    /// See [`Request::supersede_key`](crate::Request::supersede_key).
+    pub key: Option<String>,
+    pub state: StateName,
+    pub lineage: Lineage,
+    /// Whether it opened during a freeze, and no session has let it through yet.
+    pub awaits_break_glass: bool,
+}
+
+/// Says which runs of other requests an approval didn't know of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Cutoff {
+    /// Claims count from this time on. `None` for a request that runs as soon as it opens.
+    pub since: Option<Timestamp>,
+    /// Whether a person approved at that time. They then had to confirm any request that superseded this one.
+    pub is_reviewed: bool,
+}
+
+impl Cutoff {
+    pub const fn reviewed(at: Timestamp) -> Self {
+        Self { since: Some(at), is_reviewed: true }
+    }
+
+    pub const fn unreviewed(since: Option<Timestamp>) -> Self {
+        Self { since, is_reviewed: false }
+    }
+}
+
+impl Contender {
+    pub fn new(id: RequestId, number: u64, action: Action, key: Option<String>, state: StateName) -> Self {
+        Self { id, number, action, key, state, lineage: Lineage::default(), awaits_break_glass: false }
+    }
+
+    /// Whether this request supersedes `other`, an open request of the same organization.
+    pub fn supersedes(&self, other: &Self) -> bool {
+        if !self.outranks(other) {
+            return false;
+        }
+        if self.lineage.is_empty_plan {
+            return true;
+        }
+        // Pipelines keep releasing during an incident, and that must not push the rollback aside.
+        let spares_rollback = other.is_rollback() && !self.is_rollback() && !self.state.has_run();
+        // Run 41 asks after run 42. It's no one's latest intent, so it counts only once it has touched the target.
+        let is_late = self.lineage.is_late() && !self.has_started();
+        !spares_rollback && !is_late && !self.awaits_break_glass
+    }
+
+    /// Whether this is the newer of two requests for the same thing, and hasn't been given up.
+    fn outranks(&self, other: &Self) -> bool {
+        if self.key.is_none() || self.key != other.key {
+            return false;
+        }
+        if self.lineage.is_empty_plan {
+            return self.is_later_result_of_stack(other);
+        }
+        let is_one_release = self.lineage.is_same_run(&other.lineage) && self.action == other.action;
+        let is_apart = is_one_release || self.lineage.is_other_leg(&other.lineage);
+        !is_apart && self.state.can_supersede() && self.is_newer(other)
+    }
+
+    /// The later run of one branch is the newer request. Otherwise, the one that opened later is.
+    fn is_newer(&self, other: &Self) -> bool {
+        let by_run = RunRank::compare(self.lineage.rank.as_ref(), other.lineage.rank.as_ref());
+        by_run.unwrap_or(Ordering::Equal).then(self.number.cmp(&other.number)).is_gt()
+    }
+
+    /// An empty plan speaks only for its own stack and branch. Both requests must have the same target.
+    pub fn is_later_result_of_stack(&self, other: &Self) -> bool {
+        let is_same_stack = self.action == other.action && self.lineage.leg == other.lineage.leg;
+        is_same_stack && self.lineage.is_later_run(&other.lineage)
+    }
+
+    /// Places a new request behind those that later runs have opened already. `has_deployed` says whether its run has
+    /// deployed it before. Such a re-run goes back on purpose, as a rollback does, so both rank by their opening.
+    pub fn arrive_after(&mut self, later_runs: &[Self], has_deployed: bool) {
+        let first = later_runs.iter().filter(|other| other.outranks(self)).map(|other| other.number).min();
+        if first.is_some() && (has_deployed || self.is_rollback()) {
+            self.lineage.rank = None;
+        } else {
+            self.lineage.late_behind = first;
+        }
+    }
+
+    /// Whether the pending request `other` is no longer worth deciding, because this one has shipped. A rollback is
+    /// meant to go back, so it takes no part in that.
+    pub fn overtakes(&self, other: &Self) -> bool {
+        let has_shipped = self.state == StateName::Succeeded || self.lineage.is_empty_plan;
+        has_shipped
+            && takes_part_in_overtaking(self.action)
+            && takes_part_in_overtaking(other.action)
+            && !self.lineage.is_same_run(&other.lineage)
+            && self.supersedes(other)
+    }
+
+    /// Whether this request keeps the approved request `other` from running until someone allows that.
+    pub fn holds(&self, claimed_at: Option<Timestamp>, other: &Self, cutoff: Cutoff) -> bool {
+        if !self.supersedes(other) {
+            return false;
+        }
+        let is_claimed_since = cutoff.since.is_some() && claimed_at >= cutoff.since;
+        if !self.lineage.is_later_run(&other.lineage) || other.is_rollback() {
+            return is_claimed_since && self.state.has_run();
+        }
+        // An earlier run never starts after a later one, even one that failed, unless a person has confirmed that.
+        if cutoff.is_reviewed {
+            return is_claimed_since;
+        }
+        let has_asked_first = self.number < other.number;
+        has_asked_first || self.has_started()
+    }
+
+    fn is_rollback(&self) -> bool {
+        self.action == Action::RollbackExecute
+    }
+
+    fn has_started(&self) -> bool {
+        self.state.has_run() || self.state == StateName::Failed
+    }
+}
+
+pub(crate) const OVERTAKING_ACTIONS: &[Action] = &[Action::ReleaseDeploy, Action::PromotionExecute];
+
+pub(crate) fn takes_part_in_overtaking(action: Action) -> bool {
+    OVERTAKING_ACTIONS.contains(&action) || matches!(action, Action::Custom(_))
+}

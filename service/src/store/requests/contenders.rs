@@ -1,0 +1,104 @@
+//! Reads requests as [`Contender`]s, and repeats [`Contender::supersedes`] in SQL for the queries that filter by it.
+//! `service/tests/requests/releases/order_property.rs` holds the two together.
+
+use crate::store::Tx;
+use crate::store::database::json;
+use crate::store::entities::requests::{Column as C, Entity};
+use crate::{Error, OrInternal};
+use governance::Timestamp;
+use governance::ids::{OrganizationId, RequestId};
+use governance::request::State;
+use governance::superseding::{Contender, Lineage, RunRank};
+use sea_orm::sea_query::{Expr, Query};
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryResult, QuerySelect, QueryTrait, Select,
+};
+use uuid::Uuid;
+
+/// The alias of the other request in the conditions below.
+pub(super) const RIVAL: &str = "rival";
+
+/// Parts of one release, or different legs. It's never `NULL`.
+const IS_APART: &str = "(COALESCE(rival.run = requests.run AND rival.action = requests.action, FALSE) \
+    OR COALESCE(rival.leg <> requests.leg AND rival.aim = requests.aim, FALSE))";
+
+const IS_NEWER: &str = "CASE WHEN rival.branch = requests.branch AND rival.run_id <> requests.run_id \
+    THEN rival.run_id > requests.run_id ELSE rival.number > requests.number END";
+
+const IS_LATER_RESULT_OF_STACK: &str = "rival.action = requests.action \
+    AND COALESCE(rival.leg = requests.leg, rival.leg IS NULL AND requests.leg IS NULL) \
+    AND rival.branch = requests.branch AND rival.run_id > requests.run_id";
+
+const IS_GIVEN_UP: &str = "rival.state IN ('cancelled', 'rejected', 'expired')";
+
+const SPARES_ROLLBACK: &str = "requests.action = 'rollback.execute' AND rival.action <> 'rollback.execute' \
+    AND rival.state NOT IN ('executing', 'succeeded')";
+
+const IS_LATE: &str = "rival.late_behind IS NOT NULL AND rival.state NOT IN ('executing', 'succeeded', 'failed')";
+
+const AWAITS_BREAK_GLASS: &str = "rival.awaited_session_id IS NOT NULL AND rival.session_id IS NULL";
+
+/// Matches if the row [`RIVAL`] supersedes the row of `requests`.
+pub(super) fn rival_supersedes(now: Expr) -> Expr {
+    let exceptions = [IS_APART, IS_GIVEN_UP, SPARES_ROLLBACK, IS_LATE, AWAITS_BREAK_GLASS].join(" OR ");
+    // The range of numbers changes no result. It lets an index skip the target's past.
+    let rule = format!(
+        "rival.organization_id = requests.organization_id AND rival.aim = requests.aim \
+         AND rival.number >= COALESCE(requests.late_behind, requests.number + 1) \
+         AND CASE WHEN rival.is_empty_plan THEN {IS_LATER_RESULT_OF_STACK} ELSE {IS_NEWER} AND NOT ({exceptions}) END"
+    );
+    let deadline = || Expr::col((RIVAL, C::Deadline));
+    Expr::cust(rule).and(deadline().is_null().or(deadline().gt(now)))
+}
+
+/// Matches the rows of `requests` for which the condition holds, with this request as [`RIVAL`].
+pub(super) fn with_rival(id: RequestId, condition: Expr) -> Expr {
+    let mut rival = Query::select();
+    rival.expr(Expr::value(1)).from_as(Entity, RIVAL).and_where(Expr::col((RIVAL, C::Id)).eq(id.0));
+    Expr::exists(rival.and_where(condition).take())
+}
+
+/// Matches the rows of `requests` that are neither parts of one release with this request, nor other legs.
+pub(super) fn is_not_apart_from(id: RequestId) -> Expr {
+    C::Run.is_null().or(with_rival(id, Expr::cust(IS_APART)).not())
+}
+
+/// Starts a query of an organization's requests, whose rows [`from_row`] reads.
+pub fn select(organization: OrganizationId) -> Select<Entity> {
+    Entity::find()
+        .select_only()
+        .columns([C::Id, C::Number, C::Action, C::SupersedeKey, C::StateDetail, C::AwaitedSessionId, C::SessionId])
+        .columns([C::Run, C::Leg, C::Branch, C::RunId, C::LateBehind, C::IsEmptyPlan])
+        .filter(C::OrganizationId.eq(organization.0))
+}
+
+/// Runs a query from [`select`].
+pub async fn fetch(tx: &Tx, query: Select<Entity>, now: Timestamp) -> Result<Vec<Contender>, Error> {
+    tx.query_all(&query.into_query()).await?.iter().map(|row| from_row(row, now)).collect()
+}
+
+pub(super) fn from_row(row: &QueryResult, now: Timestamp) -> Result<Contender, Error> {
+    let id = RequestId(row.try_get_by("id")?);
+    let number = row.try_get_by::<i64, _>("number")?.unsigned_abs();
+    let action = row.try_get_by::<String, _>("action")?.parse().or_internal()?;
+    let state: State = json::deserialize(&row.try_get_by::<String, _>("state_detail")?)?;
+    let awaited_session: Option<Uuid> = row.try_get_by("awaited_session_id")?;
+    let session: Option<Uuid> = row.try_get_by("session_id")?;
+    let mut contender = Contender::new(id, number, action, row.try_get_by("aim")?, state.name_at(now));
+    contender.awaits_break_glass = awaited_session.is_some() && session.is_none();
+    contender.lineage = lineage_from_row(row)?;
+    Ok(contender)
+}
+
+pub(super) fn lineage_from_row(row: &QueryResult) -> Result<Lineage, Error> {
+    let branch: Option<String> = row.try_get_by("branch")?;
+    let run_id: Option<i64> = row.try_get_by("run_id")?;
+    let late_behind: Option<i64> = row.try_get_by("late_behind")?;
+    let mut lineage = Lineage::default();
+    lineage.run = row.try_get_by("run")?;
+    lineage.leg = row.try_get_by("leg")?;
+    lineage.rank = branch.zip(run_id).map(|(branch, run_id)| RunRank::new(branch, run_id));
+    lineage.late_behind = late_behind.map(i64::unsigned_abs);
+    lineage.is_empty_plan = row.try_get_by("is_empty_plan")?;
+    Ok(lineage)
+}

@@ -18,6 +18,7 @@ const RARE_OPTIONS: &[&str] = &[
     "on-interrupt",
     "order",
     "patience",
+    "skip-empty-plan",
     "timezone",
     "triggered-by",
     "wait-only",

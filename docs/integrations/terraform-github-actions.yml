@@ -22,8 +22,7 @@ jobs:
           terraform init -input=false
           terraform plan -input=false -out plan
           terraform show -no-color plan > plan.txt
-          if grep -q '^No changes\.' plan.txt; then exit 0; fi
           # The approved command applies the plan only if it still reads like the text that approvers saw.
           exec ./countersign run --ci="$STACK" --action terraform.apply --project api --environment production \
-            --timeout 2h --payload plan.txt --bind-command -- \
+            --timeout 2h --payload plan.txt --skip-empty-plan --bind-command -- \
             sh -c 'terraform show -no-color plan | cmp - plan.txt && terraform apply plan'

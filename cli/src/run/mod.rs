@@ -7,6 +7,7 @@ mod argocd;
 mod claim;
 mod command;
 mod credentials;
+mod empty_plan;
 mod execute;
 mod interrupts;
 mod on_interrupt;
@@ -47,6 +48,9 @@ pub struct Args {
     #[arg(help = t!(help.run_bind_command))]
     #[arg(long, requires = "command")]
     bind_command: bool,
+    #[arg(help = t!(help.run_skip_empty_plan))]
+    #[arg(long, requires = "payload", conflicts_with_all = ["argocd", "access"])]
+    skip_empty_plan: bool,
     #[arg(help = t!(help.run_argocd))]
     #[arg(long, requires = "command", conflicts_with_all = ["payload", "before", "media_type", "access", "credential"])]
     argocd: bool,
@@ -229,6 +233,9 @@ fn read_inputs(args: &Args) -> Result<RequestInputs, CliFailure> {
 
 impl RunContext<'_> {
     fn run_steps(&mut self) -> Result<u8, u8> {
+        if self.skip_empty_plan()? {
+            return Ok(exit::SUCCESS);
+        }
         self.check_credentials()?;
         self.open()?;
         // Check with --wait-only too, because a later run would try to execute the request.
@@ -272,11 +279,11 @@ impl RunContext<'_> {
     }
 
     /// Makes calls that are safe to repeat and to abandon, while it shows `status`. Prints a failure.
-    fn call_server(
+    fn call_server<T: Send + 'static>(
         &mut self,
         status: &str,
-        calls: impl FnOnce(Client) -> Result<(), CliFailure> + Send + 'static,
-    ) -> Result<(), u8> {
+        calls: impl FnOnce(Client) -> Result<T, CliFailure> + Send + 'static,
+    ) -> Result<T, u8> {
         let (client, retrier) = self.retrying_client();
         let task = self.interrupts.spawn(move || calls(client));
         let draw = || self.progress.draw_status(&retrier.status_message().unwrap_or_else(|| status.to_owned()));

@@ -12,7 +12,12 @@ use std::io::Write;
 /// A summary only informs, so a failure to write it is ignored. `hint` says how an open request goes on.
 pub(super) fn append(request: Option<&RequestView>, status: u8, failure: &str, hint: &str) {
     let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") else { return };
-    let text = request.map_or_else(|| describe_refusal(failure), |request| describe(request, status, hint));
+    let text = match request {
+        Some(request) => describe(request, status, hint),
+        // Only an empty plan succeeds without a request.
+        None if status == exit::SUCCESS => t!(run.summary_empty_plan).to_owned(),
+        None => describe_refusal(failure),
+    };
     if let Ok(mut file) = OpenOptions::new().append(true).create(true).open(path) {
         let _ = writeln!(file, "{text}");
     }

@@ -27,7 +27,8 @@ pub(crate) use reader::compare_states;
 pub use reader::{
     ChangeAction, FieldChange, FieldValue, HELM_COMMENT, LineKind, ObjectChange, PageSummary, PayloadChanges,
     PayloadLine, PlanSign, SECRET_MASK, SYNC_COMMENT, Section, can_hold_data, find_secrets, find_secrets_as,
-    has_secrets, is_empty_payload, read_changes, read_changes_since_base, secrets_in_line, without_version,
+    has_secrets, is_empty_payload, is_empty_plan, read_changes, read_changes_since_base, secrets_in_line,
+    without_version,
 };
 pub use redacted::{redacted_diff, redacted_text};
 pub use word_diff::changed_ranges;

@@ -21,6 +21,7 @@ mod claim;
 mod comment;
 mod credentials;
 mod empty_names;
+mod empty_plan;
 mod expire;
 mod grants;
 mod let_through;

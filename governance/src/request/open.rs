@@ -54,6 +54,44 @@ impl RequestInput {
         if self.digest == payload::digest(None) { Assessment::NO_PAYLOAD } else { Assessment::NOT_READ }
     }
 
+    /// Builds the request before any decision: without policies, options or a payload.
+    pub(super) fn into_request(self, state: State, facts: &Facts, now: Timestamp) -> Request {
+        Request {
+            id: self.id,
+            number: self.number,
+            action: self.action,
+            definition: facts.directory.actions().definition_or_placeholder(self.action).into(),
+            target: self.target,
+            cluster: facts.directory.cluster_of(&self.target),
+            names_host: facts.directory.names_host(&self.target),
+            touches: self.touches,
+            target_name: facts.directory.name(&self.target),
+            requester: self.requester,
+            token: self.token,
+            opened_by: self.opened_by,
+            reason: self.reason.trim().to_owned(),
+            digest: self.digest,
+            assessment: Assessment::NO_PAYLOAD,
+            gate: Gate::Allowed,
+            session: None,
+            bypassed: Vec::new(),
+            matched: Vec::new(),
+            reviews: Vec::new(),
+            state,
+            opened_at: now,
+            resubmission_of: self.resubmission_of,
+            superseded_by: None,
+            ran_since: None,
+            nudged_at: None,
+            reopened_at: None,
+            reminded: BTreeMap::new(),
+            admission: None,
+            options: RequestOptions::default(),
+            wait: None,
+            history: None,
+        }
+    }
+
     /// Returns a violation for each policy that blocks the request because the job's starter is unknown, or isn't
     /// proved by an ID token. Returns none under break-glass, which needs no approval.
     fn trigger_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
@@ -146,39 +184,15 @@ impl Request {
         let found = rules.filter_map(|rule| options.ticket_for(rule, &input.reason));
         let found: BTreeSet<String> = found.filter(|ticket| !options.tickets.contains(ticket)).collect();
         options.tickets.extend(found);
+        let triggered_by = input.triggered_by.clone();
         let mut request = Request {
-            id: input.id,
-            number: input.number,
-            action: input.action,
-            definition: facts.directory.actions().definition_or_placeholder(input.action).into(),
-            target: input.target,
-            cluster: facts.directory.cluster_of(&input.target),
-            names_host: facts.directory.names_host(&input.target),
-            touches: input.touches,
-            target_name: facts.directory.name(&input.target),
-            requester: input.requester,
-            token: input.token,
-            opened_by: input.opened_by,
-            reason: input.reason.trim().to_owned(),
-            digest: input.digest,
             assessment: assessment.for_action(input.action),
             gate: decision.gate,
             session: decision.bypass.as_ref().map(|bypass| bypass.session.id),
-            bypassed: Vec::new(),
             matched: decision.matched,
-            reviews: Vec::new(),
-            state,
-            opened_at: now,
-            resubmission_of: input.resubmission_of,
-            superseded_by: None,
-            ran_since: None,
-            nudged_at: None,
-            reopened_at: None,
-            reminded: BTreeMap::new(),
             admission,
             options,
-            wait: None,
-            history: None,
+            ..input.into_request(state, facts, now)
         };
         let refs = |enforced: bool| {
             let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);
@@ -190,7 +204,7 @@ impl Request {
             observed: refs(false),
             reason: request.reason.clone(),
             resubmission_of: request.resubmission_of.map(|(_, number)| number),
-            triggered_by: input.triggered_by,
+            triggered_by,
             options: request.options.clone(),
             observed_schedules: decision.observed_closures.into_iter().filter_map(|closed| closed.schedule).collect(),
         };

@@ -95,6 +95,7 @@ impl SampleResources {
 fn example_body(method: &str, path: &str) -> Option<Value> {
     Some(match (method, path) {
         ("POST", "/requests") => deployment(),
+        ("POST", "/empty-plans") => json!({ "action": "release.deploy", "target": deployment()["target"] }),
         ("POST", "/requests/{id}/reviews") => json!({ "verdict": "approve" }),
         ("POST", "/requests/{id}/comments") => json!({ "comment": "Why now?" }),
         ("POST", "/requests/{id}/asks") => json!({ "approver": Uuid::now_v7() }),

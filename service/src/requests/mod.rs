@@ -33,6 +33,7 @@ pub use lists::list::{list, list_as_json, list_matching, list_with_context};
 pub use lists::older_versions::count_on_older_versions;
 pub use lists::summaries::add_summaries;
 pub use lists::unknown_names::unknown_names;
+pub use opening::empty_plan::record_empty_plan;
 pub use opening::gated;
 pub use opening::open::{OpenedRequest, Submission, SubmittedRequest, open, open_with_options, submit};
 pub use opening::requestable::requestable;

@@ -68,6 +68,16 @@ pub fn read_changes_since_base(payload: &Payload) -> PayloadChanges {
     with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Comparison))
 }
 
+/// Whether a payload is the text of a Terraform or OpenTofu plan that was read in full, and says that nothing changes.
+pub fn is_empty_plan(payload: &Payload) -> bool {
+    with_texts(payload, |text, before, syntax| {
+        let changes = read_text(text, before, syntax, Goal::Changes);
+        // A refresh-only plan lists no changes either, but applying it updates the state.
+        let says_so = text.lines().any(|line| line.starts_with("No changes. "));
+        says_so && changes.format == PayloadFormat::Plan && changes.objects.is_empty() && changes.notes.is_empty()
+    })
+}
+
 /// Whether a payload has no content. Helm's recipe writes its comment even if the rendering fails.
 pub fn is_empty_payload(text: &str) -> bool {
     matches!(text.trim(), "" | HELM_COMMENT)

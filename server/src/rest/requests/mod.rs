@@ -2,6 +2,7 @@
 
 mod access;
 mod bypass;
+mod empty_plans;
 mod execution;
 mod export;
 mod gate;
@@ -19,6 +20,7 @@ use crate::state::AppState;
 pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default()
         .merge(open::routes())
+        .merge(empty_plans::routes())
         .merge(export::routes())
         .merge(show::routes())
         .merge(gate::routes())

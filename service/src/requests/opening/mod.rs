@@ -2,6 +2,7 @@
 
 pub(super) mod checked_payload;
 pub(super) mod earlier_starters;
+pub(super) mod empty_plan;
 pub mod gated;
 pub(crate) mod open;
 pub(super) mod payload_digest;

@@ -125,9 +125,7 @@ pub async fn submit(
     key: Option<&Idempotency>,
 ) -> Result<SubmittedRequest, Error> {
     let Submission { body, leg, commit_author, secret_hash, .. } = &submission;
-    if leg.as_ref().is_some_and(|leg| leg.len() > MAX_LEG_BYTES) {
-        return Err(Error::field("leg", t!(requests.leg_too_long, max = MAX_LEG_BYTES)));
-    }
+    check_leg(leg.as_deref())?;
     if commit_author.as_ref().is_some_and(|author| author.len() > MAX_AUTHOR_BYTES) {
         return Err(Error::field(COMMIT_AUTHOR_HEADER, t!(requests.leg_too_long, max = MAX_AUTHOR_BYTES)));
     }
@@ -151,7 +149,18 @@ pub async fn submit(
     result
 }
 
-async fn load_job(system: &System, caller: &Caller, secret_hash: Option<&str>) -> Result<Option<VerifiedJob>, Error> {
+pub(super) fn check_leg(leg: Option<&str>) -> Result<(), Error> {
+    if leg.is_some_and(|leg| leg.len() > MAX_LEG_BYTES) {
+        return Err(Error::field("leg", t!(requests.leg_too_long, max = MAX_LEG_BYTES)));
+    }
+    Ok(())
+}
+
+pub(super) async fn load_job(
+    system: &System,
+    caller: &Caller,
+    secret_hash: Option<&str>,
+) -> Result<Option<VerifiedJob>, Error> {
     let job = caller.token.as_ref().filter(|token| token.started_by.is_some());
     let Some((job, secret_hash)) = job.zip(secret_hash) else { return Ok(None) };
     pipeline_sessions::job(&system.store.read_autocommit().await?, job.id, secret_hash).await

@@ -55,6 +55,9 @@ pub(in crate::store) async fn on_request_outcome(
     acting: &OutcomeActors,
     facts: &Facts,
 ) -> Result<bool, Error> {
+    if facts.directory.lineage(outcome.request.id).is_empty_plan {
+        return Ok(false);
+    }
     let previous = before.map(|loaded| &loaded.request);
     if let (Some(_), Some(event)) = (previous, outcome.events().last()) {
         slack::queue::updates_after_change(tx, organization, &outcome.request, event.at).await?;

@@ -10,6 +10,7 @@ pub(crate) mod co_requesters;
 pub(crate) mod comparisons;
 pub mod contenders;
 pub(crate) mod deployments;
+pub(crate) mod empty_plans;
 pub(super) mod executor_turn;
 pub mod insights;
 pub(crate) mod issued_credentials;
@@ -332,6 +333,7 @@ pub async fn insert(
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
     let awaited_session = facts.sessions.awaited_session(request.id);
     let lineage = facts.directory.lineage(request.id);
+    let basis = if lineage.is_empty_plan { None } else { request_history::basis(request, facts) };
     let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
         id: Set(request.id.0),
@@ -373,7 +375,7 @@ pub async fn insert(
         tickets: Set(Some(request.options.tickets.join(" ")).filter(|tickets| !tickets.is_empty())),
         wait_state: Set(None),
         wake_at: Set(request.next_wait_check(facts, request.opened_at)),
-        basis: Set(request_history::basis(request, facts).map(str::to_owned)),
+        basis: Set(basis.map(str::to_owned)),
         quorum_snapshot: Set(None),
         waited_until: Set(None),
         skipped_turn_at: Set(None),

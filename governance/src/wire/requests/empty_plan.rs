@@ -1,0 +1,38 @@
+//! The API types with which a job says that its plan has no changes.
+
+use super::{RequestRef, TargetBody};
+use serde::{Deserialize, Serialize};
+
+/// The body of `POST /empty-plans`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct EmptyPlanBody {
+    /// The action that a plan with changes would request, such as `terraform.apply`.
+    pub action: String,
+    pub target: TargetBody,
+    #[serde(default)]
+    pub reason: String,
+    /// The stack, as in the header `Countersign-Leg` of its requests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leg: Option<String>,
+}
+
+impl EmptyPlanBody {
+    pub const fn new(action: String, target: TargetBody) -> Self {
+        Self { action, target, reason: String::new(), leg: None }
+    }
+}
+
+/// The result of an empty plan.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct EmptyPlanView {
+    /// The request that records the plan. Absent unless the caller is a job whose ID token names its ref and run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub request: Option<RequestRef>,
+    /// The requests of earlier runs that this call has cancelled.
+    pub cancelled: Vec<RequestRef>,
+}

@@ -2,6 +2,7 @@
 //! trusts, and who started them. The ID token itself is verified elsewhere.
 
 mod claims;
+mod history;
 mod host_run;
 mod job;
 mod origin;
@@ -9,6 +10,7 @@ mod rerun;
 mod trust_body;
 
 pub use claims::{JobClaims, NameKind, NamedId};
+pub use history::ReleaseSource;
 pub use host_run::{HostJob, HostRun, JobStatus};
 pub use job::{
     COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, MAX_CLAIM_DELAY, MAX_JOB_SILENCE, MERGE_QUEUE_BOT, POLL_RECORD_INTERVAL,

@@ -92,6 +92,7 @@ mod m0072_stacks_and_bots;
 mod m0073_reruns;
 mod m0074_runs_by_project;
 mod m0075_order_of_runs;
+mod m0076_remembered_rejections;
 mod postgres_faults;
 mod postgres_options;
 
@@ -179,6 +180,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0073_reruns::Migration),
             Box::new(m0074_runs_by_project::Migration),
             Box::new(m0075_order_of_runs::Migration),
+            Box::new(m0076_remembered_rejections::Migration),
         ]
     }
 }

@@ -160,6 +160,9 @@ fn print_warnings(request: &RequestWithContext, out: &mut dyn Write) -> io::Resu
     if let Some(rejection) = &context.earlier_rejection {
         lines.push(format!("{} {}", rejection.describe(), rejection.review.comment));
     }
+    if let Some(rejection) = &context.included_rejection {
+        lines.push(format!("{} {}", rejection.describe(), rejection.review.comment));
+    }
     lines.iter().try_for_each(|line| writeln!(out, "  {YELLOW}{}{YELLOW:#}", sanitize(line.trim_end())))
 }
 

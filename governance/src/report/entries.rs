@@ -22,6 +22,7 @@ enum Severity {
     FailedCheck,
     Unjustified,
     ShortLivedRight,
+    AfterRejection,
     /// A critical action, such as a deletion, that no one else approved.
     CriticalUnapproved,
     Weaker,
@@ -86,6 +87,7 @@ impl Report {
     fn severity(&self, finding: &Finding) -> Severity {
         match *finding {
             Finding::Request(ExceptionKind::FailedCheck, _) => Severity::FailedCheck,
+            Finding::Request(ExceptionKind::AfterRejection, _) => Severity::AfterRejection,
             Finding::Request(ExceptionKind::BreakGlass, _) | Finding::Recorded(_) => {
                 match self.session_of(finding).and_then(|id| self.history.sessions.get(&id)) {
                     Some(Session { justified: Some(false), .. }) => Severity::Unjustified,

@@ -28,6 +28,7 @@ pub(super) enum ExceptionKind {
     SelfApproved,
     WeakerProtection,
     NoApproval,
+    AfterRejection,
 }
 
 /// An exception, by positions in the report's lists.
@@ -117,8 +118,11 @@ impl Report {
         if request.session.is_some() && request.ran_at.is_some() && (request.subject.is_production || is_unjustified) {
             return Some(ExceptionKind::BreakGlass);
         }
-        if !request.is_change_in_production() || request.has_other_approver {
+        if !request.is_change_in_production() {
             return None;
+        }
+        if request.has_other_approver {
+            return request.overruled.is_some().then_some(ExceptionKind::AfterRejection);
         }
         let is_own = request.basis == Some(ApprovalBasis::SelfApproved);
         Some(if is_own { ExceptionKind::SelfApproved } else { ExceptionKind::NoApproval })
@@ -241,6 +245,7 @@ impl Report {
             ExceptionKind::FailedCheck => request.describe_problems().join(" "),
             ExceptionKind::BreakGlass => self.explain_break_glass(request, zone),
             ExceptionKind::SelfApproved => t!(report.why_self_approved, requester),
+            ExceptionKind::AfterRejection => self.explain_overruled(request),
             _ if observed.is_empty() => t!(report.why_no_approval, requester),
             _ => t!(
                 report.why_test_mode,
@@ -249,6 +254,12 @@ impl Report {
                 policies = abridge(observed.iter().cloned())
             ),
         }
+    }
+
+    fn explain_overruled(&self, request: &TrackedRequest) -> String {
+        let Some(rejection) = &request.overruled else { return String::new() };
+        let requester = self.history.name(rejection.requester);
+        t!(report.why_after_rejection, number = rejection.number, requester, name = self.name(rejection.rejected_by))
     }
 
     fn explain_break_glass(&self, request: &TrackedRequest, zone: Tz) -> String {

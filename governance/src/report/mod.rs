@@ -20,6 +20,7 @@ mod policy_names;
 mod protection;
 mod quorum;
 mod recorded;
+mod rejections;
 mod removals;
 mod requests;
 mod rows;

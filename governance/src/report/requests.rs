@@ -2,6 +2,7 @@
 
 use super::history::History;
 use super::quorum::{GivenApproval, OpenRequest, QuorumCheck};
+use super::rejections::{Rejection, Rejections};
 use super::rows::RequestDetails;
 use super::selection::{Selection, Subject, Subjects};
 use crate::Timestamp;
@@ -31,6 +32,7 @@ pub(super) struct Requests {
     subjects: Interner<Subject>,
     policies: Interner<Vec<String>>,
     approvers: Interner<Vec<Approver>>,
+    rejections: Rejections,
 }
 
 /// A request, in little memory: it shares the values that repeat.
@@ -53,6 +55,8 @@ pub(super) struct TrackedRequest {
     pub has_other_approver: bool,
     /// The approvers whose approvals were arranged, each after the position of the right in [`History::rights`].
     pub arranged: Vec<(usize, MemberId)>,
+    /// A rejected release that this one can include, if only that one's requester approved.
+    pub overruled: Option<Box<Rejection>>,
     pub details: RequestDetails,
     /// Whether the request was opened after the baseline, and no process of an earlier release handled it.
     pub is_checkable: bool,
@@ -100,6 +104,7 @@ impl Requests {
             let subject = self.subjects.share(Subject::new(entry, evidence.request.as_ref()));
             self.all.push(TrackedRequest::new(id, entry, subject, &evidence, history));
         }
+        self.rejections.read(id, entry, happening, &evidence);
         let request = &mut self.all[position];
         let needs_evidence = matches!(
             happening.kind(),
@@ -128,6 +133,8 @@ impl Requests {
                     request.arranged = open.find_arranged(entry, &evidence, &approvers, history);
                 }
                 request.has_other_approver = has_other_approver;
+                let approvals = approvers.iter().map(|approver| approver.approval);
+                request.overruled = self.rejections.find_overruled(id, approvals).map(Box::new);
                 request.details.credentials = evidence.credentials;
                 request.approvers = Some(self.approvers.share(approvers));
                 (request.basis, request.session) = (Some(basis), entry.session);
@@ -213,6 +220,7 @@ impl TrackedRequest {
             approvers: None,
             has_other_approver: false,
             arranged: Vec::new(),
+            overruled: None,
             details: RequestDetails::default(),
             is_checkable: history.since.is_some(),
             problems: Vec::new(),

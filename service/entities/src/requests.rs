@@ -98,6 +98,8 @@ pub struct Model {
     pub late_behind: Option<i64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
+    /// Whether it's a rejected release of a verified job, whose commit no deployment has included yet.
+    pub is_remembered_rejection: bool,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

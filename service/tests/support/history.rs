@@ -161,6 +161,7 @@ impl History<'_> {
             run_id: Set(None),
             late_behind: Set(None),
             is_empty_plan: Set(false),
+            is_remembered_rejection: Set(false),
         }
     }
 

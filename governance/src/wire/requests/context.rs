@@ -103,6 +103,10 @@ pub struct RequestContext {
     /// polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub earlier_rejection: Option<EarlierRejection>,
+    /// While a release is open, the last one with another payload that was rejected since the last deployment, for the
+    /// same target, repository and leg. This release can include its commit. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub included_rejection: Option<IncludedRejection>,
     /// Further facts about the enforced policies. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub policy_notes: Vec<PolicyNote>,
@@ -126,6 +130,7 @@ impl RequestContext {
     pub fn reasons_to_confirm(&self) -> Vec<String> {
         let mut reasons = self.warnings.clone();
         reasons.extend(self.earlier_rejection.as_ref().map(EarlierRejection::describe));
+        reasons.extend(self.included_rejection.as_ref().map(IncludedRejection::describe));
         reasons
     }
 
@@ -214,6 +219,35 @@ impl EarlierRejection {
     /// Returns "Ana rejected the same payload in #12."
     pub fn describe(&self) -> String {
         t!(comparison.rejected, name = self.review.reviewer_label(), number = self.request.number)
+    }
+}
+
+/// A rejected release whose commit a later one can include.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct IncludedRejection {
+    pub request: RequestRef,
+    pub requester: Ref,
+    pub review: ReviewView,
+}
+
+impl IncludedRejection {
+    /// Takes the first of the rejected releases, except the one that `same_payload` names already.
+    pub fn first_of(
+        rejected: &[Request],
+        same_payload: Option<&EarlierRejection>,
+        roster: &crate::Roster,
+    ) -> Option<Self> {
+        let first = rejected.iter().find(|one| same_payload.is_none_or(|named| named.request.id != one.id))?;
+        let EarlierRejection { request, review } = EarlierRejection::new(first, roster)?;
+        Some(Self { request, requester: Ref::new(first.requester.0, roster.member_name(first.requester)), review })
+    }
+
+    /// Returns "Can include #3 by Ethan, which Priya rejected."
+    pub fn describe(&self) -> String {
+        let name = self.review.reviewer_label();
+        t!(comparison.can_include, number = self.request.number, requester = self.requester.name, name)
     }
 }
 

@@ -13,7 +13,9 @@ mod reading;
 mod views;
 
 pub use bodies::*;
-pub use context::{AskBody, EarlierRejection, JobView, PolicyNote, RequestContext, RequestWithContext, RunView};
+pub use context::{
+    AskBody, EarlierRejection, IncludedRejection, JobView, PolicyNote, RequestContext, RequestWithContext, RunView,
+};
 pub use conversions::{request_url, target_body};
 pub use empty_plan::{EmptyPlanBody, EmptyPlanView};
 pub use gate::{GateAnswer, GateData};

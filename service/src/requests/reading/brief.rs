@@ -4,7 +4,7 @@ use super::comparison::keep_visible;
 use crate::blocking::blocking;
 use crate::store::identity::tokens;
 use crate::store::outgoing::message_settings;
-use crate::store::requests::{self, narrowed_doubts, other_requests, payloads};
+use crate::store::requests::{self, narrowed_doubts, other_requests, payloads, rejections};
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::Facts;
@@ -13,7 +13,7 @@ use governance::comparison::{Comparison, Recipient};
 use governance::ids::{MemberId, OrganizationId};
 use governance::request::{Request, StateName};
 use governance::wire::events::EventView;
-use governance::wire::requests::{EarlierRejection, RunView};
+use governance::wire::requests::{EarlierRejection, IncludedRejection, RunView};
 use messages::brief::{PayloadBrief, RequestBrief, SessionBrief};
 
 /// The runs since the base that fit into one line of a message.
@@ -25,7 +25,7 @@ pub(crate) struct ShownChanges {
     /// `None` if the request has none, or if the organization keeps changes out of messages.
     summary: Option<ChangeSummary>,
     comparison: Option<Comparison>,
-    rejection: Option<String>,
+    rejections: Vec<String>,
     later_runs: Vec<RunView>,
 }
 
@@ -47,7 +47,13 @@ impl ShownChanges {
             let reader = Caller::for_member(organization, member, &facts.roster).reader();
             let rejected = other_requests::find_rejected(tx, reader, request, system.now()).await?;
             let rejection = rejected.and_then(|rejected| EarlierRejection::new(&rejected, &facts.roster));
-            shown.rejection = rejection.as_ref().map(EarlierRejection::describe);
+            shown.rejections.extend(rejection.as_ref().map(EarlierRejection::describe));
+            if request.is_release() && request.token.is_some() {
+                let loaded = requests::read_loaded(tx, Reader::system(organization), request.id, system.now()).await?;
+                let rejected = rejections::read_included(tx, reader, &loaded, system.now()).await?;
+                let included = IncludedRejection::first_of(&rejected, rejection.as_ref(), &facts.roster);
+                shown.rejections.extend(included.as_ref().map(IncludedRejection::describe));
+            }
         }
         if !message_settings::read(tx, organization).await?.show_changes {
             return Ok(shown);
@@ -70,10 +76,10 @@ impl ShownChanges {
 
     /// Returns the lines above the changes, and the changes. Advice about the payload is left out.
     pub fn describe(self, request: &Request, lists_all_dangers: bool) -> (Vec<String>, Option<ChangeSummary>) {
-        let Self { summary, comparison, rejection, later_runs } = self;
+        let Self { summary, comparison, rejections, later_runs } = self;
         let later = Vec::from_iter(later_runs.iter().map(RunView::describe_as_later)).join(" ");
         let since = comparison.as_ref().map(|found| found.heading(lists_all_dangers));
-        let headings = [rejection, Some(later).filter(|later| !later.is_empty()), since].into_iter().flatten();
+        let headings = [rejections.join(" "), later].into_iter().filter(|line| !line.is_empty()).chain(since);
         let mut summary = match &comparison {
             Some(found) if lists_all_dangers => Some(found.summary_with_all_dangers(request.assessment)),
             Some(found) => Some(found.shown_summary()),

@@ -8,14 +8,15 @@ use crate::blocking::blocking_if_many_members;
 use crate::requests::deciding::warnings::load_warnings;
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{issued_credentials, other_requests, same_run};
+use crate::store::requests::{issued_credentials, other_requests, rejections, same_run};
 use crate::{Caller, Error, System};
 use governance::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{
-    EarlierRejection, PolicyNote, RequestContext, RequestProgress, RequestView, RequestWithContext, RunView,
+    EarlierRejection, IncludedRejection, PolicyNote, RequestContext, RequestProgress, RequestView, RequestWithContext,
+    RunView,
 };
 use governance::{Facts, Request, StateName, Timestamp};
 
@@ -83,6 +84,11 @@ pub(in crate::requests) async fn load_context(
     if state.is_open() && !absent.rejection {
         let rejected = other_requests::find_rejected(tx, reader, request, now).await?;
         context.earlier_rejection = rejected.and_then(|rejected| EarlierRejection::new(&rejected, &facts.roster));
+    }
+    if state.is_open() && !absent.included_rejection {
+        let rejected = rejections::read_included(tx, reader, &current.loaded, now).await?;
+        context.included_rejection =
+            IncludedRejection::first_of(&rejected, context.earlier_rejection.as_ref(), &facts.roster);
     }
     Ok(context)
 }

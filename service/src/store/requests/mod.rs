@@ -24,6 +24,7 @@ pub mod payloads;
 pub(crate) mod queue;
 pub(super) mod reader;
 pub(crate) mod refused_attempts;
+pub(crate) mod rejections;
 pub(super) mod related;
 pub mod reminders;
 pub(crate) mod request_history;
@@ -390,6 +391,7 @@ pub async fn insert(
         run_id: Set(lineage.rank.as_ref().map(|rank| rank.run_id)),
         late_behind: Set(lineage.late_behind.map(u64::cast_signed)),
         is_empty_plan: Set(lineage.is_empty_plan),
+        is_remembered_rejection: Set(false),
     };
     tx.write_later(requests::Entity::insert(row)).await?;
     if let Some(payload) = payload {
@@ -487,6 +489,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     }
     record_reviews(tx, &loaded.request, request).await?;
     reminders::record(tx, &loaded.request, request).await?;
+    rejections::record(tx, loaded, request, now).await?;
     lookup_tables::update(tx, loaded.organization, &loaded.request, request).await?;
     if let State::Executing { at, by, claim } = &request.state
         && loaded.request.state.claim() != Some(*claim)

@@ -32,6 +32,10 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
 const REJECTION: &str =
     "EXISTS (SELECT 1 FROM requests AS other WHERE other.digest = requests.digest AND other.state = 'rejected')";
 
+/// For `rejections::read_included`.
+const INCLUDED_REJECTION: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.is_remembered_rejection \
+    AND other.environment_id = requests.environment_id AND COALESCE(other.leg = requests.leg, TRUE))";
+
 /// For `other_requests::runs_elsewhere`. With two ranges, the index skips the runs in the request's own environment.
 fn runs_elsewhere() -> String {
     let exists = |side: char| {
@@ -54,6 +58,7 @@ pub(crate) struct AbsentNeighbours {
     pub newer_run: bool,
     pub runs_since_base: bool,
     pub rejection: bool,
+    pub included_rejection: bool,
     pub runs_elsewhere: bool,
     pub other_parts: bool,
 }
@@ -71,6 +76,7 @@ pub fn select_with_probes() -> SelectStatement {
         ("no_newer_run", only_runs_outdate.as_str(), NEWER_RUN),
         ("no_runs_since_base", is_compared.as_str(), RUNS_SINCE_BASE),
         ("no_rejection", is_open, REJECTION),
+        ("no_included_rejection", is_open, INCLUDED_REJECTION),
         ("no_runs_elsewhere", has_artifact.as_str(), runs_elsewhere().as_str()),
         ("no_other_parts", "requests.run IS NOT NULL", OTHER_PARTS),
     ] {
@@ -85,6 +91,7 @@ impl AbsentNeighbours {
             newer_run: row.try_get_by("no_newer_run")?,
             runs_since_base: row.try_get_by("no_runs_since_base")?,
             rejection: row.try_get_by("no_rejection")?,
+            included_rejection: row.try_get_by("no_included_rejection")?,
             runs_elsewhere: row.try_get_by("no_runs_elsewhere")?,
             other_parts: row.try_get_by("no_other_parts")?,
         })

@@ -3,7 +3,7 @@
 use governance::ids::BreakGlassSessionId;
 use governance::markdown::strip_markdown;
 use governance::wire::events::EventView;
-use governance::wire::requests::EarlierRejection;
+use governance::wire::requests::{EarlierRejection, RequestRef, ReviewView};
 use leptos::prelude::*;
 use words::view;
 
@@ -24,13 +24,7 @@ use crate::server_functions::requests::NudgeRequest;
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let context = &facts.request.context;
     let mut checks = Vec::from_iter(facts.change_request.as_ref().map(|comment| changes_requested(comment, facts)));
-    checks.extend(context.earlier_rejection.as_ref().map(|same| rejection(same, same.describe(), facts.moment)));
-    let is_listed = |earlier: &&EarlierRejection| context.earlier_rejection.as_ref() == Some(*earlier);
-    if let Some(earlier) = facts.resubmitted_rejection.as_ref().filter(|earlier| !is_listed(earlier)) {
-        let title =
-            t!(release.resubmits_rejected, name = earlier.review.reviewer_label(), number = earlier.request.number);
-        checks.push(rejection(earlier, title, facts.moment));
-    }
+    checks.extend(rejections(facts));
     for (index, warning) in context.warnings.iter().enumerate() {
         checks.push(Check::new(format!("warning-{index}"), CheckState::Warning, reveal_hidden(warning).0));
     }
@@ -60,8 +54,22 @@ fn changes_requested(comment: &EventView, facts: &CheckFacts) -> Check {
     check.with_details(details).open_if(can_resubmit)
 }
 
-fn rejection(rejection: &EarlierRejection, title: String, moment: Moment) -> Check {
-    let EarlierRejection { request, review, .. } = rejection.clone();
+/// Names each rejected request once.
+fn rejections(facts: &CheckFacts) -> Vec<Check> {
+    let context = &facts.request.context;
+    let mut found = Vec::new();
+    found.extend(context.earlier_rejection.iter().map(|same| (&same.request, &same.review, same.describe())));
+    found.extend(context.included_rejection.iter().map(|one| (&one.request, &one.review, one.describe())));
+    if let Some(EarlierRejection { request, review, .. }) = &facts.resubmitted_rejection
+        && found.iter().all(|(listed, ..)| *listed != request)
+    {
+        let title = t!(release.resubmits_rejected, name = review.reviewer_label(), number = request.number);
+        found.push((request, review, title));
+    }
+    found.into_iter().map(|(request, review, title)| rejection(request, review.clone(), title, facts.moment)).collect()
+}
+
+fn rejection(request: &RequestRef, review: ReviewView, title: String, moment: Moment) -> Check {
     let excerpt = view! { <bdi class="check-excerpt">{one_line(&strip_markdown(&review.comment))}</bdi> };
     let link = request_link(request.id, t!(release.open_rejected, number = request.number));
     let details = view! {

@@ -102,6 +102,16 @@ impl Comparison {
         self
     }
 
+    /// Rewords a headline which says that nothing else changes, because the target has changed since the base.
+    pub fn drop_promise(&mut self) {
+        let is_only_version = self.change_count == Some(1) && self.summary.dangers.is_empty();
+        if let (Some(VersionChange { from, to }), true) = (&self.version, is_only_version) {
+            self.summary.headline = t!(comparison.version_and_maybe_more, from, to);
+        } else if self.summary.lines.is_empty() {
+            self.summary.headline = t!(comparison.no_known_changes).to_owned();
+        }
+    }
+
     /// Whether the recipient could see as much on the page of `base`. Even "unchanged" would confirm a guessed secret.
     pub fn is_visible_to(&self, recipient: Recipient, request: &Request, base: &Request, roster: &Roster) -> bool {
         let (can_read, can_reveal_secrets) = match recipient.0 {

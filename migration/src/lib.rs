@@ -93,6 +93,7 @@ mod m0073_reruns;
 mod m0074_runs_by_project;
 mod m0075_order_of_runs;
 mod m0076_remembered_rejections;
+mod m0077_gate_passes;
 mod postgres_faults;
 mod postgres_options;
 
@@ -181,6 +182,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0074_runs_by_project::Migration),
             Box::new(m0075_order_of_runs::Migration),
             Box::new(m0076_remembered_rejections::Migration),
+            Box::new(m0077_gate_passes::Migration),
         ]
     }
 }

@@ -31,6 +31,7 @@ pub mod executors;
 pub mod expiry_warnings;
 pub mod factors;
 pub mod gate_changes;
+pub mod gate_passes;
 pub mod gate_permits;
 pub mod gate_records;
 pub mod gate_releases;

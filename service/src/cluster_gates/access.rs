@@ -5,6 +5,7 @@ use super::enforce::Enforcement;
 use super::manifests;
 use super::review::ask_policies;
 use super::runs::RunVerdict;
+use crate::store::cluster_gates::passes;
 use crate::store::cluster_gates::permits::{self, ACCESS_HOLDER, Permit, Stage};
 use crate::store::cluster_gates::records::{self, MAX_RECORDS};
 use crate::store::{Reader, Tx, requests};
@@ -108,6 +109,7 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
         {
             t!(cluster_gate.access_lacks_policy, number, policy)
         } else if records::append(step.tx, permit.id, step.asked.passed(), step.now).await? {
+            passes::record(step.tx, permit.organization, permit.id, &proposal.targets, step.now).await?;
             if change.release().is_some() || super::syncs::revision(change).is_some() {
                 manifests::start_tool(step, permit.id, change.digest(), change.release()).await?;
             }

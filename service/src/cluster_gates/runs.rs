@@ -8,6 +8,7 @@ use super::syncs;
 use crate::Error;
 use crate::store::Reader;
 use crate::store::cluster_gates::changes::{self, ListedChange};
+use crate::store::cluster_gates::passes;
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::requests;
 use admission::{Coverage, Difference, Manifest, Release, Reuse, RunCoverage, TOOL_PERMIT_TTL, Terms};
@@ -223,7 +224,10 @@ impl Run<'_> {
 
     /// Returns the run's permit, which its first change starts.
     pub async fn start_permit(&self, request: &Request) -> Result<Permit, Error> {
-        let Enforcement { tx, blank, .. } = self.step;
+        let Enforcement { tx, blank, asked, now, .. } = self.step;
+        if !request.is_release() {
+            passes::record(tx, blank.organization, self.id, &asked.proposal.targets, *now).await?;
+        }
         if let Some(permit) = permits::find(tx, blank.organization, self.id).await? {
             return Ok(permit);
         }

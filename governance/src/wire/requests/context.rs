@@ -79,7 +79,8 @@ pub struct RequestContext {
     /// Why a release has no `comparison`, although its target has had deployments. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_compared: Option<String>,
-    /// The releases on the target since the base of an open request's `comparison`, newest first.
+    /// The releases on the target since the base of an open request's `comparison`, and the other requests that a
+    /// cluster's gate has passed there, newest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub later_runs: Vec<RunView>,
     /// The artifact's last run in each other environment of the project. Left out in lists and long polls.
@@ -180,18 +181,35 @@ pub struct RunView {
     pub state: StateName,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub since: Timestamp,
+    /// Only in `laterRuns`: whether it's no pipeline's release, but another change that a cluster's gate has passed.
+    #[serde(default, rename = "atGate", skip_serializing_if = "std::ops::Not::not")]
+    pub at_gate: bool,
 }
 
 impl RunView {
     pub fn new(run: &Request, environment: &str, now: Timestamp) -> Self {
         let (environment, since) = (environment.to_owned(), run.state_since(now));
-        Self { id: run.id, number: run.number, action: run.action, environment, state: run.state.name(), since }
+        Self {
+            id: run.id,
+            number: run.number,
+            action: run.action,
+            environment,
+            state: run.state.name(),
+            since,
+            at_gate: false,
+        }
+    }
+
+    /// Like [`Self::new`], for one of [`RequestContext::later_runs`].
+    pub fn later(run: &Request, environment: &str, now: Timestamp) -> Self {
+        Self { at_gate: !run.is_release(), ..Self::new(run, environment, now) }
     }
 
     /// Describes a run that came after the base of a comparison: "#36 is still running."
     pub fn describe_as_later(&self) -> String {
         let number = self.number;
         match self.state {
+            _ if self.at_gate => t!(comparison.later_at_gate, number),
             StateName::Executing => t!(comparison.later_running, number),
             StateName::Failed => t!(comparison.later_failed, number),
             _ => t!(comparison.later_succeeded, number),

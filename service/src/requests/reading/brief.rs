@@ -4,7 +4,7 @@ use super::comparison::keep_visible;
 use crate::blocking::blocking;
 use crate::store::identity::tokens;
 use crate::store::outgoing::message_settings;
-use crate::store::requests::{self, narrowed_doubts, other_requests, payloads, rejections};
+use crate::store::requests::{self, later_runs, narrowed_doubts, other_requests, payloads, rejections};
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::Facts;
@@ -64,12 +64,11 @@ impl ShownChanges {
         shown.comparison =
             keep_visible(tx, organization, recipient, found, facts, system.now()).await?.remove(&request.id);
         shown.summary = Some(stored.summary);
-        if let Some(comparison) = shown.comparison.as_ref().filter(|_| request.state.name().is_open()) {
+        if let Some(comparison) = shown.comparison.as_mut().filter(|_| request.state.name().is_open()) {
             // A message names only the numbers and states of these runs, on a target that its recipient can read.
             let (reader, now) = (Reader::system(organization), system.now());
-            let runs =
-                other_requests::runs_since(tx, reader, request, stored.outline.as_ref(), comparison, now).await?;
-            shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::new(run, "", now)).collect();
+            let runs = later_runs::runs_since(tx, reader, request, stored.outline.as_ref(), comparison, now).await?;
+            shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::later(run, "", now)).collect();
         }
         Ok(shown)
     }

@@ -8,7 +8,7 @@ use crate::blocking::blocking_if_many_members;
 use crate::requests::deciding::warnings::load_warnings;
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{issued_credentials, other_requests, rejections, same_run};
+use crate::store::requests::{issued_credentials, later_runs, other_requests, rejections, same_run};
 use crate::{Caller, Error, System};
 use governance::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
@@ -120,13 +120,14 @@ pub(in crate::requests) async fn load_stored_context(
     context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));
     context.policy_notes = PolicyNote::for_request(request, context.comparison.as_ref());
     // "No changes" would mislead without the runs since the base.
-    if let Some(comparison) = &context.comparison
+    if let Some(comparison) = &mut context.comparison
         && request.state_at(now).is_open()
         && !current.loaded.hints.absent.runs_since_base
     {
         let outline = current.loaded.hints.outline()?;
-        let later = other_requests::runs_since(tx, caller.reader(), request, outline.as_ref(), comparison, now).await?;
-        context.later_runs = later.iter().map(|run| run_view(run, &current.facts, now)).collect();
+        let later = later_runs::runs_since(tx, caller.reader(), request, outline.as_ref(), comparison, now).await?;
+        let environment = current.facts.directory.environment_name(&request.target).unwrap_or(&request.target_name);
+        context.later_runs = later.iter().map(|run| RunView::later(run, environment, now)).collect();
     }
     Ok(context)
 }

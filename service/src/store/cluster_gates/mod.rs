@@ -1,6 +1,7 @@
 //! Stores the gates of clusters: here their settings and keys.
 
 pub mod changes;
+pub(crate) mod passes;
 pub mod permits;
 pub mod records;
 pub mod releases;

@@ -112,6 +112,7 @@ tables! {
     gate_permits,
     gate_changes,
     gate_records,
+    gate_passes,
     gate_releases,
     gate_users,
     schedule_versions,

@@ -14,6 +14,7 @@ pub(crate) mod empty_plans;
 pub(super) mod executor_turn;
 pub mod insights;
 pub(crate) mod issued_credentials;
+pub(crate) mod later_runs;
 pub(crate) mod narrowed_doubts;
 mod neighbours;
 pub(crate) mod nudges;
@@ -37,6 +38,7 @@ pub mod waits;
 pub(crate) mod watch;
 
 use super::audit::events;
+use super::cluster_gates::passes;
 use super::database::json;
 use super::database::prepared::PreparedQuery;
 use super::entities::{
@@ -502,6 +504,14 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
             claimed_at: Set(*at),
         };
         tx.write_later(claims::Entity::insert(row)).await?;
+        // The gate claims its own request as it passes the change. Access passes nothing yet.
+        if request.admission.is_some() && !request.is_access() {
+            let targets = request.touches.iter().copied().chain([request.target]).collect();
+            passes::record(tx, loaded.organization, request.id, &targets, now).await?;
+        }
+    }
+    if loaded.request.state.name().is_open() && !request.state.name().is_open() {
+        later_runs::keep_doubt(tx, loaded, &facts.directory).await?;
     }
     let organization = loaded.organization;
     let mut evidence = super::audit::given_rights::evidence_for(tx, outcome, facts).await?;

@@ -17,7 +17,7 @@ const NEWER_RUN: &str = "(requests.late_behind IS NOT NULL AND requests.state = 
         AND other.waited_until >= requests.opened_at AND other.aim || '' = requests.aim \
         ORDER BY other.waited_until LIMIT 1) IS NOT NULL";
 
-/// For `other_requests::runs_since`.
+/// For `later_runs::runs_since`.
 const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
         AND other.state = 'executing' AND other.environment_id = requests.environment_id) \
     OR (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
@@ -26,7 +26,10 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
             WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
         AND (SELECT other.action FROM requests AS other WHERE other.id = ended.request_id) \
             IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
-        ORDER BY ended.sequence LIMIT 1) IS NOT NULL";
+        ORDER BY ended.sequence LIMIT 1) IS NOT NULL \
+    OR COALESCE((SELECT MAX(passed.sequence) FROM gate_passes AS passed WHERE passed.environment_id = requests.environment_id) \
+        >= (SELECT base.sequence FROM events AS base \
+            WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded'), FALSE)";
 
 /// For `other_requests::find_rejected`.
 const REJECTION: &str =

@@ -1,32 +1,24 @@
-//! Finds the requests that give another one its context: unfinished ones and later runs on its target, runs of its
+//! Finds the requests that give another one its context: unfinished ones on its target, runs of its
 //! artifact elsewhere, and a rejection of its payload. No query reads the target's whole past.
 
-use super::comparisons::{parse_outline, summary_of_request};
 use super::queue::on_target;
 use super::search::likely;
 use super::{from_joined_rows, read_many, related};
 use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
 use crate::store::database::prepared::{PreparedQuery, parameter};
+use crate::store::entities::claims;
 use crate::store::entities::requests::{Column as C, Entity};
-use crate::store::entities::{change_summaries, claims, events};
 use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
-use governance::change_summary::ReleaseOutline;
-use governance::comparison::Comparison;
-use governance::event::EventKind;
 use governance::evidence::ApprovalBasis;
 use governance::ids::OrganizationId;
 use governance::request::{RELEASE_ACTIONS, Request};
 use governance::{Action, Directory, StateName, Timestamp, payload};
-use sea_orm::sea_query::{Expr, SubQueryStatement};
-use sea_orm::{
-    ColumnTrait, EntityTrait, ExprTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select,
-};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// Limits the results since the base that are looked at.
-const MAX_LATER_RESULTS: u64 = 20;
 /// Limits the rejections that are looked at. The reader may not be able to read the newest.
 const MAX_REJECTIONS: u64 = 5;
 
@@ -86,67 +78,6 @@ pub(crate) async fn has_running_release(
 fn with_related_action(request: &Request) -> Select<Entity> {
     let actions = request.related_actions();
     Entity::find().select_only().filter(likely(C::Action.is_in(actions.iter().map(Action::key))))
-}
-
-/// Returns the releases on the request's target that are running, or have ended since the comparison's base succeeded.
-/// Leaves out those of other legs and parts, and successes with the same payload.
-pub(crate) async fn runs_since(
-    tx: &Tx,
-    reader: Reader,
-    request: &Request,
-    outline: Option<&ReleaseOutline>,
-    comparison: &Comparison,
-    now: Timestamp,
-) -> Result<Vec<Request>, Error> {
-    use events::Column as E;
-    let Some(environment) = request.target.environment else { return Ok(Vec::new()) };
-    let success =
-        events::Entity::find().select_only().column(E::Sequence).filter(E::RequestId.eq(comparison.base.id.0));
-    let success = success.filter(Expr::cust("kind || ''").eq(EventKind::RequestSucceeded.key())).into_query();
-    let results = [EventKind::RequestSucceeded, EventKind::RequestFailed].map(EventKind::key);
-    let summary = events::Entity::belongs_to(change_summaries::Entity);
-    let summary = summary.from(E::RequestId).to(change_summaries::Column::RequestId);
-    let mut found: Vec<(Uuid, Option<String>)> = events::Entity::find()
-        .select_only()
-        .column(E::RequestId)
-        .column(change_summaries::Column::Outline)
-        .join(JoinType::LeftJoin, summary.into())
-        .filter(E::OrganizationId.eq(reader.organization.0))
-        .filter(E::EnvironmentId.eq(environment.0))
-        .filter(E::Sequence.into_expr().gt(Expr::from(SubQueryStatement::from(success))))
-        // `||` keeps the database from using the index of all results in the organization.
-        .filter(Expr::cust("kind || ''").is_in(results))
-        .order_by_desc(E::Sequence)
-        .limit(MAX_LATER_RESULTS)
-        .into_tuple()
-        .all(&**tx)
-        .await?;
-    let running: Vec<(Uuid, Option<Uuid>, Option<String>)> = Entity::find()
-        .select_only()
-        .columns([C::Id, C::EnvironmentId])
-        .column(change_summaries::Column::Outline)
-        .join(JoinType::LeftJoin, summary_of_request())
-        .filter(C::OrganizationId.eq(reader.organization.0))
-        .filter(C::State.eq(StateName::Executing.word()))
-        .into_tuple()
-        .all(&**tx)
-        .await?;
-    let running_here = running.into_iter().filter(|(_, place, _)| *place == Some(environment.0));
-    found.extend(running_here.map(|(id, _, outline)| (id, outline)));
-    let mut ids = Vec::new();
-    let mut with_same_payload = Vec::new();
-    for (id, other) in found {
-        match outline.zip(parse_outline(other)?) {
-            Some((outline, other)) if !outline.is_affected_by(&other) => continue,
-            Some((outline, other)) if outline.has_same_content(&other) => with_same_payload.push(id),
-            _ => {}
-        }
-        ids.push(id);
-    }
-    let is_same = |run: &Request| with_same_payload.contains(&run.id.0) || comparison.same_as == Some(run.number);
-    let mut runs = read_many(tx, reader, ids, now).await?;
-    runs.retain(|run| run.is_release() && !(run.state.name() == StateName::Succeeded && is_same(run)));
-    Ok(runs)
 }
 
 /// Matches the last finished run of an artifact for each action and each other environment of a project. It repeats the

@@ -57,7 +57,7 @@ fn waiting_rollback(rollback: &RunView) -> Check {
 }
 
 fn later_run(run: &RunView) -> Check {
-    let state = if run.state == StateName::Succeeded { CheckState::Note } else { CheckState::Warning };
+    let state = if run.state == StateName::Succeeded && !run.at_gate { CheckState::Note } else { CheckState::Warning };
     Check::new(format!("later-{}", run.number), state, request_link(run.id, run.describe_as_later()))
 }
 

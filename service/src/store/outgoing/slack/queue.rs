@@ -1,17 +1,17 @@
 //! Queues direct messages and their updates. Nothing is queued for an organization without Slack.
 
 use super::messages::{PendingLink, Purpose};
+use crate::Error;
 use crate::store::database::json;
 use crate::store::entities::{requests, slack_messages as rows};
 use crate::store::organization::facts::snapshot;
 use crate::store::outgoing::notifications::{NotificationCause, RequestKey};
 use crate::store::requests::superseding;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
-use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::event::NotificationKind;
-use governance::ids::{EventId, MemberId, OrganizationId};
+use governance::ids::{EnvironmentId, EventId, MemberId, OrganizationId};
 use governance::request::{Request, StateName};
 use rows::Column as C;
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
@@ -133,19 +133,13 @@ pub(in crate::store) async fn updates_after_change(
     at: Timestamp,
 ) -> Result<(), Error> {
     updates_of_request(tx, RequestKey { organization, request: request.id }, at).await?;
-    // The messages of pending releases name the runs since their base.
     if let Some(environment) = request.target.environment.filter(|_| request.is_release())
-        && matches!(request.state.name(), StateName::Executing | StateName::Succeeded | StateName::Failed)
-        && has_slack(tx, organization).await?
+        && matches!(
+            request.state.name(),
+            StateName::Executing | StateName::Succeeded | StateName::Failed | StateName::Rejected
+        )
     {
-        let pending = requests::Entity::find()
-            .select_only()
-            .column(requests::Column::Id)
-            .filter(requests::Column::OrganizationId.eq(organization.0))
-            .filter(requests::Column::State.eq(StateName::Pending.word()))
-            // `COALESCE` keeps the database from using the index of the environment's whole past.
-            .filter(Expr::cust("COALESCE(environment_id, environment_id)").eq(environment.0));
-        updates(tx, C::RequestId.in_subquery(pending.into_query()), at).await?;
+        updates_in_environments(tx, organization, &[environment], at).await?;
     }
     let overtakes_own_action = !request.is_release() && request.overtaken_key().is_some();
     if let Some(key) = request.supersede_key()
@@ -157,6 +151,26 @@ pub(in crate::store) async fn updates_after_change(
             .await?;
     }
     Ok(())
+}
+
+/// Updates the messages of pending requests, because those of releases name what has happened since their base.
+pub(in crate::store) async fn updates_in_environments(
+    tx: &Tx,
+    organization: OrganizationId,
+    environments: &[EnvironmentId],
+    at: Timestamp,
+) -> Result<(), Error> {
+    if !has_slack(tx, organization).await? {
+        return Ok(());
+    }
+    let pending = requests::Entity::find()
+        .select_only()
+        .column(requests::Column::Id)
+        .filter(requests::Column::OrganizationId.eq(organization.0))
+        .filter(requests::Column::State.eq(StateName::Pending.word()))
+        // `COALESCE` keeps the database from using the index of the environment's whole past.
+        .filter(Expr::cust("COALESCE(environment_id, environment_id)").is_in(environments.iter().map(|id| id.0)));
+    updates(tx, C::RequestId.in_subquery(pending.into_query()), at).await
 }
 
 /// Updates a member's messages about open requests.

@@ -1,0 +1,138 @@
+//! Finds what has run in a release's environment since the base of its comparison. The comparison shows none of that.
+
+use super::comparisons::{self, ComparisonState, parse_outline, summary_of_request};
+use super::{LoadedRequest, read_many};
+use crate::Error;
+use crate::store::cluster_gates::passes;
+use crate::store::entities::change_summaries;
+use crate::store::entities::events::{self, Column as E};
+use crate::store::entities::requests::{Column as C, Entity};
+use crate::store::{Reader, Tx};
+use governance::change_summary::ReleaseOutline;
+use governance::comparison::Comparison;
+use governance::event::EventKind;
+use governance::ids::{EnvironmentId, OrganizationId};
+use governance::{Directory, Request, StateName, Timestamp};
+use sea_orm::sea_query::{Expr, SubQueryStatement, UnionType};
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+};
+use uuid::Uuid;
+
+/// Limits the results since the base that are looked at.
+const MAX_LATER_RESULTS: u64 = 20;
+
+/// Returns the releases on the request's target that are running, or have ended since the comparison's base succeeded.
+/// Leaves out those of other legs and parts, and successes with the same payload.
+///
+/// Also returns the other requests that a gate has passed there. The comparison then loses its promise that nothing else
+/// changes, even if the reader can't read them.
+pub(crate) async fn runs_since(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    outline: Option<&ReleaseOutline>,
+    comparison: &mut Comparison,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    let Some(environment) = request.target.environment else { return Ok(Vec::new()) };
+    let Candidates { runs, passed } = find_candidates(tx, reader.organization, environment, comparison).await?;
+    if !passed.is_empty() {
+        comparison.drop_promise();
+    }
+    let mut ids = passed.clone();
+    let mut with_same_payload = Vec::new();
+    for (id, other) in runs {
+        match outline.zip(parse_outline(other)?) {
+            Some((outline, other)) if !outline.is_affected_by(&other) => continue,
+            Some((outline, other)) if outline.has_same_content(&other) => with_same_payload.push(id),
+            _ => {}
+        }
+        ids.push(id);
+    }
+    let is_same = |run: &Request| with_same_payload.contains(&run.id.0) || comparison.same_as == Some(run.number);
+    let is_other_release =
+        |run: &Request| run.is_release() && !(run.state.name() == StateName::Succeeded && is_same(run));
+    let mut found = read_many(tx, reader, ids, now).await?;
+    found.retain(|run| is_other_release(run) || passed.contains(&run.id.0));
+    Ok(found)
+}
+
+/// Stores the headline that a release had when it stopped being open, because no later runs are read from then on.
+pub(super) async fn keep_doubt(tx: &Tx, release: &LoadedRequest, directory: &Directory) -> Result<(), Error> {
+    if directory.clusters().all(|cluster| directory.gate(cluster.id).is_none()) {
+        return Ok(());
+    }
+    let Some((mut comparison, environment)) = release.hints.comparison()?.zip(release.request.target.environment)
+    else {
+        return Ok(());
+    };
+    let passed = passes::select_since(environment, success_of_base(&comparison));
+    if passed.into_tuple::<Uuid>().one(&**tx).await?.is_some() {
+        comparison.drop_promise();
+        comparisons::save(tx, release.request.id, ComparisonState::Done(&Ok(comparison))).await?;
+    }
+    Ok(())
+}
+
+struct Candidates {
+    /// The requests that are running or have ended, each with its outline.
+    runs: Vec<(Uuid, Option<String>)>,
+    passed: Vec<Uuid>,
+}
+
+async fn find_candidates(
+    tx: &Tx,
+    organization: OrganizationId,
+    environment: EnvironmentId,
+    comparison: &Comparison,
+) -> Result<Candidates, Error> {
+    let results = [EventKind::RequestSucceeded, EventKind::RequestFailed].map(EventKind::key);
+    let summary = events::Entity::belongs_to(change_summaries::Entity);
+    let summary = summary.from(E::RequestId).to(change_summaries::Column::RequestId);
+    let ended = events::Entity::find()
+        .select_only()
+        .column(E::RequestId)
+        .column(change_summaries::Column::Outline)
+        .join(JoinType::LeftJoin, summary.into())
+        .filter(E::OrganizationId.eq(organization.0))
+        .filter(E::EnvironmentId.eq(environment.0))
+        .filter(E::Sequence.into_expr().gt(success_of_base(comparison)))
+        // `||` keeps the database from using the index of all results in the organization.
+        .filter(Expr::cust("kind || ''").is_in(results))
+        .order_by_desc(E::Sequence)
+        .limit(MAX_LATER_RESULTS);
+    let mut found = Candidates { runs: ended.into_tuple().all(&**tx).await?, passed: Vec::new() };
+
+    let select = |has_passed: bool| {
+        Entity::find()
+            .select_only()
+            .columns([C::Id, C::EnvironmentId])
+            .column(change_summaries::Column::Outline)
+            .expr(Expr::value(has_passed))
+            .join(JoinType::LeftJoin, summary_of_request())
+    };
+    let running =
+        select(false).filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(StateName::Executing.word()));
+    let passed_ids = passes::select_since(environment, success_of_base(comparison));
+    let passed = select(true).filter(C::Id.in_subquery(passed_ids.into_query()));
+    let both = running.into_query().union(UnionType::All, passed.into_query()).take();
+    for row in tx.query_all(&both).await? {
+        let (id, place, outline, has_passed): (Uuid, Option<Uuid>, Option<String>, bool) =
+            row.try_get_many_by_index()?;
+        if has_passed {
+            found.passed.push(id);
+        } else if place == Some(environment.0) {
+            found.runs.push((id, outline));
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the sequence of the event with which the base succeeded.
+fn success_of_base(comparison: &Comparison) -> Expr {
+    let of_base =
+        events::Entity::find().select_only().column(E::Sequence).filter(E::RequestId.eq(comparison.base.id.0));
+    let success = of_base.filter(Expr::cust("kind || ''").eq(EventKind::RequestSucceeded.key()));
+    SubQueryStatement::from(success.into_query()).into()
+}

@@ -278,7 +278,7 @@ fn blocked_approved_request_shows_the_violation_instead_of_success() {
     let gone = card(Violation::target_gone(), true);
     assert!(gone.contains("can&#39;t run now") || gone.contains("can't run now"), "{gone}");
     assert!(gone.contains("The target no longer exists."), "{gone}");
-    assert!(!gone.contains("Allow this outdated request"), "{gone}");
+    assert!(!gone.contains("Allow this superseded request"), "{gone}");
     let allow = r#"action="/forms/requests/allow-older""#;
     assert!(card(Violation::newer_released(45), true).contains(allow));
     assert!(!card(Violation::newer_released(45), false).contains(allow), "only who can claim it can allow it");

@@ -1,6 +1,6 @@
 # GitHub Actions: .github/workflows/sync.yml
 on:
-  # Name the folders that the Application reads, so that a commit to another one replaces no request.
+  # Name the folders that the Application reads, so that a commit to another one supersedes no request.
   push: { branches: [main], paths: ["api/**"] }
   workflow_dispatch: { inputs: { LIVE: { type: boolean, description: Compare with the live objects } } }
 

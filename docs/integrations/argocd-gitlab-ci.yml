@@ -4,7 +4,7 @@ sync:
   stage: deploy
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-      # Name the folders that the Application reads, so that a commit to another one replaces no request.
+      # Name the folders that the Application reads, so that a commit to another one supersedes no request.
       changes: ["api/**/*"]
   # environment: production
   interruptible: false

@@ -115,7 +115,7 @@ test("requests with different payloads can't be selected together, and the row s
   const [other] = (await openDeployments(rest, 1, { payload: { ...PAYLOAD, text: "api 6.6.6" } })) as [any];
   const bo = await join(BO);
   await visit(bo, "/approvals");
-  await main(bo).getByText("1 replaced request").click();
+  await main(bo).getByText("1 superseded request").click();
   await rowCheckbox(bo, one.number).check();
   await expect(rowCheckbox(bo, other.number)).toBeDisabled();
   await expect(row(bo, other.number)).toContainText("Different payload");
@@ -211,7 +211,7 @@ test("on a phone, the filters collapse and nothing overflows horizontally", { ta
   await combobox(bo, "Type").selectOption("");
   if (!hydrated) await main(bo).getByRole("button", { name: "Apply" }).click();
   await expect(fold).toContainText("1");
-  await main(bo).getByText("1 replaced request").click();
+  await main(bo).getByText("1 superseded request").click();
   await rowCheckbox(bo, one.number).check();
   await rowCheckbox(bo, two.number).check();
   expect(await horizontalOverflow(bo)).toBeLessThanOrEqual(0);

@@ -214,7 +214,7 @@ test("the inbox updates in place: rows don't move, new ones are counted and deci
   await markDocument(ana);
   const rows = main(ana).locator("li.row");
   await expect(rows).toHaveCount(2);
-  await main(ana).getByText("1 replaced request").click();
+  await main(ana).getByText("1 superseded request").click();
 
   expect((await bo.request.post(`/api/v1/requests/${first.id}/reviews`, { data: { verdict: "reject", comment: "Not today." } })).status()).toBe(201);
   await expect(rows.filter({ hasText: "The first" }).getByText(/^Bo /)).toBeVisible();

@@ -299,7 +299,7 @@ mod tests {
         assert_eq!(changes_between(&before, &before), []);
         let newer =
             |number| request_fixture(|view| view["supersededBy"] = json!({ "id": uuid("n"), "number": number }));
-        let first = ProgressChange::Message("a newer request replaces this one: #48".to_owned());
+        let first = ProgressChange::Message("superseded by #48".to_owned());
         assert_eq!(changes_between(&request_fixture(|_| {}), &newer(48)), [first]);
         assert_eq!(changes_between(&newer(48), &newer(48)), []);
         assert_eq!(changes_between(&newer(48), &request_fixture(|_| {})), []);

@@ -284,9 +284,9 @@ fn inbox_marks_a_superseded_request() {
         Reply::json("200 OK", json!({ "items": [older, request_json()] }))
     });
     let sandbox = Sandbox::new();
-    let marked = "  El: Fix checkout\n  a newer request replaces this one: #48\n";
+    let marked = "  El: Fix checkout\n  superseded by #48\n";
     let done = sandbox.with_token(&stub, &["inbox"]).finish().expect(0, &["2 requests", marked]);
-    assert_eq!(done.stdout.matches("a newer request").count(), 1, "{}", done.stdout);
+    assert_eq!(done.stdout.matches("superseded by").count(), 1, "{}", done.stdout);
 }
 
 #[test]

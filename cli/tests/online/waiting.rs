@@ -129,11 +129,11 @@ fn superseding_request_is_mentioned_only_once() {
         None
     });
     let done = Sandbox::new().run(&server, &[], "true").finish().expect(11, &[]);
-    assert_eq!(done.stderr.matches("a newer request replaces this one: #48").count(), 1, "{done:#?}");
+    assert_eq!(done.stderr.matches("superseded by #48").count(), 1, "{done:#?}");
     server.request().view["state"] = json!("pending");
     let done = Sandbox::new().with_token(&server.stub, &["request", "wait", REQUEST_ID, "--timeout", "1s"]).finish();
     let done = done.expect(20, &["#42 is still waiting for approval after 1s"]);
-    assert_eq!(done.stderr.matches("a newer request replaces this one: #48").count(), 1, "{done:#?}");
+    assert_eq!(done.stderr.matches("superseded by #48").count(), 1, "{done:#?}");
 }
 
 #[test]
@@ -252,7 +252,7 @@ fn overtaken_request_ends_the_run_unless_older_ones_are_allowed() {
         })
     };
     let (server, sandbox) = (overtaken_then_approved(), Sandbox::new());
-    sandbox.run(&server, &[], "touch ran").finish().expect(13, &["#45 is newer and has succeeded", "--allow-older"]);
+    sandbox.run(&server, &[], "touch ran").finish().expect(13, &["is superseded by #45", "--allow-older"]);
     assert_eq!((sandbox.read("ran"), server.request().polls), (None, 1));
     sandbox
         .run(&overtaken_then_approved(), &["--allow-older"], "touch ran")

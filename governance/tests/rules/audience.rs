@@ -337,7 +337,7 @@ fn notifications_render_as_sentences() {
     let notice = Notice { superseded_by: Some(60), ..notice };
     assert_eq!(notice.sentence(), "Rejected by Bo. No action needed", "it does not matter any more");
     let notice = Notice { kind: Waiting, superseded_by: Some(60), ..bare };
-    assert_eq!(notice.sentence(), "Needs your approval: you can approve it now. A newer request replaces it: #60");
+    assert_eq!(notice.sentence(), "Needs your approval: you can approve it now. Superseded by #60");
 }
 
 #[test]

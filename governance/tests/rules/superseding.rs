@@ -127,13 +127,13 @@ fn older_request_is_marked_or_cancelled_depending_on_the_setting() {
     let event = &marked.events()[0];
     assert!(!event.prominent());
     assert_eq!(event.actor, Actor::member(BO));
-    assert_eq!(event.happening.sentence(), "opened #45, a newer request that replaces this one");
+    assert_eq!(event.happening.sentence(), "opened #45, which supersedes this request");
 
     facts.settings.superseding = Superseding::Cancel;
     let cancelled = open_request(&facts).supersede_by(&newer, &facts, noon()).unwrap();
     assert_eq!(event_kinds(&cancelled), [EventKind::RequestSuperseded, EventKind::RequestCancelled]);
     assert_eq!(cancelled.request.state, State::Cancelled { at: noon(), by: BO });
-    assert_eq!(cancelled.events()[1].happening, Happening::RequestCancelled { comment: "Replaced by #45".into() });
+    assert_eq!(cancelled.events()[1].happening, Happening::RequestCancelled { comment: "Superseded by #45".into() });
 
     assert_eq!(newer.supersede_by(&open_request(&facts), &facts, noon()), None, "an older one takes nobody's place");
 }
@@ -146,7 +146,7 @@ fn approving_a_superseded_request_requires_the_newest_request_number() {
     assert_eq!(approves(None), Err(refusal.clone()));
     assert_eq!(approves(Some(43)), Err(refusal.clone()), "of one that is newer no more");
     assert_eq!(state(&approves(Some(45)).unwrap()), governance::StateName::Approved);
-    assert_eq!(refusal.to_string(), "a newer request replaces this one: #45. To approve this one anyway, confirm it");
+    assert_eq!(refusal.to_string(), "superseded by #45. To approve this one anyway, confirm it");
     assert!(
         review_acknowledging(open_request(&facts), &facts, Verdict::Approve, Some(45)).is_ok(),
         "nothing is asked where nothing is newer"

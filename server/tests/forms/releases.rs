@@ -72,7 +72,7 @@ async fn overtaken_release_leaves_needs_you_and_says_why() {
     bo.open("/approvals?tab=needs-you").await;
     bo.main().assert_lacks(&format!("#{}", older.number));
     bo.open(&older.page).await;
-    bo.main().assert_shows(&format!("#{} is newer and has succeeded", newer.number));
+    bo.main().assert_shows(&format!("Superseded by #{}, so this request no longer waits", newer.number));
     bo.find("#check-approvals").assert_lacks("Waiting:");
     assert_eq!(acme.rest.get(&format!("/requests/{}", older.id)).await["overtakenBy"]["number"], newer.number);
 }

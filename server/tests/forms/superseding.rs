@@ -29,17 +29,17 @@ async fn approving_a_superseded_request_needs_confirmation_and_keeps_the_comment
     bo.open("/approvals").await;
     let row = |request: &OpenedRequest| bo.main().find("li").shown().containing(&format!("#{}", request.number));
     row(&older).assert_absent();
-    bo.expand("1 replaced request");
-    row(&older).assert_contains("Replaced");
-    row(&newer).assert_lacks("Replaced");
+    bo.expand("1 superseded request");
+    row(&older).assert_contains(&format!("Superseded by #{}", newer.number));
+    row(&newer).assert_lacks("Superseded");
 
     bo.open(&older.page).await;
     assert_eq!(bo.main().link(&format!("request #{}", newer.number)).attribute("href"), newer.page);
-    bo.main().assert_contains(&format!("opened #{}, a newer request that replaces this one", newer.number));
+    bo.main().assert_contains(&format!("opened #{}, which supersedes this request", newer.number));
     bo.save_for_axe();
     bo.fill("Comment", "The older build is the right one.");
     bo.press("Approve #").await;
-    bo.find("[role=alert]").assert_shows(&format!("A newer request replaces this one: #{}", newer.number));
+    bo.find("[role=alert]").assert_shows(&format!("Superseded by #{}", newer.number));
     assert_eq!(bo.field("Comment").value(), "The older build is the right one.");
     bo.check(&format!("Approve older request #{} anyway", older.number));
     bo.press("Approve #").await;
@@ -91,9 +91,9 @@ async fn older_request_can_run_after_a_newer_one_only_if_someone_allows_it() {
 
     let owner = acme.owner().await;
     owner.open(&older.page).await;
-    owner.find("#checks").assert_shows(&format!("#{} is newer and has already run", newer.number));
+    owner.find("#checks").assert_shows(&format!("Superseded by #{}, which has already run", newer.number));
     owner.save_for_axe();
-    owner.press("Allow this outdated request").await;
+    owner.press("Allow this superseded request").await;
     owner.assert_notice(&format!("You allowed #{} to run.", older.number));
     assert_eq!(claim(&acme, &older).await.0, 200);
 }
@@ -113,7 +113,7 @@ async fn organization_can_cancel_superseded_requests_automatically() {
     let (older, newer) = open_older_and_newer(&acme).await;
     owner.open(&older.page).await;
     owner.main().assert_contains("Cancelled");
-    owner.main().assert_contains(&format!("Replaced by #{}", newer.number));
+    owner.main().assert_contains(&format!("Superseded by #{}", newer.number));
 }
 
 #[tokio::test]
@@ -152,7 +152,7 @@ async fn overtaken_request_is_listed_under_decided_and_leaves_home() {
     bo.open("/approvals?view=others").await;
     row().assert_absent();
     bo.open("/approvals?view=decided").await;
-    row().assert_shows(&format!("Overtaken by #{}", newer.number));
+    row().assert_shows(&format!("Superseded by #{}", newer.number));
     bo.open("/").await;
     bo.main().assert_lacks("waiting for other people");
     let owner = acme.owner().await;

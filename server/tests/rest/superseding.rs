@@ -26,7 +26,7 @@ async fn approving_a_superseded_request_requires_the_newer_requests_number() {
     assert_json_snapshot!(answer.to_snapshot(), @r##"
     {
       "body": {
-        "detail": "a newer request replaces this one: #3. To approve this one anyway, confirm it",
+        "detail": "superseded by #3. To approve this one anyway, confirm it",
         "status": 409,
         "supersededBy": {
           "id": "[id]",
@@ -68,7 +68,7 @@ async fn an_organization_can_have_older_requests_cancelled() {
     let older = id(&api.deploy(&el).await);
     let newer = api.deploy(&el).await;
     let shown = api.get(&el, &format!("/requests/{older}")).await.expect(200);
-    let comment = json!(format!("Replaced by #{}", newer["number"]));
+    let comment = json!(format!("Superseded by #{}", newer["number"]));
     assert_eq!((&shown["state"], &shown["cancellation"]["comment"]), (&json!("cancelled"), &comment));
     body["superseding"] = json!("ignore");
     assert_eq!(put(body).await.expect(422)["errors"][0]["field"], "superseding");

@@ -221,5 +221,8 @@ async fn approvers_of_a_newer_request_hear_that_an_older_one_was_let_through() {
     scene.let_through(&cast.ana, fix.id).await.unwrap();
     requests::claim(system, &cast.el, fix.id, ClaimBody::new(fix.payload.digest), None).await.unwrap();
     let warnings = requests::approval_warnings(system, &cast.cy, newer.id).await.unwrap();
-    assert!(warnings[0].starts_with(&format!("#{} has run through break-glass", fix.number)), "{warnings:?}");
+    assert!(
+        warnings[0].starts_with(&format!("Superseded by #{}, which has run through break-glass", fix.number)),
+        "{warnings:?}"
+    );
 }

@@ -108,10 +108,13 @@ async fn recorded_rollback_outdates_the_releases_that_were_open_there() {
     let staging = deploy(system, &cast.el, "staging").await.unwrap();
     let record = scene.record("rollback.execute").await;
 
-    let refusal = format!("#{record} recorded a change on this target during an outage");
+    let refusal = format!("by #{record}, which recorded a change on this target during an outage");
     assert!(scene.unread(&cast.el).await[0].contains(&refusal));
-    assert!(violation(scene.claim(&approved).await).starts_with(&format!("newer-released: {refusal}")));
-    assert!(requests::approval_warnings(system, &cast.ana, pending.id).await.unwrap()[0].starts_with(&refusal));
+    assert!(violation(scene.claim(&approved).await).starts_with(&format!("newer-released: superseded {refusal}")));
+    assert!(
+        requests::approval_warnings(system, &cast.ana, pending.id).await.unwrap()[0]
+            .starts_with(&format!("Superseded {refusal}"))
+    );
     approve(system, &cast.ana, pending.id).await.unwrap();
     assert!(violation(scene.claim(&pending).await).contains(&refusal));
     scene.claim(&staging).await.unwrap();

@@ -240,7 +240,7 @@ async fn more_than_five_mails_are_combined_into_a_digest() {
     let told = send_due_mails(&world).await;
     assert_eq!(
         told,
-        ["Ana", "Bo", "Cy", "Di"].map(|name| format!("{name}: 6 requests need your approval (5 replaced)"))
+        ["Ana", "Bo", "Cy", "Di"].map(|name| format!("{name}: 6 requests need your approval (5 superseded)"))
     );
 }
 
@@ -584,7 +584,7 @@ async fn mails_queued_within_seconds_of_each_other_are_batched() {
     world.clock.advance(TimeDelta::seconds(16));
     assert_eq!(take().await, Vec::<String>::new(), "19 seconds after the newest");
     world.clock.advance(TimeDelta::seconds(1));
-    assert_eq!(take().await, ["8 requests need your approval (7 replaced)"]);
+    assert_eq!(take().await, ["8 requests need your approval (7 superseded)"]);
 
     // If requests keep coming, mails older than 20 seconds are sent after two minutes.
     let mut told = Vec::new();
@@ -594,7 +594,7 @@ async fn mails_queued_within_seconds_of_each_other_are_batched() {
         told.push(take().await);
     }
     assert!(told[..11].iter().all(Vec::is_empty), "{told:?}");
-    assert_eq!(told[11], ["11 requests need your approval (11 replaced)"]);
+    assert_eq!(told[11], ["11 requests need your approval (11 superseded)"]);
     assert_eq!(told[12], Vec::<String>::new());
 }
 
@@ -627,13 +627,9 @@ async fn mail_says_when_a_request_is_superseded() {
     open_deployment(&world, &cast.el).await;
     let parcels = lease_due_mails(&world).await;
     let to_ana: Vec<_> = parcels.iter().filter(|parcel| parcel.to_name == "Ana").map(|parcel| &parcel.letter).collect();
-    assert!(to_ana[0].text.starts_with("#2 needs your approval, replaced by #3\n"), "{}", to_ana[0].text);
+    assert!(to_ana[0].text.starts_with("#2 needs your approval, superseded by #3\n"), "{}", to_ana[0].text);
     assert!(to_ana[1].text.starts_with("#3 needs your approval\n"), "{}", to_ana[1].text);
-    assert!(
-        to_ana[0].text.contains("El requested your approval. A newer request replaces it: #3."),
-        "{}",
-        to_ana[0].text
-    );
+    assert!(to_ana[0].text.contains("El requested your approval. Superseded by #3."), "{}", to_ana[0].text);
 }
 
 #[tokio::test]

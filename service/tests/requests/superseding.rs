@@ -233,7 +233,7 @@ async fn older_requests_are_cancelled_if_the_organization_enables_it() {
         told[told.len() - 2..],
         [
             format!(
-                "Bo opened #{number}, a newer request that replaces this one [#{} release.deploy to api / production]",
+                "Bo opened #{number}, which supersedes this request [#{} release.deploy to api / production]",
                 older.number
             ),
             format!("Bo cancelled the request [#{} release.deploy to api / production]", older.number),

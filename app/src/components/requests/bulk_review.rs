@@ -9,7 +9,7 @@ use words::view;
 use super::badges::{RiskBadge, StateBadge, action_glyph};
 use super::hidden_chars::reveal_hidden;
 use super::row::TargetName;
-use super::superseded::SupersededBadge;
+use super::superseded::superseded_badge;
 use crate::form::BulkReviewResults;
 use crate::kit::{Badge, Card, Glyph, Icon, Notice, Tone};
 use crate::moment::Moment;
@@ -44,7 +44,7 @@ pub fn BulkRequestItem(
                         {format!("#{} {} ", request.number, request.verb)} <TargetName target=request.target />
                     </a>
                     {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
-                    {request.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
+                    {superseded_badge(request.superseded_by.as_ref(), false)}
                 </p>
                 <p class="row-meta">
                     <bdi>{reveal_hidden(&request.requester.name).0}</bdi>

@@ -17,7 +17,7 @@ use super::on_behalf_of::delegate_badge;
 use super::outcome::approver_names;
 use super::policy_changes::effect_badge;
 use super::progress::{ApprovalProgress, ProgressLine};
-use super::superseded::SupersededBadge;
+use super::superseded::superseded_badge;
 use crate::components::break_glass::BypassBadge;
 use crate::components::payload::danger_badge;
 use crate::components::plain_text::one_line;
@@ -50,7 +50,7 @@ pub fn RequestRow(
     #[prop(optional_no_strip)] basis: Option<ApprovalBasis>,
 ) -> impl IntoView {
     let pending = request.state == StateName::Pending;
-    let overtaken = request.context.overtaken_by.as_ref().map(|newer| t!(inbox.overtaken, newer = newer.number));
+    let overtaken = request.context.overtaken_by.as_ref().map(|newer| t!(request.superseded, number = newer.number));
     let is_overtaken = overtaken.is_some();
     let standing = if is_overtaken { None } else { ApprovalProgress::from_request(&request) };
     let chooser = selectable.then(|| selection_checkbox(&request));
@@ -107,7 +107,7 @@ pub fn RequestRow(
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}
                     {basis_badge(basis, false)}
                     {(request.stale && !is_overtaken).then(|| view! { <StaleBadge /> })}
-                    {(request.superseded_by.is_some() && !is_overtaken).then(|| view! { <SupersededBadge /> })}
+                    {(!is_overtaken).then(|| superseded_badge(request.superseded_by.as_ref(), false))}
                     {delegate_badge(&request.can_approve, me)}
                 </p>
                 <p class="row-meta">

@@ -6,13 +6,10 @@ use words::view;
 
 use crate::kit::{Badge, Checkbox, Glyph, Notice, Tone};
 
-#[component]
-pub fn SupersededBadge(
-    /// Uses the size that fits next to a page title.
-    #[prop(optional)]
-    large: bool,
-) -> impl IntoView {
-    view! { <Badge tone=Tone::Warn icon=Glyph::Layers large>{t!(request.superseded)}</Badge> }
+/// `large` is the size that fits next to a page title.
+pub fn superseded_badge(newer: Option<&RequestRef>, large: bool) -> Option<impl IntoView + use<>> {
+    let text = t!(request.superseded, number = newer?.number);
+    Some(view! { <Badge tone=Tone::Warn icon=Glyph::Layers large>{text}</Badge> })
 }
 
 /// Links to the newer request in a review form, with a checkbox to approve the older request anyway. Renders nothing if
@@ -34,7 +31,7 @@ pub fn ApproveOlderField(
     })
 }
 
-/// Renders "Replaced by request #12."
+/// Renders "Superseded by request #12."
 pub fn replaced_by(newer: &RequestRef) -> impl IntoView + use<> {
     let href = format!("/approvals/{}", newer.id);
     view! { {rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)} }

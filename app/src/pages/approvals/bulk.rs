@@ -18,7 +18,7 @@ use crate::components::requests::for_approvers::PolicyDescriptions;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::reject::is_rejecting;
 use crate::components::requests::review::BulkReviewForm;
-use crate::components::requests::superseded::SupersededBadge;
+use crate::components::requests::superseded::superseded_badge;
 use crate::form::{self, BulkReviewResults, FormState};
 use crate::kit::{Badge, Card, Crumb, EmptyState, Glyph, LinkButton, PageHeader};
 use crate::moment::Moment;
@@ -257,8 +257,7 @@ fn reviewable_requests_card(reviewable: Vec<RequestWithContext>, moment: Moment)
     let items = reviewable.into_iter().map(|request| {
         let dangers = danger_badge(&request);
         let superseded = request.superseded_by.as_ref().map(|newer| {
-            let why = t!(decision.newer_exists, number = newer.number);
-            view! { <SupersededBadge /> <span>{why}</span> }
+            view! { {superseded_badge(Some(newer), false)} <span>{t!(decision.newer_exists)}</span> }
         });
         let has_mark = superseded.is_some() || dangers.is_some();
         let mark = has_mark.then(|| view! { {dangers} {superseded} }.into_any());

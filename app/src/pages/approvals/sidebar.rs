@@ -17,7 +17,7 @@ use crate::components::requests::badges::{RiskBadge, StaleBadge, action_glyph, h
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::progress::ApprovalProgress;
 use crate::components::requests::row::changes_line;
-use crate::components::requests::superseded::SupersededBadge;
+use crate::components::requests::superseded::superseded_badge;
 use crate::components::shell::Shortcuts;
 use crate::islands::BESIDE_LIST_ID;
 use crate::islands::list_keys::NeighbourKeys;
@@ -104,7 +104,7 @@ fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_a
     let emergency = line.bypass.is_some() || line.action == Action::BreakGlassInitiate;
     let action_summary = headline(&line);
     let status = match (&line.context.overtaken_by, line.state) {
-        (Some(newer), _) => Some(t!(inbox.overtaken, newer = newer.number)),
+        (Some(newer), _) => Some(t!(request.superseded, number = newer.number)),
         (None, StateName::Pending) => ApprovalProgress::from_request(&line).map(|progress| progress.describe_count()),
         (None, state) => Some(state_appearance(state).2.to_owned()),
     };
@@ -128,7 +128,7 @@ fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_a
                 {changes_line(&line)}
                 <p class="beside-status">
                     <span>{status.map(|status| format!("{status} · "))} {moment.ago(line.created_at)}</span>
-                    {line.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
+                    {line.context.overtaken_by.is_none().then(|| superseded_badge(line.superseded_by.as_ref(), false))}
                     {(line.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
                     {danger_badge(&line)}
                     {line.stale.then(|| view! { <StaleBadge /> })}

@@ -253,7 +253,7 @@ pub struct ReviewBody {
     pub verdict: Verdict,
     #[serde(default)]
     pub comment: String,
-    /// To approve a superseded request, the number of the newer request that replaces it.
+    /// To approve a superseded request, the number of the newer request that supersedes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<u64>,
     /// The member in whose name you decide, by id, email address or name: yourself, or a member whose delegate you are.

@@ -56,7 +56,7 @@ pub struct RequestContext {
     /// Who approved the request. Unlike `basis`, it stays after the run. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub approval_basis: Option<ApprovalBasis>,
-    /// The newer release that has succeeded while this one is pending. The request then waits for no one.
+    /// The request that supersedes this pending one and has succeeded, or is an empty plan. This one then waits for no one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub overtaken_by: Option<RequestRef>,
     /// Whether a policy applies only because a danger can't be ruled out.

@@ -122,7 +122,7 @@ pub struct RequestView {
     pub execution: Option<ExecutionView>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resubmission_of: Option<RequestRef>,
-    /// The newest request that replaces this one, while this one is pending.
+    /// The newest request that supersedes this one, while this one is pending.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<RequestRef>,
     /// Whether you can nudge approvers. Present only while the request is pending, and only if you can manage it.

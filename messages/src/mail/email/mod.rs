@@ -176,7 +176,7 @@ fn needs_recipient_approval(notification: &NotificationEmail) -> bool {
     notification.kind == NotificationKind::Waiting && !notification.handled
 }
 
-/// Returns a notification's title: "#42 needs your approval, replaced by #60".
+/// Returns a notification's title: "#42 needs your approval, superseded by #60".
 fn notification_title(notification: &NotificationEmail) -> String {
     let newer = notification.superseded_by.filter(|_| needs_recipient_approval(notification));
     let newer = newer.map(|newer| t!(email.superseded_by, number = newer)).unwrap_or_default();

@@ -259,7 +259,7 @@ fn emails_about_one_request_share_a_subject_and_start_with_the_event() {
     let superseded = NotificationEmail { superseded_by: Some(60), ..waiting_notification(42) };
     for (news, happened) in [
         (waiting_notification(42), "#42 needs your approval"),
-        (superseded, "#42 needs your approval, replaced by #60"),
+        (superseded, "#42 needs your approval, superseded by #60"),
         (approved_notification(42), "#42 was approved"),
         (rejected, "#42 was rejected"),
     ] {
@@ -354,9 +354,9 @@ fn digest_subject_counts_superseded_requests() {
     let subject = |all| render(&MemberEmail::Digest(all)).subject;
     let superseded = |number| NotificationEmail { superseded_by: Some(60), ..waiting_notification(number) };
     let all: Vec<_> = (54..=59).map(superseded).chain([waiting_notification(60)]).collect();
-    assert_eq!(subject(all.clone()), "7 requests need your approval (6 replaced)");
+    assert_eq!(subject(all.clone()), "7 requests need your approval (6 superseded)");
     let all = all.into_iter().chain([approved_notification(7)]).collect();
-    assert_eq!(subject(all), "7 requests need your approval (6 replaced), and 1 other update");
+    assert_eq!(subject(all), "7 requests need your approval (6 superseded), and 1 other update");
 }
 
 #[test]

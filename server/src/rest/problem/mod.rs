@@ -59,7 +59,7 @@ pub struct Details {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub confirm: Option<Digest>,
-    /// The newer request that replaces this one. To approve the older one anyway, send its number as `supersededBy`.
+    /// The newer request that supersedes this one. To approve the older one anyway, send its number as `supersededBy`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<RequestRef>,
     /// The ID of the request that the Idempotency-Key has opened with another body.

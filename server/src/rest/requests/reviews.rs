@@ -19,7 +19,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Approve or reject
 ///
-/// API tokens can't review. Each member can review a request once. If a newer request replaces this one, approving
+/// API tokens can't review. Each member can review a request once. If a newer request supersedes this one, approving
 /// returns 409 until you send the newer request's number as `supersededBy`. A delegate can decide for someone else with
 /// `onBehalfOf`. You need `requests.review`, unless a policy names you, your team or your org role.
 #[utoipa::path(post, path = "/requests/{id}/reviews", tag = "Requests",

@@ -47,7 +47,7 @@ struct WaitParams {
 /// Show a request
 ///
 /// With `wait`, the call returns when the state changes, when a review is added or withdrawn (compared with `reviews`),
-/// when a newer release overtakes the request, or when the wait times out.
+/// when a release that supersedes the request succeeds, or when the wait times out.
 #[utoipa::path(get, path = "/requests/{id}", tag = "Requests", params(WaitParams),
     responses((status = 200, description = "The request", body = RequestView)))]
 async fn show(

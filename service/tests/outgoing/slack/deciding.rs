@@ -116,7 +116,7 @@ async fn replaced_request_and_requested_changes_take_the_button_away_and_refuse_
     let click = slack.click("ana");
     let newer = slack.request(Value::Null).await;
     assert_eq!(slack.messages_to("ana").iter().map(|message| message.actions().len()).collect::<Vec<_>>(), [1, 2]);
-    assert_refused(slack.approve("ana", &click).await, "#3 has replaced");
+    assert_refused(slack.approve("ana", &click).await, "#3 has superseded");
 
     let click = slack.click("ana");
     requests::request_changes(slack.system(), &slack.cast.cy, newer, "Wrong image", None).await.unwrap();

@@ -17,7 +17,7 @@ use crate::components::requests::byline::Byline;
 use crate::components::requests::dialogs::CANCEL_DIALOG_ID;
 use crate::components::requests::executor;
 use crate::components::requests::outcome::{MissingJob, OutcomeCard};
-use crate::components::requests::superseded::SupersededBadge;
+use crate::components::requests::superseded::superseded_badge;
 use crate::kit::{Crumb, Glyph, Icon, Menu, MenuItem, PageHeader};
 
 /// A longer first line of a reason is cut in the title.
@@ -109,7 +109,7 @@ fn badges(data: &RequestPageData) -> AnyView {
         {request.bypass.is_some().then(|| view! { <BypassBadge large=true /> })}
         {basis_badge(context.approval_basis, true)}
         {request.stale.then(|| view! { <StaleBadge large=true /> })}
-        {request.superseded_by.is_some().then(|| view! { <SupersededBadge large=true /> })}
+        {superseded_badge(request.superseded_by.as_ref(), true)}
     }
     .into_any()
 }

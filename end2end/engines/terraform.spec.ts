@@ -42,6 +42,10 @@ class Stack {
     return this.repository.push(size, { "main.tf": this.configuration(size) });
   }
 
+  pushRemoval(): Run {
+    return this.repository.push("without the disk", { "main.tf": this.configuration("").replace(/resource[^]*/, "") });
+  }
+
   start(run: Run): Promise<RunningScript> {
     return this.repository.start(run, "ana", "apply");
   }
@@ -71,7 +75,31 @@ for (const host of ["github", "gitlab"] as const) {
       expect(stack.appliedSize()).toBe("20");
 
       await expectExit(await stack.start(run), 0, "No changes");
-      expect((await site.rest.get("/requests")).items.filter(({ action }: { action: string }) => action === "terraform.apply")).toHaveLength(2);
+      const plans = (await site.rest.get("/requests")).items.filter(({ action }: { action: string }) => action === "terraform.apply");
+      expect(plans.map(({ state }: { state: string }) => state)).toEqual(["cancelled", "succeeded", "succeeded"]);
+    });
+
+    test("a revert cancels the approved plan that would destroy, and supersedes a slower run", async ({ site }) => {
+      const stack = new Stack(site, host, await prepare(site, host), "app");
+      const first = await stack.start(stack.push("10"));
+      await site.review("cy", await requestOf(first));
+      await expectExit(first, 0, "Apply complete");
+
+      const removal = stack.pushRemoval();
+      const slow = stack.pushRemoval();
+      const waiting = await stack.start(removal);
+      const id = await requestOf(waiting);
+      const production = (await site.rest.get("/environments")).items.find(({ name }: { name: string }) => name === "production");
+      const freeze = `/environments/${production.id}/freeze`;
+      await site.rest.post(freeze, { reason: "Incident" });
+      expect(await site.review("cy", id)).toBe(201);
+
+      await expectExit(await stack.start(stack.push("10")), 0, "which this plan supersedes");
+      await site.rest.remove(freeze);
+      await expectExit(waiting, 1, "Superseded by #");
+      await expectExit(await stack.start(removal), 1, "cancelled");
+      await expectExit(await stack.start(slow), 1, "is superseded by #");
+      expect(stack.appliedSize()).toBe("10");
     });
 
     test("a plan that is swapped while it waits isn't applied, with or without its text", async ({ site }) => {

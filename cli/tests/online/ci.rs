@@ -118,3 +118,25 @@ fn server_gets_the_leg_except_from_jenkins() {
     assert_eq!(leg(GITHUB, "--ci=Zürich").map(|hash| hash.len()), Some(64));
     assert_eq!((leg(GITHUB, "--ci=null"), leg(JENKINS, "--ci=2")), (None, None));
 }
+
+#[test]
+fn empty_plan_is_recorded_and_runs_nothing_but_only_with_its_flag() {
+    let sandbox = Sandbox::new();
+    let empty = sandbox.write_file("empty.txt", include_str!("../../../governance/tests/payloads/tofu/no-changes.txt"));
+    let summary = sandbox.write_file("summary", "");
+    let server = FakeServer::new(|call, _| {
+        let request = |number| json!({ "id": REQUEST_ID, "number": number });
+        let answer = json!({ "request": request(43), "cancelled": [request(42)] });
+        call.matches_route("POST", "/empty-plans").then(|| Reply::json("200 OK", answer))
+    });
+    let mut run = sandbox.run(&server, &["--ci=network", "--payload", &empty, "--skip-empty-plan"], "touch ran");
+    run.envs(GITHUB.to_vec()).env("GITHUB_STEP_SUMMARY", summary).finish().expect(0, &["cancelled #42"]);
+    let sent: Value = serde_json::from_str(&server.stub.calls_to("POST", "/empty-plans")[0].body).unwrap();
+    assert_eq!(sent["leg"], "network");
+    assert!(server.stub.calls_to("POST", "/requests").is_empty() && sandbox.read("ran").is_none());
+    assert!(sandbox.read("summary").unwrap().starts_with("The plan has no changes"));
+
+    let destroy = sandbox.write_file("plan.txt", include_str!("../../../governance/tests/payloads/tofu/destroy.txt"));
+    open(&sandbox, &[GITHUB], &["--ci", "--payload", &destroy, "--skip-empty-plan"]);
+    open(&sandbox, &[GITHUB], &["--ci", "--payload", &empty]);
+}

@@ -45,6 +45,7 @@ mod privacy;
 mod production;
 mod project_teams;
 mod refused_input;
+mod release_history;
 mod releases;
 mod reruns;
 mod restores;

@@ -8,7 +8,7 @@ use super::steps::{OpenedRequest, open_request, reject};
 use crate::driver::Page;
 use crate::rest::command::countersign;
 
-fn release(version: &str) -> Value {
+pub(super) fn release(version: &str) -> Value {
     let text = format!(
         "apiVersion: apps/v1
 kind: Deployment

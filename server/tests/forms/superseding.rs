@@ -27,7 +27,8 @@ async fn approving_a_superseded_request_needs_confirmation_and_keeps_the_comment
     let (older, newer) = open_older_and_newer(&acme).await;
     let bo = acme.join("Bo").await;
     bo.open("/approvals").await;
-    let row = |request: &OpenedRequest| bo.main().find("li").shown().containing(&format!("#{}", request.number));
+    let row =
+        |request: &OpenedRequest| bo.main().find("li").shown().containing(&format!("production #{}", request.number));
     row(&older).assert_absent();
     bo.expand("1 superseded request");
     row(&older).assert_contains(&format!("Superseded by #{}", newer.number));

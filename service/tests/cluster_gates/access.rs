@@ -14,7 +14,7 @@ const SCALE: &str = "scale.try1-denied";
 const PATCH: &str = "patch.try1-denied";
 
 /// Returns a gate whose namespace `default` is production, where every cluster action needs one approval.
-async fn production_gate() -> GateFixture {
+pub(super) async fn production_gate() -> GateFixture {
     let gate = open_gate().await;
     gate.change(json!({ "namespaces": { "default": "api/production" } })).await.unwrap();
     gate.protect("Cluster", &CLUSTER_ACTIONS, json!({})).await;

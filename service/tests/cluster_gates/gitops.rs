@@ -13,7 +13,7 @@ fn real(name: &str) -> Value {
 }
 
 /// Returns a gate that protects only this namespace. Argo CD's controller acts as Cy.
-async fn gate_for(namespace: &str) -> GateFixture {
+pub(super) async fn gate_for(namespace: &str) -> GateFixture {
     let gate = open_gate().await;
     let users = json!({ "ana": "ana@example.com", CONTROLLER: "cy@example.com" });
     gate.change(json!({ "namespaces": { namespace: "api/production" }, "users": users })).await.unwrap();

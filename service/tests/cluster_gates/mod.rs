@@ -4,6 +4,7 @@ mod access;
 mod drafts;
 mod gitops;
 mod helm;
+mod later_changes;
 mod memory;
 mod permits;
 mod removals;

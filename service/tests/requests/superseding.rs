@@ -46,7 +46,7 @@ async fn open_deployment_to(world: &World, caller: &Caller, environment: &str) -
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
-async fn enable_auto_cancel(world: &World, cast: &SampleOrganization) {
+pub(super) async fn enable_auto_cancel(world: &World, cast: &SampleOrganization) {
     let body = OrganizationBody {
         name: "Acme".into(),
         timezone: "UTC".into(),

@@ -4,7 +4,7 @@ use super::{Releases, manifests, request_body};
 use crate::organization::resource_access::body;
 use chrono::TimeDelta;
 use governance::pipelines::JobClaims;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{EmptyPlanView, RequestView};
 use serde_json::{Value, json};
 use service::accounts::code_hosts;
 use service::requests::{self, Submission};
@@ -36,6 +36,11 @@ impl Releases {
         self.try_job(changes).await.unwrap()
     }
 
+    /// Opens a request from a new job of this run.
+    pub(super) async fn submit_in_run(&self, run_id: u32, submission: Submission) -> RequestView {
+        self.start_job(json!({ "run_id": run_id })).await.submit(submission).await.unwrap()
+    }
+
     pub(super) async fn try_job(&self, changes: Value) -> Result<Job, Error> {
         let system = self.system().clone();
         self.world.clock.advance(TimeDelta::minutes(1));
@@ -51,6 +56,12 @@ impl Releases {
 }
 
 impl Job {
+    /// Says that the job has nothing to change, where it would otherwise submit this.
+    pub async fn record_empty_plan(&self, plan: Submission) -> Result<EmptyPlanView, Error> {
+        let plan = json!({ "action": plan.body.action, "target": plan.body.target, "leg": plan.leg });
+        requests::record_empty_plan(&self.system, &self.caller, body(plan), Some(&self.secret)).await
+    }
+
     pub async fn submit(&self, submission: Submission) -> Result<RequestView, Error> {
         self.submit_with_key(submission, None).await
     }
@@ -65,5 +76,11 @@ impl Job {
 pub(super) fn release(version: &str) -> Submission {
     let mut submission = Submission::new(request_body("release.deploy", "production", manifests(version)));
     submission.options.artifact = Some(version.to_owned());
+    submission
+}
+
+pub(super) fn release_of_leg(version: &str, leg: Option<&str>) -> Submission {
+    let mut submission = release(version);
+    submission.leg = leg.map(str::to_owned);
     submission
 }

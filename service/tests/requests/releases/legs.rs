@@ -97,8 +97,8 @@ async fn legs_without_an_id_token_name_the_loss() {
 async fn legs_of_an_older_command_with_their_own_payloads_name_the_loss() {
     for has_id_token in [true, false] {
         let scene = Releases::new().await.at_github().await;
-        for (version, message) in [(3, "Start"), (1, "Add a volume"), (2, "Tidy up")] {
-            let job = scene.start_job(json!({ "run_id": version })).await;
+        for (run_id, version, message) in [(1, 3, "Start"), (2, 1, "Add a volume"), (3, 2, "Tidy up")] {
+            let job = scene.start_job(json!({ "run_id": run_id })).await;
             for region in REGIONS {
                 let mut payload = manifests("web", version);
                 payload["text"] =
@@ -148,12 +148,13 @@ async fn a_part_finds_its_base_behind_many_deployments_of_another_also_in_stored
 }
 
 #[tokio::test]
-async fn newer_run_takes_all_legs_of_an_older_one_out_of_the_badge() {
+async fn each_leg_of_a_newer_run_takes_its_own_earlier_request_out_of_the_badge() {
     let scene = Releases::new().await.at_github().await;
     for version in [1, 2] {
         let job = scene.start_job(json!({ "run_id": version })).await;
-        for (count, region) in (1..).zip(REGIONS) {
+        for (opened, region) in (1..).zip(REGIONS) {
             job.submit(submission(Some(region), manifests("web", version))).await.unwrap();
+            let count = if version == 1 { opened } else { 3 };
             assert_eq!(requests::counts(scene.system(), &scene.cast.ana).await.unwrap().waiting_for_me, count);
         }
     }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use service::requests::{self, Submission};
 use service::{actions, bindings, policies};
 
-async fn with_terraform() -> Releases {
+pub(super) async fn with_terraform() -> Releases {
     let scene = Releases::new().await.at_github().await;
     let system = scene.system();
     let admin = &scene.cast.di;
@@ -19,17 +19,17 @@ async fn with_terraform() -> Releases {
     scene
 }
 
-fn plan(target: &Value, leg: Option<&str>) -> Submission {
+pub(super) fn plan(target: &Value, leg: Option<&str>) -> Submission {
     let mut submission = Submission::new(body(json!({ "action": "terraform.apply", "target": target })));
     submission.leg = leg.map(str::to_owned);
     submission
 }
 
-fn production() -> Value {
+pub(super) fn production() -> Value {
     json!({ "project": "api", "environment": "production" })
 }
 
-async fn show(scene: &Releases, request: &RequestView) -> RequestWithContext {
+pub(super) async fn show(scene: &Releases, request: &RequestView) -> RequestWithContext {
     requests::show_with_context(scene.system(), &scene.cast.ana, request.id).await.unwrap()
 }
 

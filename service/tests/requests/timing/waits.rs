@@ -127,7 +127,7 @@ async fn newer_run_stops_a_planned_request_even_without_a_policy() {
     run(&world, &cast.bo, &deploy(&world, &cast.bo, OptionsBody::default()).await, Succeeded).await.unwrap();
     show_at(&world, &cast, older.id, "07T13:01").await;
     let log = world.audit_lines(&cast.di).await;
-    assert!(log.last().unwrap().contains("newer"), "{log:#?}");
+    assert!(log.last().unwrap().contains("superseded by #2"), "{log:#?}");
     show_at(&world, &cast, older.id, "08T22:00").await;
     assert_eq!(violations(run(&world, &cast.el, &older, Succeeded).await), [("newer-released".to_owned(), None)]);
 }

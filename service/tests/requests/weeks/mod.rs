@@ -3,6 +3,7 @@
 //! `COUNTERSIGN_WEEKS` sets the number of weeks, and `COUNTERSIGN_WEEKS_SEED` the first story's seed. A failure prints
 //! the shortest story that shrinking finds.
 
+mod jobs;
 mod player;
 mod promises;
 mod story;

@@ -1,7 +1,8 @@
 //! Plays a story: the people's steps, and between them the workers, the pipelines and the executor.
 
+use super::jobs;
 use super::promises::{BrokenPromise, Kept, Model, OWNER, StagingRun, Tracked, promise, time};
-use super::story::{Access, Kind, Rules, Start, Step, Story, Weekend};
+use super::story::{Access, Job, Kind, Rules, Start, Step, Story, Weekend};
 use crate::support::{SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::execution::Report;
@@ -21,7 +22,7 @@ use service::directory::{Consent, environments};
 use service::outbox::{Executions, Outbox};
 use service::page::PageRequest;
 use service::policies::files::{self, ApplyOptions};
-use service::requests::{self, RequestListFilter, gated};
+use service::requests::{self, RequestListFilter, Submission, gated};
 use service::store::Store;
 use service::{
     Caller, Error, System, audit, break_glass, delegations, directory, executors, notifications, resource_access,
@@ -150,6 +151,7 @@ impl Player {
             staging: Vec::new(),
         };
         world.create_team(&cast.di, "developers", &[&cast.el]).await;
+        jobs::trust_pipeline(&world.system, &cast).await;
         let outsider = world.join(&cast.di, "flo@example.com", &["member"]).await;
         let production = body(json!({ "name": "production", "cluster": "eu-1", "countsAs": COUNTS_AS }));
         environments::update_input(&world.system, &cast.di, cast.production, production, Consent::Implied)
@@ -194,6 +196,7 @@ impl Player {
         let mut grants = vec![
             json!({ "team": "security", "level": "request" }),
             json!({ "team": "developers", "level": "request", "environments": environments }),
+            json!({ "serviceAccount": jobs::ACCOUNT, "level": "request", "environments": environments }),
         ];
         grants.extend(access.has_sre.then(|| json!({ "team": "SRE", "level": "request" })));
         let changed = &body(json!({ "mode": access.mode, "grants": grants }));
@@ -260,6 +263,7 @@ impl Player {
         match step {
             Step::Until(hour, minute) => return self.wait_until(time(hour, minute)).await,
             Step::Open { kind, artifact, start, fails } => return self.open(kind, artifact, start, fails).await,
+            Step::Push { job, start, fails } => self.push(job, start, fails).await,
             Step::RunInStaging { kind, artifact, fails } => self.run_in_staging(kind, artifact, fails).await,
             Step::Approve { request, approver } => {
                 if let Some((position, _)) = self.pick(request) {
@@ -284,6 +288,7 @@ impl Player {
                 {
                     let request = &mut self.model.requests[position];
                     (request.newer_changes, request.is_allowed_older) = (BTreeSet::new(), true);
+                    request.is_confirmed = true;
                 }
             }
             Step::Resume(pick) => {
@@ -310,6 +315,7 @@ impl Player {
                     let request = &mut self.model.requests[position];
                     (request.is_bypassed, request.has_waited) = (true, true);
                     request.newer_changes.retain(|_| !allows_older);
+                    request.is_confirmed |= allows_older;
                 }
             }
             Step::Incident { kind, artifact } => {
@@ -426,6 +432,26 @@ impl Player {
         Ok(())
     }
 
+    /// As `countersign run --ci` does, a re-run asks again only if its last request has ended and no one stopped it.
+    async fn push(&mut self, job: Job, start: Start, fails: bool) {
+        let attempts =
+            Vec::from_iter(self.model.requests.iter().filter(|one| one.job == Some(job)).map(|one| &one.view));
+        if attempts.last().is_some_and(|last| !last.state.is_final() || last.state == StateName::Cancelled) {
+            return;
+        }
+        let goes_back = attempts.iter().any(|attempt| attempt.state == StateName::Succeeded);
+        let artifact = u8::try_from(job.run % 4 + 1).unwrap();
+        let request = json!({ "action": Kind::Release.action(), "target": { "environment": "api/production" } });
+        let mut submission = Submission::new(body(request));
+        submission.body.resubmission_of = attempts.first().map(|first| first.id);
+        submission.options = self.options(artifact, start);
+        let Some(view) = attempt(jobs::submit(self.system(), job, submission).await) else { return };
+        self.track(view, Kind::Release, artifact, start, fails);
+        let tracked = self.model.requests.last_mut().unwrap();
+        tracked.job = Some(job);
+        tracked.goes_back = goes_back;
+    }
+
     fn track(&mut self, view: RequestView, kind: Kind, artifact: u8, start: Start, fails: bool) {
         self.model.requests.push(Tracked {
             approved_at: (view.state == StateName::Approved).then(|| self.now()),
@@ -446,6 +472,9 @@ impl Player {
             newer_changes: BTreeSet::new(),
             can_skip_turn: false,
             is_allowed_older: false,
+            job: None,
+            goes_back: false,
+            is_confirmed: false,
             started_at: None,
         });
     }
@@ -471,12 +500,14 @@ impl Player {
         let is_named =
             |other: &usize| own.on_behalf_of.as_ref().is_some_and(|of| of.id == self.approver(*other).member.0);
         let of = (0..OWNER).find(is_named).unwrap_or(approver);
+        let earlier_fixes = BTreeSet::from_iter((0..position).filter(|other| self.model.requests[*other].is_bypassed));
         let request = &mut self.model.requests[position];
         request.approvals.push((of, approver));
         if view.state == StateName::Approved {
             request.approved_at = Some(now);
             // The approver has confirmed that they want the older request.
-            request.newer_changes.retain(|other| superseded_by.is_none() || *other < position);
+            request.newer_changes.retain(|other| superseded_by.is_none() || earlier_fixes.contains(other));
+            request.is_confirmed |= superseded_by.is_some();
         }
         request.view = view;
     }

@@ -1,6 +1,6 @@
 //! What a team expects, judged by what it did and saw. Nothing here calls the product's rules.
 
-use super::story::{Access, Kind, Rules, Start, Weekend};
+use super::story::{Access, Job, Kind, Rules, Start, Weekend};
 use chrono::{Datelike, TimeDelta, Timelike, Weekday};
 use governance::wire::requests::RequestView;
 use governance::{StateName, Timestamp};
@@ -64,6 +64,11 @@ pub struct Tracked {
     /// Whether someone allowed it to run out of turn.
     pub can_skip_turn: bool,
     pub is_allowed_older: bool,
+    pub job: Option<Job>,
+    /// Whether it's a re-run of a job that has deployed.
+    pub goes_back: bool,
+    /// Whether a person wanted it although another request superseded it.
+    pub is_confirmed: bool,
     pub started_at: Option<Timestamp>,
 }
 
@@ -112,6 +117,7 @@ impl Model {
         let request = &self.requests[position];
         let ran = |how: &str| format!("#{} ran at {now} {how}", request.view.number);
         promise("nothing runs twice", request.started_at.is_none(), || ran("again"))?;
+        self.check_start_of_job(request)?;
         if !request.is_bypassed {
             let is_frozen = self.is_frozen || (self.rules.weekend == Weekend::Frozen && is_weekend(now));
             promise("nothing runs in a freeze", !is_frozen, || ran("in a freeze"))?;
@@ -136,12 +142,14 @@ impl Model {
         promise("nothing that waited runs over a newer change", !request.has_waited || undone.is_none(), || {
             ran(&format!("over #{}", undone.unwrap().number))
         })?;
-        let (kind, is_fix) = (request.kind, request.is_bypassed && request.has_waited);
-        for (other, request) in self.requests.iter_mut().enumerate() {
-            let is_replaced = other < position || is_fix;
-            if is_replaced && kind.replaces(request.kind) && !request.is_allowed_older {
-                request.newer_changes.insert(position);
-            }
+        let is_fix = request.is_bypassed && request.has_waited;
+        let is_replaced = |other: &Tracked| {
+            let is_same_thing = request.kind.replaces(other.kind) && !request.is_apart_from(other);
+            is_same_thing && (request.is_newer_than(other) || is_fix) && !other.is_allowed_older
+        };
+        let replaced = Vec::from_iter((0..self.requests.len()).filter(|other| is_replaced(&self.requests[*other])));
+        for other in replaced {
+            self.requests[other].newer_changes.insert(position);
         }
         self.requests[position].started_at = Some(now);
         self.runs.push(position);
@@ -200,8 +208,9 @@ impl Model {
                     || other.view.policies.len() == request.view.policies.len());
             promise("requests start in the order of their opening", !is_ahead, || broken("before", other))?;
         }
-        let latest_first =
-            self.runs.iter().rev().map(|other| (request.waited_with.contains(other), &self.requests[*other]));
+        let is_together =
+            |other: &usize| request.waited_with.contains(other) && !request.is_apart_from(&self.requests[*other]);
+        let latest_first = self.runs.iter().rev().map(|other| (is_together(other), &self.requests[*other]));
         if let Some((_, other)) = latest_first.clone().find(|(together, other)| *together && other.is_running()) {
             promise("requests that waited together run one by one", false, || broken("beside", other))?;
         }
@@ -249,6 +258,7 @@ impl Model {
         let shows = || {
             format!("#{number} is {state:?} at {now}, with {blocked_by:?} and {start:?}. Before: {:?}", before.start)
         };
+        self.check_latest_run(request)?;
         let warns = |view: &RequestView| view.blocked_by.iter().any(|violation| violation.code == "expires-first");
         if *state == StateName::Expired && before.state == StateName::Approved && !request.is_bypassed {
             let was_promised = announced(&before).is_some_and(|at| at >= now) && !warns(&before);
@@ -294,11 +304,13 @@ impl Model {
     pub fn dead_requests(&self) -> BTreeSet<u64> {
         let is_release = |request: &Tracked| matches!(request.kind, Kind::Release | Kind::Promotion);
         let has_shipped = |request: &Tracked| is_release(request) && request.view.state == StateName::Succeeded;
-        let is_dead = |(position, request): &(usize, &Tracked)| {
-            let is_overtaken = is_release(request) && self.requests[position + 1..].iter().any(has_shipped);
+        let is_dead = |request: &&Tracked| {
+            let mut newer =
+                self.requests.iter().filter(|other| other.is_newer_than(request) && !other.is_apart_from(request));
+            let is_overtaken = is_release(request) && newer.any(has_shipped);
             request.view.state == StateName::Pending && (is_overtaken || request.opened_in_freeze)
         };
-        self.requests.iter().enumerate().filter(is_dead).map(|(_, request)| request.view.number).collect()
+        self.requests.iter().filter(is_dead).map(|request| request.view.number).collect()
     }
 
     pub fn has_session(&self, now: Timestamp) -> bool {

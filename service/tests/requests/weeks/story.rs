@@ -68,6 +68,13 @@ pub struct Access {
     pub has_sre: bool,
 }
 
+/// A job with an ID token. One whose run and leg have asked before is a person's re-run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Job {
+    pub run: u32,
+    pub leg: &'static str,
+}
+
 /// Counts back from the newest open request. Approvers are counted among Ana, Bo and Cy.
 type Pick = usize;
 
@@ -78,6 +85,11 @@ pub enum Step {
     Open {
         kind: Kind,
         artifact: u8,
+        start: Start,
+        fails: bool,
+    },
+    Push {
+        job: Job,
         start: Start,
         fails: bool,
     },
@@ -124,7 +136,8 @@ pub struct Story {
     pub steps: Vec<Step>,
 }
 
-struct Dice(StdRng);
+/// Also counts the runs.
+struct Dice(StdRng, u32);
 
 impl Dice {
     fn one_of<T: Copy>(&mut self, all: &[T]) -> T {
@@ -150,6 +163,9 @@ impl Dice {
     fn open(&mut self) -> Step {
         use Kind::{Migration, Promotion, Release, Rollback};
         use Start::{InHours, NextWindow, Now, WithinHours};
+        if self.0.random_bool(0.45) {
+            return self.push();
+        }
         Step::Open {
             kind: self.one_of(&[Release, Release, Promotion, Rollback, Migration, Migration, Migration]),
             artifact: self.0.random_range(1..5),
@@ -158,11 +174,18 @@ impl Dice {
         }
     }
 
+    /// Each push has a later run than the one before, unless its build is slow or someone re-runs it.
+    fn push(&mut self) -> Step {
+        self.1 += 1;
+        let job = Job { run: self.1 - self.one_of(&[0, 0, 1, 2, 3]), leg: self.one_of(&["web", "web", "worker"]) };
+        Step::Push { job, start: self.one_of(&[Start::Now, Start::NextWindow]), fails: self.0.random_bool(0.15) }
+    }
+
     fn step(&mut self) -> Step {
         let (request, person) = (self.0.random_range(0..4), self.0.random_range(0..3));
         let (kind, artifact) =
             (self.one_of(&[Kind::Release, Kind::Release, Kind::Rollback]), self.0.random_range(1..5));
-        match self.0.random_range(0..45) {
+        match self.0.random_range(0..51) {
             0..8 => self.open(),
             8..14 => Step::RunInStaging { kind, artifact, fails: self.0.random_bool(0.15) },
             14..17 => Step::Approve { request, approver: person },
@@ -183,6 +206,7 @@ impl Dice {
             }),
             41 => Step::Incident { kind, artifact },
             42 => Step::ToggleFreeze,
+            43..49 => self.push(),
             _ => Step::Restart,
         }
     }
@@ -191,7 +215,7 @@ impl Dice {
 impl Story {
     /// Most steps lie around the start and the end of a weekend, where waits begin and end.
     pub fn new(seed: u64) -> Self {
-        let mut dice = Dice(StdRng::seed_from_u64(seed));
+        let mut dice = Dice(StdRng::seed_from_u64(seed), 5);
         let rules = dice.rules();
         let all = [Kind::Migration, Kind::Release, Kind::Promotion, Kind::Rollback];
         let executor = all[..dice.one_of(&[0, 1, 4])].to_vec();

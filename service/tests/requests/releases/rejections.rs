@@ -1,0 +1,86 @@
+//! A rejection is remembered until the next deployment. Cy pushes a bad commit, Ana rejects it, and Bo pushes on top.
+
+use super::jobs::{release, release_of_leg};
+use super::{Releases, run};
+use crate::organization::resource_access::{approve, body};
+use governance::report::Selection;
+use governance::wire::requests::RequestView;
+use serde_json::json;
+use service::requests::Submission;
+use service::{audit, requests};
+
+async fn reject(scene: &Releases, request: &RequestView) {
+    let review = body(json!({ "verdict": "reject", "comment": "This must not ship" }));
+    requests::review(scene.system(), &scene.cast.ana, request.id, review).await.unwrap();
+}
+
+async fn push_as_bo(scene: &Releases, run_id: u32, submission: Submission) -> RequestView {
+    scene.start_job(json!({ "run_id": run_id, "actor": "hubot" })).await.submit(submission).await.unwrap()
+}
+
+async fn included(scene: &Releases, request: &RequestView) -> Option<u64> {
+    scene.context(request).await.included_rejection.map(|rejection| rejection.request.number)
+}
+
+async fn exceptions(scene: &Releases) -> Vec<String> {
+    let report = audit::report(scene.system(), &scene.cast.di, Selection::default()).await.unwrap().report;
+    report.rows().flat_map(|row| row.exceptions).collect()
+}
+
+#[tokio::test]
+async fn next_release_names_the_rejection_and_the_report_lists_its_authors_approval() {
+    for is_approved_by_author in [true, false] {
+        let scene = Releases::new().await.at_github().await;
+        let bad = scene.submit_in_run(3, release("skip-the-fraud-check")).await;
+        reject(&scene, &bad).await;
+        let typo = push_as_bo(&scene, 4, release("fix-a-typo")).await;
+        let context = scene.context(&typo).await;
+        assert_eq!(context.earlier_rejection, None);
+        assert_eq!(context.reasons_to_confirm(), [format!("Can include #{} by Cy, which Ana rejected.", bad.number)]);
+        assert_eq!(context.included_rejection.unwrap().review.comment, "This must not ship");
+
+        let approver = if is_approved_by_author { &scene.cast.cy } else { &scene.cast.ana };
+        approve(scene.system(), approver, typo.id).await.unwrap();
+        run(scene.system(), &scene.cast.di, typo.id, "succeeded").await;
+        let next = push_as_bo(&scene, 5, release("next")).await;
+        assert_eq!(included(&scene, &next).await, None);
+        approve(scene.system(), &scene.cast.cy, next.id).await.unwrap();
+        run(scene.system(), &scene.cast.di, next.id, "succeeded").await;
+
+        let entry = format!("This release can include #{} by Cy, which Ana rejected. Only Cy approved it.", bad.number);
+        assert_eq!(exceptions(&scene).await, Vec::from_iter(is_approved_by_author.then_some(entry)));
+    }
+}
+
+#[tokio::test]
+async fn earlier_runs_other_legs_and_failures_neither_include_the_rejection_nor_end_it() {
+    let scene = Releases::new().await.at_github().await;
+    let bad = scene.submit_in_run(3, release_of_leg("3", Some("web"))).await;
+    reject(&scene, &bad).await;
+    for (run_id, leg) in [(2, "web"), (4, "worker")] {
+        let other = push_as_bo(&scene, run_id, release_of_leg(leg, Some(leg))).await;
+        assert_eq!(included(&scene, &other).await, None, "{leg}");
+        scene.ship(&other).await;
+    }
+    let failed = push_as_bo(&scene, 5, release_of_leg("5", Some("web"))).await;
+    approve(scene.system(), &scene.cast.ana, failed.id).await.unwrap();
+    run(scene.system(), &scene.cast.di, failed.id, "failed").await;
+    assert_eq!(
+        included(&scene, &push_as_bo(&scene, 6, release_of_leg("6", Some("web"))).await).await,
+        Some(bad.number)
+    );
+}
+
+#[tokio::test]
+async fn rejection_reaches_an_open_release_is_named_once_and_survives_the_upgrade() {
+    let scene = Releases::new().await.at_github().await;
+    let bad = scene.submit_in_run(3, release("3")).await;
+    let typo = push_as_bo(&scene, 4, release("4")).await;
+    reject(&scene, &bad).await;
+    assert_eq!(included(&scene, &typo).await, Some(bad.number));
+    let same = scene.context(&push_as_bo(&scene, 5, release("3")).await).await;
+    assert!(same.earlier_rejection.is_some() && same.included_rejection.is_none());
+
+    scene.world.migrate_again_since("m0076_remembered_rejections").await;
+    assert_eq!(included(&scene, &typo).await, Some(bad.number));
+}

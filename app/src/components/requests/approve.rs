@@ -33,7 +33,7 @@ pub struct ApprovalContext {
     pub cannot_help: bool,
 }
 
-/// Returns the request's warnings, and the earlier rejection of its payload.
+/// Returns the request's warnings, and the earlier rejections that concern it.
 pub fn reasons_to_confirm(context: &RequestContext) -> Vec<String> {
     context.reasons_to_confirm().iter().map(|warning| reveal_hidden(warning).0).collect()
 }
@@ -41,6 +41,7 @@ pub fn reasons_to_confirm(context: &RequestContext) -> Vec<String> {
 #[component]
 pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl IntoView {
     let number = request.number;
+    let reasons = context.warnings.concat();
     let warnings: Vec<String> = (context.changes_requested_by.iter())
         .map(|name| t!(decision.confirm_changes_requested, name))
         .chain(context.warnings)
@@ -53,7 +54,7 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         dangers if dangers.is_empty() => t!(decision.confirm_summary, headline = summary.headline),
         dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
     });
-    let live_key = format!("{} {}", context.change_requests, changes.as_deref().unwrap_or_default());
+    let live_key = format!("{} {}{reasons}", context.change_requests, changes.as_deref().unwrap_or_default());
     let changes = changes.map(|text| view! { <p>{text}</p> });
     let question = (!warnings.is_empty()).then(|| {
         let subject = view! { <p class="font-medium">{headline(&request)}</p> {changes} }.into_any();
@@ -65,7 +66,8 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         }
     });
     let button = approve_button(t!(decision.approve, number), question);
-    // A live update replaces only the button, and only after a request for changes or with another summary.
+    // A live update replaces only the button, and only after a request for changes, or with another summary or
+    // warning.
     view! {
         <div id="approve" data-live=live_key>
             <input type="hidden" name="changeRequests" value=context.change_requests.to_string() />

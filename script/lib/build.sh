@@ -80,10 +80,15 @@ build_static_command() {
 
 # The functions below serve and test from source. They use neither cargo-leptos nor LTO, because each adds minutes to the build.
 
-# build_first_programs: builds an unoptimized server and the command into $FIRST. That server reads its site from a folder.
+# build_first_programs: builds an unoptimized server into $FIRST, and the command into $COMMAND_FOLDER. That server reads its site
+# from a folder.
 build_first_programs() {
+  local started
+  started="$(mktemp)"
   # In one run, because the command alone would compile most of its crates again, with other features.
   COUNTERSIGN_SITE= build_packages "Building the server and the command" first-start --package server --package cli
+  keep_program "$FIRST/countersign" "$COMMAND_FOLDER" "$started"
+  rm "$started"
 }
 
 # build_packages TITLE PROFILE --package NAME…: shows how many of their crates are compiled.

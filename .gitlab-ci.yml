@@ -4,14 +4,22 @@ test:
   variables:
     # GitLab caches only what lies in the checkout.
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
-    # Saves time and disk space, because the runner keeps no build.
+    # Saves time and disk space, because the runner keeps no build of our own crates.
     CARGO_INCREMENTAL: "0"
   cache:
-    key:
-      files: [script/lib/tools.sh]
-    paths: [.cache/countersign/tools]
+    - key:
+        files: [script/lib/tools.sh]
+      paths: [.cache/countersign/tools]
+    - key:
+        prefix: dependencies
+        files: [Cargo.lock, rust-toolchain.toml]
+      # The database drivers depend on the second folder, and would compile again if its files had new times.
+      paths: [.cache/countersign/test/target, .cache/countersign/test/sources/migration/no-built-in-roots]
   before_script:
     - apt-get update
     - apt-get install -y --no-install-recommends nodejs npm
   script:
     - .ci/run
+    # Leave our own crates out of the cache.
+    - cargo clean --workspace --target-dir .cache/countersign/test/target
+    - cargo clean --workspace --target-dir .cache/countersign/test/target/front --profile wasm-dev --target wasm32-unknown-unknown

@@ -26,7 +26,7 @@ jobs:
           path: |
             ~/.cache/countersign/test/target
             ~/.cache/countersign/test/sources/migration/no-built-in-roots
-          key: dependencies-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'rust-toolchain.toml', '.cargo/config.toml') }}
+          key: dependencies-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', '*/Cargo.toml', 'rust-toolchain.toml', '.cargo/config.toml') }}
       # Faster than letting script/test install them.
       - uses: taiki-e/install-action@073e1fd0bc889c9aee68dbaaa927cde1b5653a83 # v2.90.11
         with:

@@ -328,7 +328,12 @@ fn build_preview(
         gate: decision.gate,
         policies: policies.collect(),
         finish: found.map(|found| FinishView::new(&found, roster)),
-        freezes: decision.bypass.into_iter().flat_map(|bypass| bypass.freezes).map(|freeze| freeze.message).collect(),
+        freezes: decision
+            .bypass
+            .into_iter()
+            .flat_map(|bypass| bypass.freezes)
+            .map(|freeze| freeze.skipped_text())
+            .collect(),
         violations: decision.violations,
         findings: decision.findings,
         executor: None,

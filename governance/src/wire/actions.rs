@@ -22,7 +22,7 @@ pub struct ActionView {
     pub kind: ActionType,
     /// Whether a freeze of the environment blocks the action.
     pub blocked_by_freeze: bool,
-    /// Whether a newer request for the same target replaces an older one.
+    /// Whether a newer request for the same target supersedes an older one.
     pub replaces_older: bool,
     /// A JSON Schema that payloads must match.
     #[serde(default, skip_serializing_if = "Option::is_none")]

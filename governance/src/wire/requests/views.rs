@@ -143,7 +143,7 @@ pub struct TicketView {
     pub url: Option<String>,
 }
 
-/// The cancellation of a request. If a newer request replaced it, `by` is the newer request's requester.
+/// The cancellation of a request. If a newer request superseded it, `by` is the newer request's requester.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CancellationView {

@@ -6,7 +6,7 @@ use crate::store::requests::{self, LoadedRequest, same_run, superseding};
 use crate::store::{Reader, Tx};
 use governance::ids::{OrganizationId, RequestId};
 use governance::superseding::{Contender, Lineage};
-use governance::{Facts, Request, StateName, Timestamp};
+use governance::{Facts, Request, StateName, Superseding, Timestamp};
 
 /// The place of a request that isn't stored yet.
 pub(super) struct Arrival {
@@ -55,7 +55,10 @@ impl Arrival {
             return Ok(loaded);
         };
         let newer = requests::load_for_update(tx, Reader::system(loaded.organization), newer.id, now).await?;
-        let loaded = record_superseded(tx, loaded, &newer, facts, now).await?;
+        // If it were cancelled as it opens, no one could ever let it through.
+        let mut facts = facts.clone();
+        facts.settings.superseding = Superseding::Mark;
+        let loaded = record_superseded(tx, loaded, &newer, &facts, now).await?;
         with_newer_run(tx, loaded, now).await
     }
 }
@@ -64,7 +67,7 @@ impl Arrival {
 /// organization's settings say so. The organization must be locked.
 pub(crate) async fn supersede(tx: &Tx, newer: &LoadedRequest, facts: &Facts, now: Timestamp) -> Result<(), Error> {
     let setting = facts.settings.superseding;
-    for older in superseding::load_superseded(tx, newer.organization, &newer.request, setting, now).await? {
+    for older in superseding::load_superseded(tx, newer, setting, now).await? {
         record_superseded(tx, older, newer, facts, now).await?;
     }
     Ok(())

@@ -24,8 +24,9 @@ pub(crate) async fn has_deployed(
     request: &Request,
     lineage: &Lineage,
 ) -> Result<bool, Error> {
-    // Releases from before 0.7.0 have no stored leg.
-    let is_same_leg = C::Leg.is_null().or(C::Leg.eq(lineage.leg.clone()));
+    // Releases from before 0.7.0 have no stored leg or branch.
+    let is_unknown = C::Leg.is_null().and(C::Branch.is_null());
+    let is_same_leg = lineage.leg.as_ref().map_or_else(|| C::Leg.is_null(), |leg| C::Leg.eq(leg).or(is_unknown));
     let mut is_same = on_target(request.target)
         .add(C::OrganizationId.eq(organization.0))
         .add(C::Action.eq(request.action.key()))

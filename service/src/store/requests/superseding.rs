@@ -18,29 +18,48 @@ use sea_orm::{
 use uuid::Uuid;
 
 /// Loads the pending requests that `new` supersedes: all of them in order of number if they are to be cancelled, or
-/// only the newest if they are to be marked. The organization must be locked.
+/// only the newest of each leg if they are to be marked. The organization must be locked.
 pub async fn load_superseded(
     tx: &Tx,
-    organization: OrganizationId,
-    new: &Request,
+    new: &LoadedRequest,
     mode: Superseding,
     now: Timestamp,
 ) -> Result<Vec<LoadedRequest>, Error> {
-    let Some(supersede_key) = new.supersede_key() else { return Ok(Vec::new()) };
-    let is_superseded = with_rival(new.id, rival_supersedes(Expr::value(now)));
-    let waiting = select_pending(organization, supersede_key, now).filter(is_superseded);
-    let rows = match mode {
-        // The older pending requests were already marked as superseded, and there can be thousands.
-        Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
-        Superseding::Cancel => waiting.order_by_asc(requests::Column::Number),
+    let Some(supersede_key) = new.request.supersede_key() else { return Ok(Vec::new()) };
+    let is_superseded = with_rival(new.request.id, rival_supersedes(Expr::value(now)));
+    let waiting = select_pending(new.organization, supersede_key, now).filter(is_superseded);
+    let superseded = match mode {
+        Superseding::Mark => newest_of_each_leg(tx, waiting, &new.hints.lineage).await?,
+        Superseding::Cancel => {
+            let oldest_first = waiting.order_by_asc(requests::Column::Number);
+            fetch_ids(tx, oldest_first).await?.into_iter().map(|(_, id)| id).collect()
+        }
     };
-    let rows = fetch_ids(tx, rows).await?;
     // One query per request is cheap compared with the writes that follow.
-    let mut loaded = Vec::with_capacity(rows.len());
-    for (_, id) in rows {
-        loaded.push(load_for_update(tx, Reader::system(organization), id, now).await?);
+    let mut loaded = Vec::with_capacity(superseded.len());
+    for id in superseded {
+        loaded.push(load_for_update(tx, Reader::system(new.organization), id, now).await?);
     }
     Ok(loaded)
+}
+
+/// Skips older and late requests. They were already marked as superseded, and there can be thousands.
+async fn newest_of_each_leg(
+    tx: &Tx,
+    waiting: Select<requests::Entity>,
+    new: &Lineage,
+) -> Result<Vec<RequestId>, Error> {
+    use requests::Column as C;
+    let in_time = waiting.filter(C::LateBehind.is_null()).order_by_desc(C::Number);
+    let mut remaining = in_time.select_only().columns([C::Id, C::Leg]);
+    let mut found = Vec::new();
+    while let Some((id, leg)) = remaining.clone().into_tuple::<(Uuid, Option<String>)>().one(&**tx).await? {
+        found.push(RequestId(id));
+        // Only a request without a leg supersedes several.
+        let Some(leg) = leg.filter(|_| new.leg.is_none()) else { break };
+        remaining = remaining.filter(C::Leg.ne(leg));
+    }
+    Ok(found)
 }
 
 /// Builds a query for the pending requests that change the same thing.

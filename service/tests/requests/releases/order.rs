@@ -4,12 +4,14 @@ use super::jobs::{release, release_of_leg};
 use super::stacks::show;
 use super::{Releases, run};
 use crate::organization::resource_access::{approve, body, violation};
+use governance::event::EventKind;
+use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
 use governance::{Refusal, StateName};
 use serde_json::json;
 use service::page::PageRequest;
 use service::requests::{self, Submission, gated};
-use service::{Error, notifications};
+use service::{Error, audit, notifications};
 
 /// No policy protects staging.
 fn to_staging(version: &str) -> Submission {
@@ -134,6 +136,7 @@ async fn further_part_of_a_run_that_has_deployed_is_no_rollback() {
     scene.ship(&scene.submit_in_run(41, release("41-eu")).await).await;
     scene.submit_in_run(42, release("42")).await;
     assert!(scene.submit_in_run(41, release("41-us")).await.superseded_by.is_some());
+    assert!(scene.submit_in_run(41, release_of_leg("41-eu", Some("asia"))).await.superseded_by.is_some());
 }
 
 #[tokio::test]
@@ -155,12 +158,32 @@ async fn another_ref_a_rollback_and_a_request_from_before_the_upgrade_rank_by_th
 }
 
 #[tokio::test]
-async fn setting_that_cancels_older_requests_cancels_the_slow_build() {
+async fn setting_that_cancels_older_requests_leaves_the_slow_build_to_its_approvers() {
     let scene = Releases::new().await.at_github().await;
     crate::requests::superseding::enable_auto_cancel(&scene.world, &scene.cast).await;
     let newer = scene.submit_in_run(42, release("42")).await;
-    assert_eq!(scene.submit_in_run(41, release("41")).await.state, StateName::Cancelled);
+    let slow = scene.submit_in_run(41, release("41")).await;
+    assert_eq!(slow.state, StateName::Pending);
     scene.ship(&newer).await;
+    scene.approve_despite(&slow, newer.number).await;
+    scene.try_claim(&slow, false).await.unwrap();
+}
+
+#[tokio::test]
+async fn log_says_once_of_each_request_that_it_was_superseded() {
+    let scene = Releases::new().await.at_github().await;
+    let mut older = Vec::new();
+    for (run_id, leg) in [(42, "web"), (42, "worker"), (41, "web")] {
+        older.push(scene.submit_in_run(run_id, release_of_leg(leg, Some(leg))).await);
+    }
+    scene.submit_in_run(43, release("all")).await;
+    let log =
+        audit::list(scene.system(), &scene.cast.di, &Default::default(), &PageRequest::first()).await.unwrap().items;
+    for request in older {
+        let is_own = |event: &&EventView| event.request.as_ref().is_some_and(|subject| subject.id == request.id);
+        let count = log.iter().filter(is_own).filter(|event| event.kind == Some(EventKind::RequestSuperseded)).count();
+        assert_eq!(count, 1, "#{}", request.number);
+    }
 }
 
 #[tokio::test]

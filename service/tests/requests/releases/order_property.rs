@@ -58,12 +58,12 @@ async fn compare_with_rule(scene: &Releases, seed: u64) -> (Vec<RequestId>, usiz
     let pending: Vec<&Contender> = all.iter().filter(|one| one.state == StateName::Pending).collect();
     let mut late_pairs = 0;
     for one in &all {
-        let request = store::read(&tx, Reader::system(organization), one.id, now).await.unwrap();
+        let loaded = store::load_for_update(&tx, Reader::system(organization), one.id, now).await.unwrap();
         if one.state == StateName::Pending {
             let newest = all.iter().rfind(|other| other.supersedes(one)).map(|other| (other.id, other.number));
-            assert_eq!(request.superseded_by, newest, "seed {seed}: #{} in {all:#?}", one.number);
+            assert_eq!(loaded.request.superseded_by, newest, "seed {seed}: #{} in {all:#?}", one.number);
         }
-        let found = superseding::load_superseded(&tx, organization, &request, Superseding::Cancel, now).await.unwrap();
+        let found = superseding::load_superseded(&tx, &loaded, Superseding::Cancel, now).await.unwrap();
         let found = Vec::from_iter(found.iter().map(|older| older.request.number));
         let expected = Vec::from_iter(pending.iter().filter(|other| one.supersedes(other)).map(|other| other.number));
         assert_eq!(found, expected, "seed {seed}: #{} in {all:#?}", one.number);

@@ -5,10 +5,12 @@ use sea_orm_migration::schema::*;
 
 const COLUMN: &str = "is_remembered_rejection";
 
+/// Without its number, a run's URL names the repository.
 const MARK_EARLIER: &str = "UPDATE requests SET is_remembered_rejection = TRUE \
     WHERE state = 'rejected' AND run IS NOT NULL AND action IN ('release.deploy', 'promotion.execute') \
     AND NOT EXISTS (SELECT 1 FROM requests AS later WHERE later.organization_id = requests.organization_id \
         AND later.aim = requests.aim AND later.number > requests.number \
+        AND RTRIM(later.run, '0123456789') = RTRIM(requests.run, '0123456789') \
         AND later.state || '' = 'succeeded' AND later.action <> 'rollback.execute')";
 
 const CREATE_INDEX: &str = "CREATE INDEX requests_remembered_rejections ON requests (environment_id, organization_id) WHERE is_remembered_rejection";

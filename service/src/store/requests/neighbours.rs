@@ -35,9 +35,10 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
 const REJECTION: &str =
     "EXISTS (SELECT 1 FROM requests AS other WHERE other.digest = requests.digest AND other.state = 'rejected')";
 
-/// For `rejections::read_included`.
+/// For `rejections::read_included`. Without its number, a run's URL names the repository.
 const INCLUDED_REJECTION: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.is_remembered_rejection \
-    AND other.environment_id = requests.environment_id AND COALESCE(other.leg = requests.leg, TRUE))";
+    AND other.environment_id = requests.environment_id AND COALESCE(other.leg = requests.leg, TRUE) \
+    AND COALESCE(RTRIM(other.run, '0123456789') = RTRIM(requests.run, '0123456789'), TRUE))";
 
 /// For `other_requests::runs_elsewhere`. With two ranges, the index skips the runs in the request's own environment.
 fn runs_elsewhere() -> String {

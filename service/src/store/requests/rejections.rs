@@ -2,22 +2,25 @@
 
 use super::{LoadedRequest, contenders, from_joined_rows, related};
 use crate::Error;
+use crate::store::database::json;
+use crate::store::entities::request_origins;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Reader, Tx};
 use governance::pipelines::ReleaseSource;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryResult};
 use uuid::Uuid;
-
-/// Limits the rejections that are read. The reader may not be able to read the newest.
-const MAX_READ: usize = 5;
 
 /// Remembers a release that was just rejected, and forgets those that a success has included.
 pub(super) async fn record(tx: &Tx, before: &LoadedRequest, after: &Request, now: Timestamp) -> Result<(), Error> {
     match (before.request.state.name(), after.state.name()) {
         (StateName::Pending, StateName::Rejected) if source(before)?.is_some() => mark(tx, &[after.id.0], true).await,
-        (StateName::Executing, StateName::Succeeded) => mark(tx, &included_in(tx, before, now).await?, false).await,
+        (StateName::Executing, StateName::Succeeded) => {
+            let rows = included_in(tx, before, now).await?;
+            let ids: Vec<Uuid> = rows.iter().map(|row| row.try_get_by("id")).collect::<Result<_, _>>()?;
+            mark(tx, &ids, false).await
+        }
         _ => Ok(()),
     }
 }
@@ -29,32 +32,34 @@ pub(crate) async fn read_included(
     release: &LoadedRequest,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let mut ids = included_in(tx, release, now).await?;
-    if ids.is_empty() {
-        return Ok(Vec::new());
-    }
-    ids.truncate(MAX_READ);
-    let found = tx.query_all(&related::select_whole(C::Id.is_in(ids), Expr::value(now))).await?;
-    from_joined_rows(tx, reader, &found, now).await
+    from_joined_rows(tx, reader, &included_in(tx, release, now).await?, now).await
 }
 
-/// The newest comes first.
-async fn included_in(tx: &Tx, release: &LoadedRequest, now: Timestamp) -> Result<Vec<Uuid>, Error> {
+/// Returns rows of [`related::select_whole`], so that one statement both finds and reads the rejections.
+async fn included_in(tx: &Tx, release: &LoadedRequest, now: Timestamp) -> Result<Vec<QueryResult>, Error> {
     let Some((own, environment)) = source(release)?.zip(release.request.target.environment) else {
         return Ok(Vec::new());
     };
     // SQLite uses a partial index only if the query repeats its condition without parameters.
-    let remembered = contenders::select(release.organization).filter(Expr::cust("is_remembered_rejection"));
-    let mut found =
-        contenders::fetch_with_origins(tx, remembered.filter(C::EnvironmentId.eq(environment.0)), now).await?;
+    let is_remembered = Expr::cust("requests.is_remembered_rejection")
+        .and(C::EnvironmentId.eq(environment.0))
+        .and(C::OrganizationId.eq(release.organization.0));
+    let mut query = related::select_whole(is_remembered, Expr::value(now));
+    query
+        .column((request_origins::Entity, request_origins::Column::Origin))
+        .inner_join(request_origins::Entity, related::joins_request(request_origins::Column::RequestId));
     let key = release.request.supersede_key();
-    found.retain(|(rejected, origin)| {
+    let mut included = Vec::new();
+    for row in tx.query_all(&query).await? {
+        let rejected = contenders::from_row(&row, now)?;
+        let origin = json::deserialize(&row.try_get_by::<String, _>("origin")?)?;
+        let source = ReleaseSource::new(rejected.number, rejected.action, &origin);
         let is_same_part = rejected.key == key && !rejected.lineage.is_other_leg(&release.hints.lineage);
-        let source = ReleaseSource::new(rejected.number, rejected.action, origin);
-        is_same_part && source.is_some_and(|source| own.can_include(&source))
-    });
-    found.sort_by_key(|(rejected, _)| std::cmp::Reverse(rejected.number));
-    Ok(found.into_iter().map(|(rejected, _)| rejected.id.0).collect())
+        if is_same_part && source.is_some_and(|source| own.can_include(&source)) {
+            included.push(row);
+        }
+    }
+    Ok(included)
 }
 
 fn source(loaded: &LoadedRequest) -> Result<Option<ReleaseSource>, Error> {

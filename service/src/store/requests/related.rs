@@ -205,7 +205,7 @@ fn select(filter: Expr, now: Expr) -> SelectStatement {
     query
 }
 
-fn joins_request(column: impl ColumnTrait) -> Expr {
+pub(super) fn joins_request(column: impl ColumnTrait) -> Expr {
     Expr::col(column.as_column_ref()).equals((requests::Entity, requests::Column::Id))
 }
 

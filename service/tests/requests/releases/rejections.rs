@@ -84,3 +84,21 @@ async fn rejection_reaches_an_open_release_is_named_once_and_survives_the_upgrad
     scene.world.migrate_again_since("m0076_remembered_rejections").await;
     assert_eq!(included(&scene, &typo).await, Some(bad.number));
 }
+
+#[tokio::test]
+async fn upgrade_forgets_a_rejection_only_after_a_deployment_of_its_repository() {
+    let scene = Releases::new().await.at_github().await;
+    let bad = scene.submit_in_run(3, release("3")).await;
+    reject(&scene, &bad).await;
+    scene.ship(&push_as_bo(&scene, 4, release("4")).await).await;
+    let next = push_as_bo(&scene, 5, release("5")).await;
+    scene.world.migrate_again_since("m0076_remembered_rejections").await;
+    assert_eq!(included(&scene, &next).await, None);
+
+    scene
+        .world
+        .execute_sql("UPDATE requests SET run = 'https://github.com/acme/other/actions/runs/4' WHERE run_id = 4")
+        .await;
+    scene.world.migrate_again_since("m0076_remembered_rejections").await;
+    assert_eq!(included(&scene, &next).await, Some(bad.number));
+}

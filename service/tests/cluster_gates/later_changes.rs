@@ -7,7 +7,9 @@ use crate::organization::resource_access::body;
 use crate::requests::releases::{manifests, run};
 use governance::ids::RequestId;
 use serde_json::json;
-use service::requests;
+use service::Caller;
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter};
 
 const HOTFIX: &str = "patch.try1-denied";
 const PROMISE: &str = "1.2.1 → 1.2.2. Nothing else changed.";
@@ -31,6 +33,12 @@ async fn assert_shows(gate: &GateFixture, release: RequestId, headline: &str, pa
     assert_eq!(context.comparison.unwrap().summary.headline, headline);
     assert_eq!(Vec::from_iter(context.later_runs.iter().map(|run| run.id)), passed);
     assert!(context.later_runs.iter().all(|run| run.describe_as_later().ends_with("This release could undo it.")));
+
+    let on_page = Caller { on_page: true, ..gate.cast.bo.clone() };
+    let query = (&RequestListFilter::default()).into();
+    let rows = requests::list_with_context(gate.system(), &on_page, &query, &PageRequest::first()).await.unwrap();
+    let row = rows.items.into_iter().find(|row| row.id == release).unwrap();
+    assert_eq!(row.context.comparison.unwrap().summary.headline, headline);
 }
 
 #[tokio::test]

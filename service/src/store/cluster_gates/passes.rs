@@ -17,6 +17,12 @@ use std::collections::BTreeSet;
 /// Limits the requests that a release's page names.
 const MAX_LISTED: u64 = 5;
 
+/// Whether a change has passed since the base of a release, for its rows of `requests` and `change_summaries`.
+pub(in crate::store) const HAS_PASSED_SINCE_BASE: &str = "COALESCE(\
+    (SELECT MAX(passed.sequence) FROM gate_passes AS passed WHERE passed.environment_id = requests.environment_id) \
+    >= (SELECT base.sequence FROM events AS base \
+        WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded'), FALSE)";
+
 /// The organization must be locked.
 pub(crate) async fn record(
     tx: &Tx,

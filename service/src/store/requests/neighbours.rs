@@ -6,6 +6,7 @@
 //! expects an early match and would scan the table for `EXISTS`, so those probes ask for the first row in index order.
 
 use crate::Error;
+use crate::store::cluster_gates::passes::HAS_PASSED_SINCE_BASE;
 use sea_orm::QueryResult;
 use sea_orm::sea_query::{Expr, SelectStatement};
 
@@ -26,10 +27,7 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
             WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
         AND (SELECT other.action FROM requests AS other WHERE other.id = ended.request_id) \
             IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
-        ORDER BY ended.sequence LIMIT 1) IS NOT NULL \
-    OR COALESCE((SELECT MAX(passed.sequence) FROM gate_passes AS passed WHERE passed.environment_id = requests.environment_id) \
-        >= (SELECT base.sequence FROM events AS base \
-            WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded'), FALSE)";
+        ORDER BY ended.sequence LIMIT 1) IS NOT NULL";
 
 /// For `other_requests::find_rejected`.
 const REJECTION: &str =
@@ -78,7 +76,7 @@ pub fn select_with_probes() -> SelectStatement {
         format!("COALESCE(requests.artifact, requests.digest) <> '{}'", governance::payload::digest(None));
     for (name, applies, probe) in [
         ("no_newer_run", only_runs_outdate.as_str(), NEWER_RUN),
-        ("no_runs_since_base", is_compared.as_str(), RUNS_SINCE_BASE),
+        ("no_runs_since_base", is_compared.as_str(), format!("{RUNS_SINCE_BASE} OR {HAS_PASSED_SINCE_BASE}").as_str()),
         ("no_rejection", is_open, REJECTION),
         ("no_included_rejection", is_open, INCLUDED_REJECTION),
         ("no_runs_elsewhere", has_artifact.as_str(), runs_elsewhere().as_str()),

@@ -2,13 +2,17 @@
 
 use crate::Error;
 use crate::store::Tx;
+use crate::store::cluster_gates::passes::HAS_PASSED_SINCE_BASE;
 use crate::store::database::json;
 use crate::store::entities::{change_summaries, payloads, requests};
 use governance::change_summary::{ChangeSummary, ReleaseOutline};
 use governance::comparison::Comparison;
 use governance::ids::{OrganizationId, RequestId};
 use sea_orm::sea_query::{Expr, Func};
-use sea_orm::{ColumnTrait, EntityTrait, JoinType, QueryFilter, QuerySelect, QueryTrait};
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryResult, QuerySelect,
+    QueryTrait,
+};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -47,10 +51,20 @@ pub(crate) async fn changes(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reque
     if ids.is_empty() {
         return Ok(BTreeMap::new());
     }
-    let query = change_summaries::Entity::find();
-    let rows = query.filter(change_summaries::Column::RequestId.is_in(ids.iter().map(|id| id.0))).all(&**tx).await?;
-    let parse = |row: change_summaries::Model| {
-        let comparison = row.comparison.as_deref().map(json::deserialize).transpose()?;
+    let request = change_summaries::Entity::belongs_to(requests::Entity);
+    let request = request.from(change_summaries::Column::RequestId).to(requests::Column::Id);
+    let can_undo = format!("requests.state IN ('pending', 'approved') AND {HAS_PASSED_SINCE_BASE}");
+    let query = change_summaries::Entity::find()
+        .column_as(Expr::cust(can_undo), "can_undo")
+        .join(JoinType::LeftJoin, request.into())
+        .filter(change_summaries::Column::RequestId.is_in(ids.iter().map(|id| id.0)));
+    let rows = tx.query_all(&query.into_query()).await?;
+    let parse = |found: QueryResult| {
+        let row = change_summaries::Model::from_query_result(&found, "")?;
+        let mut comparison: Option<Comparison> = row.comparison.as_deref().map(json::deserialize).transpose()?;
+        if found.try_get_by("can_undo")? {
+            comparison.iter_mut().for_each(Comparison::drop_promise);
+        }
         let summary = json::deserialize(&row.summary)?;
         let outline = super::comparisons::parse_outline(row.outline)?;
         Ok((RequestId(row.request_id), StoredChanges { summary, comparison, outline }))

@@ -21,9 +21,11 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     let summary = summary(data);
     let payload = payload(data);
     let request = data.request().clone();
-    // Live updates replace the changes only if another run has changed their base, which keeps what the user unfolded.
+    // Live updates replace the changes only if another run has changed their base or their headline. That keeps what the
+    // user unfolded.
     let comparison = data.overview.context.comparison.as_ref();
-    let base_key = format!("base {:?}", comparison.map(|comparison| (comparison.base.number, comparison.same_as)));
+    let base = comparison.map(|comparison| (comparison.base.number, comparison.same_as, &comparison.summary.headline));
+    let base_key = format!("base {base:?}");
     let follows_runs = (request.state.is_open() && RELEASE_ACTIONS.contains(&request.action)).then_some("");
     let since = data.changes_since_earlier.take().map(|diff| view! { <ResubmissionCard diff /> });
     let options = Some(data.viewer_options.clone());

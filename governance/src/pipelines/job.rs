@@ -1,6 +1,7 @@
 //! The facts about a job that its requests need, from the exchange of its ID token.
 
 use super::{JobClaims, Origin, RunClaims, TrustedPipeline};
+use crate::ids::MemberId;
 use crate::people::CodeHost;
 use crate::visible::one_line;
 use chrono::TimeDelta;
@@ -40,6 +41,8 @@ pub struct VerifiedJob {
     pub starter: Vec<String>,
     /// The colleague who ran the job again at GitHub, as the job reports them. Empty if it reports no one.
     pub rerun_by: Option<String>,
+    /// The co-requester of the request for which Countersign started this attempt.
+    pub co_requester: Option<MemberId>,
     /// Whether the job's trust lets the merge queue's jobs name their requester.
     pub allow_merge_queue: bool,
     /// Whether the job's trust lists its starter as a bot.
@@ -60,6 +63,7 @@ impl VerifiedJob {
             id: run.job(pipeline.host),
             starter: pipeline.host.starter_identities(&first_attempt),
             rerun_by: is_rerun.then(|| one_line(claims.triggered_by.as_deref().unwrap_or_default(), MAX_NAME_CHARS)),
+            co_requester: None,
             allow_merge_queue: false,
             is_from_listed_bot: false,
             commit_author: None,

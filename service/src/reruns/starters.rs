@@ -2,12 +2,15 @@
 
 use crate::Error;
 use crate::store::Tx;
+use crate::store::organization::facts;
 use crate::store::outgoing::request_jobs::{self, RequestJob};
 use governance::ids::OrganizationId;
 use governance::pipelines::{JobClaims, RerunPost, VerifiedJob};
 use governance::{CodeHost, names};
+use std::collections::BTreeSet;
 
-/// Puts the earlier starter in the account's place, if Countersign started this attempt. Returns whether it did.
+/// Puts the earlier starter and co-requester in the account's place, if Countersign started this attempt. Returns whether
+/// it did.
 pub(crate) async fn restore_starter(
     tx: &Tx,
     organization: OrganizationId,
@@ -22,14 +25,21 @@ pub(crate) async fn restore_starter(
     let mut reruns = request_jobs::rerun_in(tx, organization, &job.issuer, run).await?;
     reruns.retain(|rerun| rerun.rerun.posts.iter().any(|post| has_started(origin.host, post, claims)));
     let Some(first) = reruns.first() else { return Ok(false) };
+    let roster = facts::roster(tx, organization).await?;
+    let co_requesters = BTreeSet::from_iter(reruns.iter().filter_map(|rerun| roster.co_requester(rerun.request)));
+    let co_requester = co_requesters.first().copied();
+    // If Ana's and Bo's jobs were both re-run, a later job could follow either. Its starter then stays unknown.
+    let has_several_starters =
+        origin.host == CodeHost::GitLab && reruns.iter().any(|other| !has_same_starter(first, other));
+    if has_several_starters || co_requesters.len() > 1 {
+        job.is_from_listed_bot = false;
+        return Ok(false);
+    }
     match origin.host {
+        // The first starter is the co-requester only after an unknown colleague's re-run. That colleague stays unknown.
+        CodeHost::GitHub if co_requester.is_some() && co_requester == first.starter => return Ok(false),
         // The ID token still names the starter of the first attempt.
         CodeHost::GitHub => job.rerun_by = None,
-        // If Ana's and Bo's jobs were both re-run, a later job could follow either. Its starter then stays unknown.
-        CodeHost::GitLab if reruns.iter().any(|other| !has_same_starter(first, other)) => {
-            job.is_from_listed_bot = false;
-            return Ok(false);
-        }
         CodeHost::GitLab => {
             if let Some(member) = first.starter {
                 job.starter = vec![member.to_string()];
@@ -37,6 +47,7 @@ pub(crate) async fn restore_starter(
             job.is_from_listed_bot = first.is_from_listed_bot;
         }
     }
+    job.co_requester = co_requester;
     Ok(true)
 }
 

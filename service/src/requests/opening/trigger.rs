@@ -76,7 +76,7 @@ impl RequesterAttribution {
         };
         Ok(match job.and_then(|job| job.rerun_by.as_deref()) {
             Some(colleague) => first_attempt.rerun_by(caller, colleague, roster),
-            None => first_attempt,
+            None => first_attempt.with_co_requester(job.and_then(|job| job.co_requester)),
         })
     }
 

@@ -49,6 +49,53 @@ async fn other_attempts_and_other_people_count_as_before_at_github() {
 }
 
 #[tokio::test]
+async fn colleague_who_rolls_back_cannot_approve_the_step_after_a_rerun() {
+    for host in CodeHost::ALL {
+        let scene = Scene::new(host).await;
+        let cast = &scene.releases.cast;
+        let deployed = scene.job(1, json!({})).await.submit(release("1.0")).await.unwrap();
+        scene.releases.ship(&deployed).await;
+        let mut again = release("1.0");
+        again.body.resubmission_of = Some(deployed.id);
+        let by_bo = match host {
+            CodeHost::GitHub => json!({ "run_attempt": "2", "rerun_by": "github:hubot" }),
+            CodeHost::GitLab => json!({ "user_email": "bo@example.com" }),
+        };
+        let rollback = scene.job(2, by_bo).await.submit(again).await.unwrap();
+        time_out_in_second_attempt(&scene);
+        scene.approve(&rollback).await;
+        scene.after(15).await;
+        assert_eq!(scene.posts(), [2]);
+
+        let next = open_next(&scene, scene.by_robot(3)).await.unwrap();
+        for member in [&cast.bo, &cast.cy] {
+            assert!(approve(scene.system(), member, next.id).await.is_err(), "{host:?}");
+        }
+        scene.approve(&next).await;
+    }
+}
+
+#[tokio::test]
+async fn unknown_colleague_stays_unknown_after_a_rerun() {
+    let scene = Scene::new(CodeHost::GitHub).await;
+    let mut unprotected = release("1.0");
+    unprotected.body.target.environment = Some("staging".into());
+    let by_stranger = scene.job(2, json!({ "run_attempt": "2", "rerun_by": "github:newcomer" })).await;
+    let request = by_stranger.submit_with_key(unprotected.clone(), Some("2")).await.unwrap();
+    time_out_in_second_attempt(&scene);
+    scene.after(15).await;
+    assert_eq!(scene.posts(), [2]);
+
+    let rerun = scene.job(102, scene.by_robot(3)).await;
+    assert_eq!(rerun.submit_with_key(unprotected, Some("2")).await.unwrap().id, request.id);
+    assert_unknown(&scene, scene.by_robot(3)).await;
+}
+
+fn time_out_in_second_attempt(scene: &Scene) {
+    scene.fake.state().jobs.push(HostJob::new(2, "deploy".into(), 2, JobStatus::Failed));
+}
+
+#[tokio::test]
 async fn refused_post_vouches_for_no_job() {
     for host in CodeHost::ALL {
         let scene = Scene::new(host).await;

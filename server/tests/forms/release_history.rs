@@ -60,6 +60,8 @@ async fn slow_build_links_to_the_empty_plan_that_supersedes_it() {
 
     bo.open(&open_request(&job_of_run(&acme, "41").await, release("1.0")).await.page).await;
     bo.find("#checks").assert_shows(&format!("Superseded by {number}"));
+    bo.main().assert_shows(&format!("Superseded by request {number}, which is from a later run."));
     bo.find("#checks").follow(&number).await;
     bo.main().assert_shows("The plan has no changes, so there is nothing to run");
+    bo.find("#checks").assert_shows("An empty plan needs no approval.");
 }

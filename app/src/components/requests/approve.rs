@@ -51,7 +51,9 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
     let changes =
         context.compared.as_ref().or(request.payload.summary.as_ref()).filter(|summary| !summary.lines.is_empty());
     let changes = changes.map(|summary| match summary.dangers {
-        dangers if dangers.is_empty() => t!(decision.confirm_summary, headline = summary.headline),
+        dangers if dangers.is_empty() => {
+            t!(decision.confirm_summary, headline = summary.headline.trim_end_matches('.'))
+        }
         dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
     });
     let live_key = format!("{} {}{reasons}", context.change_requests, changes.as_deref().unwrap_or_default());

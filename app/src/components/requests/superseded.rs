@@ -24,15 +24,19 @@ pub fn ApproveOlderField(
         let value = newer.number.to_string();
         view! {
             <Notice tone=Tone::Warn icon=Glyph::Layers>
-                <p>{replaced_by(&newer)}</p>
+                <p>{replaced_by(number, &newer)}</p>
                 <Checkbox name="supersededBy" value label=t!(decision.approve_older, number) />
             </Notice>
         }
     })
 }
 
-/// Renders "Superseded by request #12."
-pub fn replaced_by(newer: &RequestRef) -> impl IntoView + use<> {
+/// Renders "Superseded by request #12." If that has a lower number than this request, it also says why.
+pub fn replaced_by(number: u64, newer: &RequestRef) -> AnyView {
     let href = format!("/approvals/{}", newer.id);
-    view! { {rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)} }
+    let link = view! { <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a> };
+    match newer.number < number {
+        true => view! { {rich!(request.replaced_by_later_run, link)} }.into_any(),
+        false => view! { {rich!(request.replaced_by, link)} }.into_any(),
+    }
 }

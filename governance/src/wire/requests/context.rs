@@ -121,6 +121,9 @@ pub struct RequestContext {
     /// long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub job: Option<JobView>,
+    /// Whether the request only records a plan without changes. Only for web pages.
+    #[serde(skip)]
+    pub is_empty_plan: bool,
     /// Only in the lists of web pages.
     #[serde(skip)]
     pub policy_change: Option<PolicyChangeSummary>,

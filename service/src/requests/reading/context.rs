@@ -110,6 +110,7 @@ pub(in crate::requests) async fn load_stored_context(
     context.comparison = visible.remove(&request.id);
     context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
     context.origin = current.loaded.hints.origin()?;
+    context.is_empty_plan = current.loaded.hints.lineage.is_empty_plan;
     context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.

@@ -126,7 +126,7 @@ async fn a_new_leg_shows_the_whole_payload_and_says_why() {
     scene.deploy_leg(Some("eu"), manifests("web", 1)).await;
     let context = scene.context(&scene.open_leg(Some("us"), manifests("web", 2)).await).await;
     assert_eq!(context.comparison, None);
-    assert!(context.not_compared.unwrap().ends_with("it was another leg of a matrix."));
+    assert!(context.not_compared.unwrap().ends_with("it was another leg."));
 }
 
 #[tokio::test]

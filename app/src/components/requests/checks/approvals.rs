@@ -20,6 +20,10 @@ use crate::onboarding::INVITE_APPROVER_URL;
 use crate::server_functions::requests::{AskApprover, ReevaluateRequest};
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
+    // "No policy applies" would be false: none was asked.
+    if facts.request.context.is_empty_plan {
+        return vec![Check::new("approvals", CheckState::Note, t!(request.empty_plan))];
+    }
     let mut checks = vec![quorum(facts)];
     if facts.is_pending() {
         checks.extend(too_few_approvers(facts));

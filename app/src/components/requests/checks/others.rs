@@ -46,7 +46,7 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
         return None;
     }
     let newer = request.superseded_by.as_ref()?;
-    Some(Check::new("newer", CheckState::Warning, replaced_by(newer)))
+    Some(Check::new("newer", CheckState::Warning, replaced_by(request.number, newer)))
 }
 
 fn waiting_rollback(rollback: &RunView) -> Check {

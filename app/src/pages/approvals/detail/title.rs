@@ -160,7 +160,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
             approved_at=last_event(data, EventKind::RequestApproved).map(|event| event.at)
             approvers=overview.approvers.clone()
             given_up=executor::given_up_message(&overview.detail.timeline)
-            can_open_requests=data.can_open_requests
+            can_open_requests={data.can_open_requests && !overview.context.is_empty_plan}
             is_run_by_user={was_started_in_person && can_report}
             is_only_approver=data.is_only_approver()
             can_manage=data.can_manage_requests

@@ -1,5 +1,7 @@
 // A job times out, someone approves later, and Countersign re-runs it through a mock of its host's API.
 import { expect as baseExpect } from "@playwright/test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { expectExit, waitForRequestPath } from "../support/pipeline";
 import { ANA, CodeHost, type Job } from "./code-host";
@@ -90,6 +92,24 @@ for (const host of ["github", "gitlab"] as const) {
         await site.review("cy", id);
         await restarted;
         await expectDeployedOnce(site, mock, id, hasArrived ? 1 : 2);
+      });
+    }
+
+    for (const claims of [true, false]) {
+      test(`a server that is killed while it follows a job ${claims ? "deploys" : "tells people"} once`, async ({ site, mock }) => {
+        const marker = join(site.folder, "timed-out");
+        const slowStart = `if test -e ${marker}; then sleep 40; ${claims ? "true" : "exit 1"}; fi && $&`;
+        await mock.push((recipe) => recipe.replace("./render.sh > release.yaml", slowStart));
+        const id = await timedOut(mock.start());
+        writeFileSync(marker, "");
+        await site.review("cy", id);
+        await expect.poll(async () => (await site.rest.get(`/requests/${id}`)).job.rerunStarted).toBe(true);
+        await site.server.killAndRestart();
+        if (claims) await expectDeployedOnce(site, mock, id, 1);
+        else await expectFailure(site, id, "Read its log");
+        const { items } = await site.rest.get("/audit-events");
+        expect(items.filter(({ kind }: { kind: string }) => kind === "request.claim_refused")).toHaveLength(claims ? 0 : 1);
+        expect(mock.posts).toBe(1);
       });
     }
 

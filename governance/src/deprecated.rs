@@ -916,3 +916,18 @@ impl crate::event::EventKind {
 impl crate::Permission {
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { self.description() }
 }
+
+impl crate::pipelines::Rerun {
+    /// Plans the next look, unless the round has lasted 30 minutes, and its re-run 5. It then fails with `reason`.
+    #[deprecated = "use `plan_next_look`, because a round ends with its job"]
+    pub fn look_again(&mut self, now: crate::Timestamp, reason: crate::pipelines::RerunFailure) -> Result<(), crate::pipelines::RerunFailure> {
+        use chrono::TimeDelta;
+        let usual_end = *self.ready_at.get_or_insert(now) + TimeDelta::minutes(30);
+        let end = self.started_at.map_or(usual_end, |started_at| usual_end.max(started_at + TimeDelta::minutes(5)));
+        if now >= end {
+            return Err(reason);
+        }
+        self.next_at = Some(now + TimeDelta::seconds(30));
+        Ok(())
+    }
+}

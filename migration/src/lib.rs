@@ -94,6 +94,7 @@ mod m0074_runs_by_project;
 mod m0075_order_of_runs;
 mod m0076_remembered_rejections;
 mod m0077_gate_passes;
+mod m0078_followed_jobs;
 mod postgres_faults;
 mod postgres_options;
 
@@ -183,6 +184,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0075_order_of_runs::Migration),
             Box::new(m0076_remembered_rejections::Migration),
             Box::new(m0077_gate_passes::Migration),
+            Box::new(m0078_followed_jobs::Migration),
         ]
     }
 }

@@ -1,6 +1,6 @@
 //! A run as its code host lists it, and the job in it that can be re-run.
 
-use super::RerunFailure;
+use super::{RerunFailure, RerunPost};
 use crate::people::CodeHost;
 
 /// A workflow run at GitHub, or a pipeline at GitLab.
@@ -60,6 +60,25 @@ impl HostRun {
             JobStatus::Succeeded => Err(RerunFailure::Succeeded),
             JobStatus::Stopped => Err(RerunFailure::Cancelled),
         }
+    }
+
+    /// Returns the attempt that `post` has started if it has ended, or `None` while it can still lead to a claim.
+    pub fn ended_rerun(&self, post: &RerunPost, claimed_id: u64) -> Result<Option<&HostJob>, RerunFailure> {
+        let Some(newest) = self.newest_attempt(claimed_id) else {
+            return if self.is_finished { Err(RerunFailure::NotFound) } else { Ok(None) };
+        };
+        // A host can take a moment to list the new job. But GitHub's new attempt can also end before it has any.
+        if newest.id == post.job {
+            let has_attempt_ended = self.is_finished && post.attempt.is_some() && self.attempt >= post.attempt;
+            return if has_attempt_ended { Err(RerunFailure::NoClaim) } else { Ok(None) };
+        }
+        let has_ended = match newest.status {
+            JobStatus::Unfinished => false,
+            // A job with `--wait-only` leaves the claim to a later one.
+            JobStatus::Succeeded => self.is_finished,
+            JobStatus::Failed | JobStatus::Stopped => true,
+        };
+        Ok(has_ended.then_some(newest))
     }
 
     /// Only its name ties a job to its later attempts. Finds none if several of those share it.

@@ -10,14 +10,9 @@ use serde::{Deserialize, Serialize};
 
 const MAX_RERUNS: usize = 3;
 
-/// The pause between two looks at a request or its job.
-const LOOK_INTERVAL: TimeDelta = TimeDelta::seconds(30);
-
-/// People are asked to re-run the job if a round has no claim after this long.
-const MAX_ROUND_DURATION: TimeDelta = TimeDelta::minutes(30);
-
-/// A job that is re-run at the end of a round still gets this long to claim.
-const MIN_START_DURATION: TimeDelta = TimeDelta::minutes(5);
+/// The pause between two looks at a request or its job, at first and at most.
+const MIN_LOOK_INTERVAL: TimeDelta = TimeDelta::seconds(30);
+const MAX_LOOK_INTERVAL: TimeDelta = TimeDelta::minutes(5);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -30,6 +25,10 @@ pub struct Rerun {
     pub started_at: Option<Timestamp>,
     /// The reason why the round was given up.
     pub failure: Option<String>,
+    /// The reason why the last look didn't re-run the job yet.
+    pub delay: Option<String>,
+    /// Whether the token has read the job's run. Until then, no re-run is promised.
+    pub is_readable: bool,
     /// The posts of all rounds that the host didn't refuse, one for each attempt of the job.
     pub posts: Vec<RerunPost>,
 }
@@ -88,6 +87,9 @@ pub enum RerunFailure {
     Busy,
     NoClaim,
     TooOften,
+    /// The answer of a host that has re-run the job, and no longer shows it.
+    #[non_exhaustive]
+    Unreadable(String),
 }
 
 impl RerunFailure {
@@ -99,6 +101,10 @@ impl RerunFailure {
         Self::Refused(answer)
     }
 
+    pub const fn unreadable(answer: String) -> Self {
+        Self::Unreadable(answer)
+    }
+
     pub fn blocked(violation: &Violation) -> Self {
         Self::Blocked(violation.message.trim_end_matches('.').to_owned())
     }
@@ -106,7 +112,6 @@ impl RerunFailure {
     /// Returns the reason and the next step, without a full stop.
     pub fn describe(&self, host: CodeHost) -> String {
         let host = host.title();
-        let minutes = MAX_ROUND_DURATION.num_minutes();
         let reason = match self {
             Self::Host(answer) => t!(reruns.host, host, answer),
             Self::Refused(answer) => t!(reruns.refused, host, answer),
@@ -116,8 +121,10 @@ impl RerunFailure {
             Self::NotFound => t!(reruns.not_found, host),
             Self::Succeeded => t!(reruns.succeeded, host),
             Self::Cancelled => t!(reruns.cancelled, host),
-            Self::Busy => t!(reruns.busy, host, minutes),
-            Self::NoClaim => t!(reruns.no_claim, host),
+            Self::Busy => t!(reruns.busy, host),
+            // Another re-run would probably end in the same way.
+            Self::NoClaim => return t!(reruns.no_claim, host),
+            Self::Unreadable(answer) => return t!(reruns.unreadable, host, answer),
             Self::TooOften => t!(reruns.too_often, max = MAX_RERUNS),
         };
         t!(reruns.with_advice, reason)
@@ -137,17 +144,19 @@ impl Rerun {
     pub fn hold(&mut self, now: Timestamp) {
         self.ready_at = None;
         self.started_at = None;
-        self.next_at = Some(now + LOOK_INTERVAL);
+        self.delay = None;
+        self.next_at = Some(now + MIN_LOOK_INTERVAL);
     }
 
-    /// Plans the next look, unless the round is over. It then fails with `reason`.
-    pub fn look_again(&mut self, now: Timestamp, reason: RerunFailure) -> Result<(), RerunFailure> {
-        let usual_end = *self.ready_at.get_or_insert(now) + MAX_ROUND_DURATION;
-        let end = self.started_at.map_or(usual_end, |started_at| usual_end.max(started_at + MIN_START_DURATION));
-        if now >= end {
-            return Err(reason);
-        }
-        self.next_at = Some(now + LOOK_INTERVAL);
-        Ok(())
+    /// Plans the next look. The pause is a tenth of the time that it has waited so far, within its limits.
+    pub fn plan_next_look(&mut self, now: Timestamp) {
+        let since = self.started_at.or(self.ready_at).unwrap_or(now);
+        let pause = (now - since) / 10;
+        self.next_at = Some(now + pause.clamp(MIN_LOOK_INTERVAL, MAX_LOOK_INTERVAL));
+    }
+
+    /// Returns this round's post, once the host has accepted it.
+    pub fn accepted_post(&self) -> Option<&RerunPost> {
+        self.started_at.and(self.posts.last())
     }
 }

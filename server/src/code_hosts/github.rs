@@ -45,10 +45,8 @@ pub(super) async fn read_run(calls: HostCalls<'_>, repository: &str, run: &str) 
     let mut run = HostRun::default();
     run.is_finished = status.as_deref() == Some("completed");
     run.attempt = run_attempt;
-    if run.is_finished {
-        let jobs = calls.get_pages(&format!("{path}/jobs?filter=all"), |page: JobPage| page.jobs).await?;
-        run.jobs = jobs.into_iter().map(convert_job).collect();
-    }
+    let jobs = calls.get_pages(&format!("{path}/jobs?filter=all"), |page: JobPage| page.jobs).await?;
+    run.jobs = jobs.into_iter().map(convert_job).collect();
     Ok(run)
 }
 

@@ -25,6 +25,10 @@ pub struct Model {
     pub failure: Option<String>,
     /// The re-runs that Countersign asked for, as JSON.
     pub posts: String,
+    /// The link to the job's commit, which also names its repository. Jobs from before 0.7.0 have none.
+    pub commit_url: Option<String>,
+    pub is_readable: bool,
+    pub delay: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -10,7 +10,7 @@ pub trait CodeHostApi: std::fmt::Debug + Send + Sync {
     /// Returns the token's account.
     async fn identify(&self, access: &HostAccess) -> Result<HostAccount, HostError>;
 
-    /// Reads the origin's run. Can leave out the jobs of an unfinished run at GitHub.
+    /// Reads the origin's run. Can leave out the jobs of an unfinished run at GitHub, which delays the news of their end.
     async fn read_run(&self, access: &HostAccess, origin: &Origin) -> Result<HostRun, HostError>;
 
     async fn rerun(&self, access: &HostAccess, origin: &Origin, job: u64) -> Result<(), HostError>;

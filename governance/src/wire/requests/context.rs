@@ -164,6 +164,9 @@ pub struct JobView {
     pub automatic_rerun: bool,
     /// Whether the code host has accepted the re-run.
     pub rerun_started: bool,
+    /// The reason why the job isn't re-run yet, such as a run that is still busy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rerun_delay: Option<String>,
     /// The reason why Countersign gave up on the re-run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rerun_failure: Option<String>,

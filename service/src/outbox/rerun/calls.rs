@@ -1,4 +1,4 @@
-//! The calls of one attempt: read the run, then post if the job has failed.
+//! The calls of one attempt: read the run, then post if the job has failed and wasn't re-run in this round.
 
 use super::round::{Readiness, Round};
 use super::{AttemptResult, OutgoingRerun, RerunAttempt};
@@ -32,6 +32,9 @@ impl OutgoingRerun {
     async fn try_attempt(&self, system: &System) -> Result<RerunAttempt, Error> {
         let api = system.code_hosts()?;
         let access = HostAccess::new(self.token.host, &self.token.issuer, self.token.secret.clone());
+        if let Some(post) = self.job.rerun.accepted_post() {
+            return Ok(self.follow(api, &access, post).await.into());
+        }
         let failed = match self.find_failed_job(api, &access).await {
             Ok(failed) => failed,
             Err(result) => return Ok(result.into()),
@@ -53,10 +56,25 @@ impl OutgoingRerun {
             // Both hosts also refuse if someone else has re-run something since the read.
             HostErrorKind::Refused => match self.find_failed_job(api, &access).await {
                 Ok(again) if again.job.id == job => error.into(),
-                _ => AttemptResult::LookAgain(RerunFailure::host(error.answer)),
+                _ => AttemptResult::Busy,
             },
         };
         Ok(RerunAttempt { result, refused_job: Some(job) })
+    }
+
+    async fn follow(&self, api: &dyn CodeHostApi, access: &HostAccess, post: &RerunPost) -> AttemptResult {
+        let run = match api.read_run(access, &self.job.origin).await {
+            Ok(run) => run,
+            Err(error) if error.kind == HostErrorKind::Refused => {
+                return AttemptResult::GiveUp(RerunFailure::unreadable(error.answer));
+            }
+            Err(error) => return error.into(),
+        };
+        match run.ended_rerun(post, self.job.id) {
+            Ok(Some(job)) => AttemptResult::Ended(job.claimed_id),
+            Ok(None) => AttemptResult::Busy,
+            Err(failure) => AttemptResult::GiveUp(failure),
+        }
     }
 
     async fn find_failed_job(&self, api: &dyn CodeHostApi, access: &HostAccess) -> Result<FailedJob, AttemptResult> {
@@ -65,7 +83,7 @@ impl OutgoingRerun {
             Ok(Some(job)) => {
                 Ok(FailedJob { job: job.clone(), next_attempt: run.attempt.map(|last| last.saturating_add(1)) })
             }
-            Ok(None) => Err(AttemptResult::LookAgain(RerunFailure::Busy)),
+            Ok(None) => Err(AttemptResult::Busy),
             Err(failure) => Err(AttemptResult::GiveUp(failure)),
         }
     }

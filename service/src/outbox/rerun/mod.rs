@@ -1,7 +1,8 @@
 //! The outbox that re-runs the job of a request that can run, if the job has failed.
 //!
 //! Each attempt reads the run before it posts, and commits the post before it's sent. So after a crash or a lost answer,
-//! the next attempt sees the job that the post has started, and that job's starter is known.
+//! the next attempt sees the job that the post has started, and that job's starter is known. After an accepted post, attempts
+//! only read, until the request is claimed or the new job has ended.
 
 mod calls;
 mod round;
@@ -49,8 +50,12 @@ pub struct RerunAttempt {
 #[derive(Clone, Debug)]
 enum AttemptResult {
     Started,
-    /// The reason counts only if the round is over.
-    LookAgain(RerunFailure),
+    /// The run or the job is still going.
+    Busy,
+    /// The host's answer, or the reason why there was none.
+    Unavailable(String),
+    /// The ID of the job that was started, and has ended without a claim.
+    Ended(u64),
     GiveUp(RerunFailure),
     TokenRefused(String),
     /// The request has changed since the lease, or the database failed.
@@ -62,7 +67,7 @@ impl From<HostError> for AttemptResult {
         match kind {
             HostErrorKind::TokenRefused => Self::TokenRefused(answer),
             HostErrorKind::Refused => Self::GiveUp(RerunFailure::refused(answer)),
-            HostErrorKind::Unavailable => Self::LookAgain(RerunFailure::host(answer)),
+            HostErrorKind::Unavailable => Self::Unavailable(answer),
         }
     }
 }
@@ -104,9 +109,6 @@ impl Outbox for Reruns {
             Readiness::Over => round.job.rerun.next_at = None,
             Readiness::Held => round.job.rerun.hold(now),
             Readiness::Blocked(failure) => result = Err(failure),
-            Readiness::Ready if round.job.rerun.started_at.is_some() => {
-                result = round.job.rerun.look_again(now, RerunFailure::NoClaim);
-            }
             Readiness::Ready => match round.find_token().await? {
                 None => result = Err(RerunFailure::NoToken),
                 Some(token) => {
@@ -132,12 +134,21 @@ impl Outbox for Reruns {
         if round.job.attempts != outgoing.job.attempts {
             return round.commit(Ok(())).await;
         }
+        let host = outgoing.token.host.title();
         let result = match attempt.result.clone() {
             AttemptResult::Started => {
                 round.job.rerun.started_at = Some(now);
-                round.job.rerun.look_again(now, RerunFailure::NoClaim)
+                return round.look_again(None).await;
             }
-            AttemptResult::LookAgain(reason) => round.job.rerun.look_again(now, reason),
+            AttemptResult::Busy => return round.look_again(Some(t!(reruns.busy, host))).await,
+            AttemptResult::Unavailable(answer) => {
+                return round.look_again(Some(t!(reruns.unavailable, host, answer))).await;
+            }
+            AttemptResult::Ended(job) => {
+                // Links now lead to the log of that attempt.
+                round.job.id = job;
+                Err(RerunFailure::NoClaim)
+            }
             AttemptResult::GiveUp(reason) => Err(reason),
             AttemptResult::TokenRefused(answer) => {
                 mark_refused(&round, &outgoing.token, &answer).await?;

@@ -84,6 +84,13 @@ impl Round {
         requests::record(&self.tx, &self.current.loaded, outcome, &self.current.facts).await.map(drop)
     }
 
+    /// Goes on with the round, and commits. `delay` is the reason why the job isn't re-run yet.
+    pub async fn look_again(mut self, delay: Option<String>) -> Result<(), Error> {
+        self.job.rerun.delay = delay;
+        self.job.rerun.plan_next_look(self.now);
+        self.commit(Ok(())).await
+    }
+
     /// Stores the job. A failure ends the round and notifies people, unless the request is held or over.
     #[boxed]
     pub async fn commit(mut self, result: Result<(), RerunFailure>) -> Result<(), Error> {

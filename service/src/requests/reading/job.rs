@@ -25,7 +25,8 @@ pub(super) async fn load_job_view(tx: &Tx, loaded: &LoadedRequest, now: Timestam
         } else {
             has_token && job.rerun.has_posts_left()
         };
-        view.rerun_started = view.automatic_rerun && job.rerun.started_at.is_some();
+        view.rerun_started = job.rerun.started_at.is_some();
+        view.rerun_delay = job.rerun.delay.filter(|_| view.automatic_rerun && !view.rerun_started);
         view.rerun_failure = job.rerun.failure;
     }
     Ok(Some(view))

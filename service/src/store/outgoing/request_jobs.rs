@@ -49,6 +49,8 @@ fn from_row(row: Model) -> Result<RequestJob, Error> {
     rerun.ready_at = row.ready_at;
     rerun.started_at = row.started_at;
     rerun.failure = row.failure;
+    rerun.delay = row.delay;
+    rerun.is_readable = row.is_readable;
     rerun.posts = json::deserialize(&row.posts)?;
     Ok(RequestJob {
         request: RequestId(row.id),
@@ -99,8 +101,12 @@ pub(crate) async fn remember(
         started_at: Set(None),
         failure: Set(None),
         posts: Set("[]".to_owned()),
+        commit_url: Set(origin.commit_url.clone()),
+        is_readable: Set(false),
+        delay: Set(None),
     };
-    let replace_job = OnConflict::column(C::Id).update_columns([C::Issuer, C::Run, C::Origin, C::JobId]).to_owned();
+    let replace_job =
+        OnConflict::column(C::Id).update_columns([C::Issuer, C::Run, C::Origin, C::CommitUrl, C::JobId]).to_owned();
     Ok(tx.write_later(Entity::insert(row).on_conflict(replace_job)).await?)
 }
 
@@ -152,12 +158,16 @@ fn reset_round(next_at: Option<Timestamp>) -> UpdateMany<Entity> {
         .col_expr(C::ReadyAt, Expr::value(None::<Timestamp>))
         .col_expr(C::StartedAt, Expr::value(None::<Timestamp>))
         .col_expr(C::Failure, Expr::value(None::<String>))
+        .col_expr(C::Delay, Expr::value(None::<String>))
         .col_expr(C::Attempts, sea_orm::ExprTrait::add(Expr::col(C::Attempts), 1))
 }
 
 /// Stores the lease and the progress of the re-run.
 pub(crate) async fn update(tx: &Tx, job: &RequestJob) -> Result<(), Error> {
     let row = ActiveModel {
+        job_id: Set(i64::try_from(job.id).or_internal()?),
+        is_readable: Set(job.rerun.is_readable),
+        delay: Set(job.rerun.delay.clone()),
         attempts: Set(job.attempts),
         next_at: Set(job.rerun.next_at),
         ready_at: Set(job.rerun.ready_at),

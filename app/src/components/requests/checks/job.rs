@@ -25,7 +25,13 @@ fn job(facts: &CheckFacts) -> Option<Check> {
     let check = |state, title: &'static str| Check::new("job", state, title);
     let can_run = request.state == StateName::Approved && request.blocked_by.is_empty();
     if let Some(failure) = &job.rerun_failure {
-        return Some(check(CheckState::Warning, t!(checks.rerun_failed)).with_remark(to_sentence(failure)));
+        let title = if job.rerun_started { t!(checks.rerun_ended) } else { t!(checks.rerun_failed) };
+        let remark = view! { {to_sentence(failure)} " " {link(t!(checks.open_job))} };
+        return Some(check(CheckState::Warning, title).with_remark(remark));
+    }
+    if let Some(delay) = &job.rerun_delay {
+        let remark = view! { {to_sentence(delay)} " " {link(t!(checks.open_job))} };
+        return Some(check(CheckState::Waiting, t!(checks.rerun_waits)).with_remark(remark));
     }
     if job.rerun_started {
         return Some(check(CheckState::Waiting, t!(checks.rerun_started)).with_remark(link(t!(checks.open_job))));

@@ -68,30 +68,6 @@ async fn job_whose_later_attempt_shares_its_name_is_left_alone() {
 }
 
 #[tokio::test]
-async fn people_hear_after_30_minutes_without_a_claim_and_not_before() {
-    let outage = HostError::unavailable("503 Service Unavailable");
-    for (status, error, reason) in [
-        (JobStatus::Failed, None, "never ran the request"),
-        (JobStatus::Unfinished, None, "still busy"),
-        (JobStatus::Failed, Some(outage), "503 Service Unavailable"),
-    ] {
-        let scene = Scene::new(CodeHost::GitHub).await;
-        let requester = &scene.releases.cast.cy;
-        scene.approved_after_timeout().await;
-        scene.fake.state().end(1, status);
-        scene.fake.state().error = error;
-        scene.after(15).await;
-        scene.after(29 * 60).await;
-        assert_eq!(scene.newest_notification(requester).await, "Your request is approved");
-        scene.after(60).await;
-        let sentence = scene.newest_notification(requester).await;
-        assert!(sentence.contains(reason) && sentence.contains("Re-run the job"), "{sentence}");
-        scene.after(3_600).await;
-        assert_eq!(scene.log().await.matches(reason).count(), 1);
-    }
-}
-
-#[tokio::test]
 async fn under_break_glass_the_job_is_rerun_and_its_starter_hears_at_once_that_none_waits() {
     let scene = Scene::new(CodeHost::GitHub).await;
     let cast = &scene.releases.cast;

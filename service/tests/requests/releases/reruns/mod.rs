@@ -1,6 +1,7 @@
 //! Countersign re-runs a job that has ended. Cy starts the jobs, Ana approves, and the token's account is `robot`.
 
 mod failures;
+mod following;
 mod host;
 mod rounds;
 mod starters;
@@ -100,6 +101,13 @@ impl Scene {
             for rerun in Reruns::default().lease(self.system(), due).await.unwrap() {
                 Reruns::default().settle(self.system(), &rerun, &rerun.attempt(self.system()).await).await.unwrap();
             }
+        }
+    }
+
+    /// Lets time pass with a running server.
+    async fn run_for(&self, minutes: i64) {
+        for _ in 0..minutes {
+            self.after(60).await;
         }
     }
 

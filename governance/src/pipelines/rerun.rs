@@ -14,6 +14,9 @@ const MAX_RERUNS: usize = 3;
 const MIN_LOOK_INTERVAL: TimeDelta = TimeDelta::seconds(30);
 const MAX_LOOK_INTERVAL: TimeDelta = TimeDelta::minutes(5);
 
+/// A look that is later than this means that no server ran. People can have changed the target by hand meanwhile.
+const MAX_LATENESS: TimeDelta = TimeDelta::minutes(15);
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Rerun {
@@ -90,6 +93,7 @@ pub enum RerunFailure {
     /// The answer of a host that has re-run the job, and no longer shows it.
     #[non_exhaustive]
     Unreadable(String),
+    Outage,
 }
 
 impl RerunFailure {
@@ -125,6 +129,7 @@ impl RerunFailure {
             // Another re-run would probably end in the same way.
             Self::NoClaim => return t!(reruns.no_claim, host),
             Self::Unreadable(answer) => return t!(reruns.unreadable, host, answer),
+            Self::Outage => t!(reruns.outage).to_owned(),
             Self::TooOften => t!(reruns.too_often, max = MAX_RERUNS),
         };
         t!(reruns.with_advice, reason)
@@ -132,6 +137,11 @@ impl RerunFailure {
 }
 
 impl Rerun {
+    /// Whether a look that was planned for this time is too late to start anything.
+    pub fn is_overdue(planned_at: Timestamp, now: Timestamp) -> bool {
+        now - planned_at > MAX_LATENESS
+    }
+
     pub fn has_posts_left(&self) -> bool {
         self.posts.len() < MAX_RERUNS
     }

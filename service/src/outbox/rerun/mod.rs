@@ -18,7 +18,7 @@ use governance::Timestamp;
 use governance::event::Actor;
 use governance::evidence::TokenChange;
 use governance::ids::{OrganizationId, RequestId};
-use governance::pipelines::RerunFailure;
+use governance::pipelines::{Rerun, RerunFailure};
 use round::{Readiness, Round};
 use secrecy::ExposeSecret;
 use std::time::Duration;
@@ -100,15 +100,19 @@ impl Outbox for Reruns {
     async fn lease(self, system: &System, (organization, id): Self::Due) -> Result<Vec<OutgoingRerun>, Error> {
         let mut round = Round::load(system, organization, id).await?;
         let now = round.now;
-        if round.job.rerun.next_at.is_none_or(|at| at > now) {
-            return Ok(Vec::new());
-        }
+        let Some(planned_at) = round.job.rerun.next_at.filter(|at| *at <= now) else { return Ok(Vec::new()) };
+        let is_overdue = Rerun::is_overdue(planned_at, now);
         let mut leased = Vec::new();
         let mut result = Ok(());
         match round.readiness().await? {
             Readiness::Over => round.job.rerun.next_at = None,
+            Readiness::Held if is_overdue => round.give_up(&RerunFailure::Outage).await?,
             Readiness::Held => round.job.rerun.hold(now),
             Readiness::Blocked(failure) => result = Err(failure),
+            // Following a job starts nothing.
+            Readiness::Ready if is_overdue && round.job.rerun.started_at.is_none() => {
+                result = Err(RerunFailure::Outage)
+            }
             Readiness::Ready => match round.find_token().await? {
                 None => result = Err(RerunFailure::NoToken),
                 Some(token) => {

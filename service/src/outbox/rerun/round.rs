@@ -84,6 +84,15 @@ impl Round {
         requests::record(&self.tx, &self.current.loaded, outcome, &self.current.facts).await.map(drop)
     }
 
+    /// Ends the round, and notifies people.
+    pub async fn give_up(&mut self, failure: &RerunFailure) -> Result<(), Error> {
+        let reason = failure.describe(self.job.origin.host);
+        self.record(&self.request().give_up_on_job(self.job.link(), &reason, self.now)).await?;
+        self.job.rerun.next_at = None;
+        self.job.rerun.failure = Some(reason);
+        Ok(())
+    }
+
     /// Goes on with the round, and commits. `delay` is the reason why the job isn't re-run yet.
     pub async fn look_again(mut self, delay: Option<String>) -> Result<(), Error> {
         self.job.rerun.delay = delay;
@@ -96,12 +105,7 @@ impl Round {
     pub async fn commit(mut self, result: Result<(), RerunFailure>) -> Result<(), Error> {
         if let Err(failure) = result {
             match self.readiness().await? {
-                Readiness::Ready | Readiness::Blocked(_) => {
-                    let reason = failure.describe(self.job.origin.host);
-                    self.record(&self.request().give_up_on_job(self.job.link(), &reason, self.now)).await?;
-                    self.job.rerun.next_at = None;
-                    self.job.rerun.failure = Some(reason);
-                }
+                Readiness::Ready | Readiness::Blocked(_) => self.give_up(&failure).await?,
                 Readiness::Held => self.job.rerun.hold(self.now),
                 Readiness::Over => self.job.rerun.next_at = None,
             }

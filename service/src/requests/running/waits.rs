@@ -2,6 +2,7 @@
 
 use super::execute;
 use crate::outbox::postpone_delay;
+use crate::store::outgoing::request_jobs;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, queue, waits};
 use crate::store::{Reader, Tx};
@@ -64,6 +65,7 @@ async fn check(system: &System, organization: OrganizationId, id: RequestId, due
     let after = current.loaded.request.wait;
     waits::set_wake_time(&tx, id, current.loaded.request.next_wait_check(&current.facts, now)).await?;
     if before.is_some() && after.is_none() {
+        request_jobs::keep_overdue(&tx, id, due_at, now).await?;
         execute::run_if_approved(&tx, system, current).await?;
     }
     tx.commit().await?;

@@ -121,7 +121,11 @@ pub(in crate::store) async fn sync_with_request(
         return Ok(());
     }
     match outcome.events().last() {
-        Some(event) if is_now_ready => begin_round(tx, before, event.at).await,
+        Some(event) if is_now_ready => {
+            begin_round(tx, before, event.at).await?;
+            let end_of_wait = before.request.wait.and_then(|wait| wait.until);
+            keep_overdue(tx, before.request.id, end_of_wait.unwrap_or(event.at), event.at).await
+        }
         _ => end_round(tx, before.request.id).await,
     }
 }
@@ -134,6 +138,15 @@ pub(crate) async fn begin_round(tx: &Tx, loaded: &LoadedRequest, now: Timestamp)
         .filter(C::Id.eq(loaded.request.id.0))
         .filter(C::Issuer.in_subquery(issuers.into_query()));
     Ok(tx.write_later(update).await?)
+}
+
+/// Dates a new round back if its wait should have been looked at during an outage, so that the round is overdue, too.
+pub(crate) async fn keep_overdue(tx: &Tx, request: RequestId, due_at: Timestamp, now: Timestamp) -> Result<(), Error> {
+    if !Rerun::is_overdue(due_at, now) {
+        return Ok(());
+    }
+    let update = Entity::update_many().col_expr(C::NextAt, Expr::value(due_at));
+    Ok(tx.write_later(update.filter(C::Id.eq(request.0)).filter(C::NextAt.is_not_null())).await?)
 }
 
 async fn end_round(tx: &Tx, request: RequestId) -> Result<(), Error> {

@@ -3,6 +3,7 @@
 mod failures;
 mod following;
 mod host;
+mod outages;
 mod rounds;
 mod starters;
 mod tokens;

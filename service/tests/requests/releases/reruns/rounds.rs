@@ -117,7 +117,7 @@ async fn crash_before_or_after_the_post_leads_to_one_post() {
         if has_posted {
             leased.attempt(scene.system()).await;
         }
-        scene.after(3_600).await;
+        scene.after(600).await;
         leased.attempt(scene.system()).await;
         assert_eq!(scene.posts(), [1]);
     }
@@ -157,7 +157,7 @@ async fn restore_holds_the_rerun_until_someone_confirms_the_request() {
     let request = scene.approved_after_timeout().await;
     restores::record(scene.system()).await.unwrap();
     scene.after(15).await;
-    scene.after(3_600).await;
+    scene.run_for(60).await;
     assert_eq!(scene.fake.state().reads, 0);
     restores::confirm(scene.system(), &scene.releases.cast.di, request.id).await.unwrap();
     scene.after(30).await;
@@ -176,9 +176,9 @@ async fn legs_of_a_matrix_take_turns_at_github_however_long_one_deploys() {
     scene.after(15).await;
     assert_eq!(scene.posts(), [1]);
     run(scene.system(), &scene.job(101, scene.by_robot(2)).await.caller, legs[0].id, "running").await;
-    scene.after(45 * 60).await;
+    scene.run_for(45).await;
     scene.fake.state().end(101, JobStatus::Succeeded);
-    scene.after(16 * 60).await;
+    scene.run_for(16).await;
     assert_eq!(scene.posts(), [1, 2]);
 }
 

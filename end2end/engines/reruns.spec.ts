@@ -52,7 +52,7 @@ for (const host of ["github", "gitlab"] as const) {
       const id = await requestOf(job);
       await site.review("cy", id);
       await expectDeployedOnce(site, mock, id, 1);
-      expect(mock.reads).toBeGreaterThan(1);
+      expect(mock.reads).toBeGreaterThan(2);
     });
 
     test("a freeze that outlasts the job and the server ends in one deployment", async ({ site, mock }) => {
@@ -66,6 +66,18 @@ for (const host of ["github", "gitlab"] as const) {
       expect((await site.rest.get(`/requests/${id}`)).blockedBy).not.toEqual([]);
       await expectDeployedOnce(site, mock, id, 1);
     });
+
+    if (host === "github") {
+      test("a step for failures runs after a failed deployment, and not after a wait", async ({ site, mock }) => {
+        const rollBack = "      - if: failure() && steps.deploy.outputs.outcome == 'failed'\n        run: ./deploy.sh release.yaml\n";
+        await mock.push((recipe) => recipe.replace("- run: |", "- id: deploy\n        run: |") + rollBack);
+        mock.repository.setDeployStatus(20);
+        const id = await timedOut(mock.start());
+        expect(mock.repository.deployed()).toEqual([]);
+        await site.review("cy", id);
+        await expect.poll(() => mock.repository.deployed()).toHaveLength(2);
+      });
+    }
 
     test("a lost 201 starts no second job", async ({ site, mock }) => {
       await mock.push();
@@ -146,7 +158,7 @@ for (const host of ["github", "gitlab"] as const) {
       await site.review("cy", id);
       mock.rerun(job, ANA);
       await expectDeployedOnce(site, mock, id, 0);
-      expect(mock.reads).toBeGreaterThan(0);
+      expect(mock.reads).toBeGreaterThan(1);
     });
 
     test("each leg of a matrix deploys once", async ({ site, mock }) => {

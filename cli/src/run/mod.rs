@@ -27,7 +27,7 @@ use crate::{Streams, exit, value_or_status};
 use clap::{ArgGroup, ValueEnum};
 use credentials::CredentialArg;
 use governance::wire::executors::ExecutorRef;
-use governance::wire::requests::RequestWithContext;
+use governance::wire::requests::{JobView, RequestWithContext};
 use governance::{Executor, Violation};
 use interrupts::{Interrupts, WaitResult};
 use std::ffi::OsString;
@@ -137,8 +137,9 @@ struct RunContext<'a> {
     progress: ProgressWriter<'a>,
     /// The latest known state of the request.
     request: Option<RequestWithContext>,
-    /// Whether the server re-runs this job. Only the answer to opening the request says so.
-    has_automatic_rerun: bool,
+    /// Says whether the server re-runs this job. The answers to long polls leave that out.
+    job: JobView,
+    has_claimed: bool,
     /// The printed failures, for the job's summary.
     failure: Vec<u8>,
     /// Whether the last failure was an outage that outlasted `--patience`.
@@ -181,7 +182,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         interrupts,
         progress,
         request: None,
-        has_automatic_rerun: false,
+        job: JobView::default(),
+        has_claimed: false,
         failure: Vec::new(),
         is_server_down: false,
     };
@@ -193,9 +195,11 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     });
     let request = run.request.take();
     let failure = std::mem::take(&mut run.failure);
-    let hint = if run.has_automatic_rerun { t!(run.rerun_hint) } else { t!(run.ci_retry_hint) };
+    let hint = if run.job.automatic_rerun { t!(run.rerun_hint) } else { t!(run.ci_retry_hint) };
+    let has_claimed = run.has_claimed;
     drop(run);
     if args.ci.is_some() {
+        step_summary::set_outcome(status, has_claimed);
         step_summary::append(request.as_deref(), status, &String::from_utf8_lossy(&failure), hint);
     }
     if let (OutputFormat::Json, Some(request)) = (args.output, request) {
@@ -250,6 +254,7 @@ impl RunContext<'_> {
             self.wait()?;
             self.wait_for_turn()?;
             if let Some(claim) = self.claim()? {
+                self.has_claimed = true;
                 let result = self.execute(&claim.credentials);
                 self.report(claim.claim_id, &result);
                 return Ok(result.status);

@@ -88,7 +88,7 @@ impl RunContext<'_> {
 
     fn leave_request_open(&mut self, signal: ReceivedSignal) -> u8 {
         // The server leaves a cancelled job alone.
-        self.has_automatic_rerun = false;
+        self.job = Default::default();
         if let Some(RequestView { number, url, state, .. }) = self.request.as_deref() {
             let state_label = if *state == StateName::Pending { t!(run.still_waiting) } else { state.word() };
             let message = t!(run.interrupted, number, state = state_label, url);

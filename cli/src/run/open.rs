@@ -170,7 +170,7 @@ impl RunContext<'_> {
                 self.progress.log(&message);
             }
         }
-        self.has_automatic_rerun = request.context.job.as_ref().is_some_and(|job| job.automatic_rerun);
+        self.job = request.context.job.clone().unwrap_or_default();
         self.request = Some(request);
     }
 }

@@ -1,4 +1,4 @@
-//! Adds the request, its approvers and the result to the summary of a job at GitHub Actions.
+//! Tells GitHub Actions how a run ended: in the job's summary for people, and in the step's outputs for later steps.
 
 use crate::exit;
 use crate::output::sanitize;
@@ -11,13 +11,29 @@ use std::io::Write;
 
 /// A summary only informs, so a failure to write it is ignored. `hint` says how an open request goes on.
 pub(super) fn append(request: Option<&RequestView>, status: u8, failure: &str, hint: &str) {
-    let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") else { return };
     let text = match request {
         Some(request) => describe(request, status, hint),
         // Only an empty plan succeeds without a request.
         None if status == exit::SUCCESS => t!(run.summary_empty_plan).to_owned(),
         None => describe_refusal(failure),
     };
+    append_to("GITHUB_STEP_SUMMARY", &text);
+}
+
+/// The exit status alone can't tell a wait from a failure, because COMMAND can end with any status.
+pub(super) fn set_outcome(status: u8, has_claimed: bool) {
+    let outcome = match status {
+        exit::SUCCESS => "succeeded",
+        _ if has_claimed => "failed",
+        exit::PENDING => "waiting",
+        _ => "stopped",
+    };
+    append_to("GITHUB_OUTPUT", &format!("outcome={outcome}"));
+}
+
+/// Adds a line to the file that this variable names, if it's set.
+fn append_to(variable: &str, text: &str) {
+    let Some(path) = std::env::var_os(variable) else { return };
     if let Ok(mut file) = OpenOptions::new().append(true).create(true).open(path) {
         let _ = writeln!(file, "{text}");
     }

@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 /// The time limit for fetching the request again. It's short, because that only adds detail and blocks signal handling.
 const REFRESH_RETRY_TIMEOUT: Duration = Duration::from_secs(5);
+const CHECK_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl RunContext<'_> {
     /// Waits until the request is approved and nothing delays it. Any other outcome is printed.
@@ -79,9 +80,22 @@ impl RunContext<'_> {
         is_beyond.then(|| t!(run.starts_after_timeout, number = request.number, reasons = reasons.join("; ")))
     }
 
+    /// The server reads the job's run some seconds after the opening, and promises a re-run only then.
+    fn await_check_of_run(&mut self) {
+        let Some(id) = self.request.as_ref().map(|request| request.id) else { return };
+        let client = self.client.with_retrier(&Retrier::new(REFRESH_RETRY_TIMEOUT));
+        let started_at = Instant::now();
+        while self.job.rerun_unchecked && started_at.elapsed() < REFRESH_RETRY_TIMEOUT {
+            std::thread::sleep(CHECK_POLL_INTERVAL);
+            let latest: Option<RequestWithContext> = client.get(&format!("/requests/{id}"), &[]).ok();
+            self.job = latest.and_then(|latest| latest.context.job).unwrap_or_default();
+        }
+    }
+
     pub(super) fn say_how_to_resume(&mut self) {
+        self.await_check_of_run();
         match self.args.request.has_idempotency_key() || self.args.request.is_role() {
-            true if self.has_automatic_rerun => self.progress.log(t!(run.rerun_hint)),
+            true if self.job.automatic_rerun => self.progress.log(t!(run.rerun_hint)),
             true => self.progress.log(self.args.hint(t!(run.retry_hint), t!(run.ci_retry_hint))),
             false => self.progress.log(&t!(run.resume_hint, key = sanitize(&self.key))),
         }

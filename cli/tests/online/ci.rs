@@ -140,3 +140,34 @@ fn empty_plan_is_recorded_and_runs_nothing_but_only_with_its_flag() {
     open(&sandbox, &[GITHUB], &["--ci", "--payload", &destroy, "--skip-empty-plan"]);
     open(&sandbox, &[GITHUB], &["--ci", "--payload", &empty]);
 }
+
+#[test]
+fn steps_output_tells_a_wait_from_a_failure() {
+    for (state, command, status, outcome) in [
+        ("pending", "true", 20, "waiting"),
+        ("approved", "exit 20", 20, "failed"),
+        ("approved", "true", 0, "succeeded"),
+        ("rejected", "true", 10, "stopped"),
+    ] {
+        let server = FakeServer::new(|_, _| None);
+        server.request().view["state"] = json!(state);
+        let sandbox = Sandbox::new();
+        let outputs = sandbox.write_file("outputs", "earlier=1\n");
+        let variables = [GITHUB, &[("GITHUB_OUTPUT", &outputs)]].concat();
+        sandbox.run(&server, &["--ci", "--no-wait"], command).envs(variables).finish().expect(status, &[]);
+        assert_eq!(sandbox.read("outputs").unwrap(), format!("earlier=1\noutcome={outcome}\n"));
+    }
+}
+
+#[test]
+fn job_that_ends_at_once_promises_a_rerun_only_after_the_servers_check() {
+    for (is_readable, hint) in [(true, "Countersign re-runs this job"), (false, "Re-run this job")] {
+        let server = FakeServer::new(move |call, request| {
+            let is_checked = call.line.starts_with("GET");
+            request.view["job"] = json!({ "rerunUnchecked": !is_checked, "automaticRerun": is_checked && is_readable });
+            None
+        });
+        let sandbox = Sandbox::new();
+        sandbox.run(&server, &["--ci", "--no-wait"], "true").envs(GITHUB.to_vec()).finish().expect(20, &[hint]);
+    }
+}

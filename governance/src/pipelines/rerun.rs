@@ -20,7 +20,7 @@ const MAX_LATENESS: TimeDelta = TimeDelta::minutes(15);
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Rerun {
-    /// The time of the next look. `None` unless the request is approved and has no wait.
+    /// The time of the next look. Before the request can run, a look only checks that the token can read the run.
     pub next_at: Option<Timestamp>,
     /// The start of the round.
     pub ready_at: Option<Timestamp>,
@@ -163,6 +163,11 @@ impl Rerun {
         let since = self.started_at.or(self.ready_at).unwrap_or(now);
         let pause = (now - since) / 10;
         self.next_at = Some(now + pause.clamp(MIN_LOOK_INTERVAL, MAX_LOOK_INTERVAL));
+    }
+
+    /// Plans another check of the run, after a host that was unavailable.
+    pub fn plan_next_check(&mut self, now: Timestamp) {
+        self.next_at = Some(now + MAX_LOOK_INTERVAL);
     }
 
     /// Returns this round's post, once the host has accepted it.

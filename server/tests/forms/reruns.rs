@@ -108,10 +108,14 @@ impl Scene {
         let approver = self.acme.join("Bo").await;
         approver.rest().post(&format!("/requests/{}/reviews", request.id), json!({ "verdict": "approve" })).await;
         self.acme.site.clock.advance(TimeDelta::seconds(15));
+        self.look().await;
+        request.page
+    }
+
+    async fn look(&self) {
         let system = &self.acme.site.state.system;
         let rerun = Reruns::default().lease_due(system, &[]).await.unwrap().remove(0);
         Reruns::default().settle(system, &rerun, &rerun.attempt(system).await).await.unwrap();
-        request.page
     }
 
     fn calls(&self) -> Vec<String> {
@@ -145,6 +149,9 @@ async fn token_changes_the_recipe_and_what_the_request_says_about_its_job() {
     owner.open(&scene.recipe_page).await;
     owner.main().find("pre").assert_contains("--timeout 5m");
     owner.open(&request.page).await;
+    owner.main().assert_lacks("Approval starts the deployment");
+    scene.look().await;
+    owner.reload().await;
     owner.find("#check-job").assert_shows("Approval starts the deployment");
 
     owner.open(PAGE).await;

@@ -162,6 +162,9 @@ pub struct JobView {
     pub waiting: bool,
     /// Whether Countersign re-runs the job if it has ended, or has just done that.
     pub automatic_rerun: bool,
+    /// Whether Countersign has yet to check that it can read the job's run. `automaticRerun` is `false` until then.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub rerun_unchecked: bool,
     /// Whether the code host has accepted the re-run.
     pub rerun_started: bool,
     /// The reason why the job isn't re-run yet, such as a run that is still busy.

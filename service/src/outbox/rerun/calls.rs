@@ -32,6 +32,10 @@ impl OutgoingRerun {
     async fn try_attempt(&self, system: &System) -> Result<RerunAttempt, Error> {
         let api = system.code_hosts()?;
         let access = HostAccess::new(self.token.host, &self.token.issuer, self.token.secret.clone());
+        if self.is_check {
+            let read = api.read_run(&access, &self.job.origin).await;
+            return Ok(read.map_or_else(AttemptResult::from, |_| AttemptResult::Readable).into());
+        }
         if let Some(post) = self.job.rerun.accepted_post() {
             return Ok(self.follow(api, &access, post).await.into());
         }
@@ -104,6 +108,7 @@ impl OutgoingRerun {
             round.record(&round.request().rerun_job(link, round.now)).await?;
         }
         round.job.rerun.posts.push(post);
+        round.job.rerun.is_readable = true;
         round.commit(Ok(())).await?;
         Ok(true)
     }

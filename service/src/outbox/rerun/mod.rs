@@ -37,6 +37,8 @@ pub struct Reruns;
 pub struct OutgoingRerun {
     job: RequestJob,
     token: CodeHostToken,
+    /// Whether the request can't run yet, so that the look only tries the token.
+    is_check: bool,
 }
 
 /// The result of [`OutgoingRerun::attempt`].
@@ -49,6 +51,8 @@ pub struct RerunAttempt {
 
 #[derive(Clone, Debug)]
 enum AttemptResult {
+    /// A check has read the run.
+    Readable,
     Started,
     /// The run or the job is still going.
     Busy,
@@ -104,7 +108,9 @@ impl Outbox for Reruns {
         let is_overdue = Rerun::is_overdue(planned_at, now);
         let mut leased = Vec::new();
         let mut result = Ok(());
-        match round.readiness().await? {
+        let readiness = round.readiness().await?;
+        let is_check = readiness == Readiness::NotYet;
+        match readiness {
             Readiness::Over => round.job.rerun.next_at = None,
             Readiness::Held if is_overdue => round.give_up(&RerunFailure::Outage).await?,
             Readiness::Held => round.job.rerun.hold(now),
@@ -113,13 +119,15 @@ impl Outbox for Reruns {
             Readiness::Ready if is_overdue && round.job.rerun.started_at.is_none() => {
                 result = Err(RerunFailure::Outage)
             }
-            Readiness::Ready => match round.find_token().await? {
+            Readiness::Ready | Readiness::NotYet => match round.find_token().await? {
                 None => result = Err(RerunFailure::NoToken),
                 Some(token) => {
                     round.job.attempts += 1;
-                    round.job.rerun.ready_at.get_or_insert(now);
+                    if !is_check {
+                        round.job.rerun.ready_at.get_or_insert(now);
+                    }
                     round.job.rerun.next_at = Some(now + LEASE_DURATION);
-                    leased.push(OutgoingRerun { job: round.job.clone(), token });
+                    leased.push(OutgoingRerun { job: round.job.clone(), token, is_check });
                 }
             },
         }
@@ -139,12 +147,23 @@ impl Outbox for Reruns {
             return round.commit(Ok(())).await;
         }
         let host = outgoing.token.host.title();
+        round.job.rerun.is_readable |= matches!(attempt.result, AttemptResult::Readable | AttemptResult::Busy);
         let result = match attempt.result.clone() {
+            AttemptResult::Readable => {
+                round.job.rerun.next_at = None;
+                Ok(())
+            }
             AttemptResult::Started => {
                 round.job.rerun.started_at = Some(now);
                 return round.look_again(None).await;
             }
             AttemptResult::Busy => return round.look_again(Some(t!(reruns.busy, host))).await,
+            AttemptResult::Unavailable(_) if outgoing.is_check => {
+                round.job.rerun.plan_next_check(now);
+                Ok(())
+            }
+            // A host that has never answered may never do so.
+            AttemptResult::Unavailable(answer) if !round.job.rerun.is_readable => Err(RerunFailure::host(answer)),
             AttemptResult::Unavailable(answer) => {
                 return round.look_again(Some(t!(reruns.unavailable, host, answer))).await;
             }

@@ -11,7 +11,7 @@ use chrono::TimeDelta;
 use governance::ids::{OrganizationId, RequestId};
 use governance::pipelines::RerunFailure;
 use governance::request::Outcome;
-use governance::{Request, StateName, Timestamp, Violation};
+use governance::{Request, Timestamp, Violation};
 
 /// The command waits for another release for this long at most (`cli/src/run/turn.rs`).
 const MAX_RELEASE_DURATION: TimeDelta = TimeDelta::hours(1);
@@ -31,6 +31,8 @@ pub(super) enum Readiness {
     Held,
     /// A job would be refused, as for a policy that was added since.
     Blocked(RerunFailure),
+    /// The request is pending, or has to wait.
+    NotYet,
     Over,
 }
 
@@ -58,8 +60,11 @@ impl Round {
         let RequestWithFacts { loaded, facts } = &self.current;
         let request = &loaded.request;
         let has_executor = executions::find_if_hinted(&self.tx, request.id, &loaded.hints).await?.is_some();
-        if has_executor || !request_jobs::is_ready(request) || request.state_at(self.now) != StateName::Approved {
+        if has_executor || !request.takes_turns() || !request.state_at(self.now).is_open() {
             return Ok(Readiness::Over);
+        }
+        if !request_jobs::is_ready(request) {
+            return Ok(Readiness::NotYet);
         }
         let violations = request.claim_violations(facts, self.now);
         let can_pass = |one: &Violation| one.is_temporary() || one.is_restored() || one.is_newer_released();
@@ -100,14 +105,14 @@ impl Round {
         self.commit(Ok(())).await
     }
 
-    /// Stores the job. A failure ends the round and notifies people, unless the request is held or over.
+    /// Stores the job. A failure ends the round and notifies people, if the request is ready or blocked.
     #[boxed]
     pub async fn commit(mut self, result: Result<(), RerunFailure>) -> Result<(), Error> {
         if let Err(failure) = result {
             match self.readiness().await? {
                 Readiness::Ready | Readiness::Blocked(_) => self.give_up(&failure).await?,
                 Readiness::Held => self.job.rerun.hold(self.now),
-                Readiness::Over => self.job.rerun.next_at = None,
+                Readiness::NotYet | Readiness::Over => self.job.rerun.next_at = None,
             }
         }
         request_jobs::update(&self.tx, &self.job).await?;

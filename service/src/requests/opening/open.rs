@@ -493,6 +493,8 @@ pub(crate) async fn open_in_transaction(
         request_jobs::remember(tx, &recorded, job, starter.map(|member| member.id)).await?;
         if request_jobs::is_ready(&recorded.request) {
             request_jobs::begin_round(tx, &recorded, system.now()).await?;
+        } else {
+            request_jobs::plan_check(tx, &recorded, system.now()).await?;
         }
     }
     let recorded = arrival.record(tx, recorded, &facts, system.now()).await?;

@@ -23,8 +23,9 @@ pub(super) async fn load_job_view(tx: &Tx, loaded: &LoadedRequest, now: Timestam
         view.automatic_rerun = if request_jobs::is_ready(request) {
             job.rerun.next_at.is_some()
         } else {
-            has_token && job.rerun.has_posts_left()
+            has_token && job.rerun.is_readable && job.rerun.has_posts_left()
         };
+        view.rerun_unchecked = !view.automatic_rerun && job.rerun.next_at.is_some();
         view.rerun_started = job.rerun.started_at.is_some();
         view.rerun_delay = job.rerun.delay.filter(|_| view.automatic_rerun && !view.rerun_started);
         view.rerun_failure = job.rerun.failure;

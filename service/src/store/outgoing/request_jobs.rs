@@ -1,11 +1,12 @@
-//! Stores the job that last opened or continued a request. The row is also the outbox of its re-runs, and is due only
-//! while the request is approved and has no wait. Lock the organization before you change a row.
+//! Stores the job that last opened or continued a request. The row is also the outbox of its re-runs, and is due while
+//! the request can run. Before that, it's due for one check of its run. Lock the organization before you change a row.
 
 use super::lease;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::code_host_tokens::Column as TokenColumn;
 use crate::store::entities::request_jobs::{ActiveModel, Column as C, Entity, Model};
+use crate::store::entities::requests;
 use crate::store::identity::code_host_tokens;
 use crate::store::requests::LoadedRequest;
 use crate::{Error, OrInternal};
@@ -126,18 +127,27 @@ pub(in crate::store) async fn sync_with_request(
             let end_of_wait = before.request.wait.and_then(|wait| wait.until);
             keep_overdue(tx, before.request.id, end_of_wait.unwrap_or(event.at), event.at).await
         }
+        Some(event) if outcome.request.wait.is_some() => {
+            end_round(tx, before.request.id).await?;
+            plan_check(tx, before, event.at).await
+        }
         _ => end_round(tx, before.request.id).await,
     }
 }
 
 /// Gives a waiting job the time to claim first. Does nothing without a usable token.
 pub(crate) async fn begin_round(tx: &Tx, loaded: &LoadedRequest, now: Timestamp) -> Result<(), Error> {
+    Ok(tx.write_later(plan_look(loaded, now + MAX_CLAIM_DELAY)).await?)
+}
+
+/// Lets the worker check that the token can read the run of a request that can't run yet.
+pub(crate) async fn plan_check(tx: &Tx, loaded: &LoadedRequest, now: Timestamp) -> Result<(), Error> {
+    Ok(tx.write_later(plan_look(loaded, now).filter(C::IsReadable.eq(false))).await?)
+}
+
+fn plan_look(loaded: &LoadedRequest, at: Timestamp) -> UpdateMany<Entity> {
     let issuers = code_host_tokens::select_usable(loaded.organization).select_only().column(TokenColumn::Issuer);
-    let update = Entity::update_many()
-        .col_expr(C::NextAt, Expr::value(now + MAX_CLAIM_DELAY))
-        .filter(C::Id.eq(loaded.request.id.0))
-        .filter(C::Issuer.in_subquery(issuers.into_query()));
-    Ok(tx.write_later(update).await?)
+    reset_round(Some(at)).filter(C::Id.eq(loaded.request.id.0)).filter(C::Issuer.in_subquery(issuers.into_query()))
 }
 
 /// Dates a new round back if its wait should have been looked at during an outage, so that the round is overdue, too.
@@ -153,15 +163,22 @@ async fn end_round(tx: &Tx, request: RequestId) -> Result<(), Error> {
     Ok(tx.write_later(reset_round(None).filter(C::Id.eq(request.0))).await?)
 }
 
-/// Begins a new round for the issuer's requests that are still ready, and whose round has failed.
-pub(crate) async fn retry_failed(
+/// Tries a new token: begins another round where one has failed, and checks the runs of requests that can't run yet.
+pub(crate) async fn try_new_token(
     tx: &Tx,
     organization: OrganizationId,
     issuer: &str,
     now: Timestamp,
 ) -> Result<(), Error> {
-    let failed = reset_round(Some(now)).filter(C::Failure.is_not_null());
-    failed.filter(C::OrganizationId.eq(organization.0)).filter(C::Issuer.eq(issuer)).exec(&**tx).await?;
+    let due = reset_round(Some(now)).filter(C::OrganizationId.eq(organization.0)).filter(C::Issuer.eq(issuer));
+    due.clone().filter(C::Failure.is_not_null()).exec(&**tx).await?;
+    let waiting = requests::Entity::find()
+        .select_only()
+        .column(requests::Column::Id)
+        .filter(requests::Column::OrganizationId.eq(organization.0))
+        .filter(Expr::cust("(state = 'pending' OR (state = 'approved' AND wait_state IS NOT NULL))"));
+    let unchecked = due.col_expr(C::IsReadable, Expr::value(false));
+    unchecked.filter(C::Id.in_subquery(waiting.into_query())).exec(&**tx).await?;
     Ok(())
 }
 

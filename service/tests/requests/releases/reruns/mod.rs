@@ -1,5 +1,6 @@
 //! Countersign re-runs a job that has ended. Cy starts the jobs, Ana approves, and the token's account is `robot`.
 
+mod checks;
 mod failures;
 mod following;
 mod host;
@@ -77,9 +78,17 @@ impl Scene {
     }
 
     /// Opens the request of a job that is still waiting. The job's ID is also its idempotency key.
-    async fn open(&self, id: u64) -> RequestView {
+    async fn open_unchecked(&self, id: u64) -> RequestView {
         self.fake.state().jobs.push(HostJob::new(id, format!("deploy {id}"), 1, JobStatus::Unfinished));
         self.job(id, json!({})).await.submit_with_key(release("1.0"), Some(&id.to_string())).await.unwrap()
+    }
+
+    /// Also lets the worker check the run. That read isn't counted.
+    async fn open(&self, id: u64) -> RequestView {
+        let request = self.open_unchecked(id).await;
+        self.after(0).await;
+        self.fake.state().reads = 0;
+        request
     }
 
     /// Opens the request of job 1, which times out before Ana approves.

@@ -83,11 +83,11 @@ async fn expired_token_alerts_its_admins_once_and_is_off_until_replaced() {
     assert!(!scene.job_view(&next).await.automatic_rerun);
     scene.fake.state().error = None;
     scene.save_token("robot").await.unwrap();
-    assert!(scene.job_view(&next).await.automatic_rerun);
     for job in 1..=3 {
         scene.fake.state().end(job, JobStatus::Failed);
     }
     scene.after(1).await;
+    assert!(scene.job_view(&next).await.automatic_rerun);
     assert_eq!(scene.posts().len(), 1, "the new token tries the failed re-runs again, one leg at a time");
     for request in &legs {
         assert_eq!(scene.job_view(request).await.rerun_failure, None);

@@ -47,6 +47,10 @@ pub struct VerifiedJob {
     pub allow_merge_queue: bool,
     /// Whether the job's trust lists its starter as a bot.
     pub is_from_listed_bot: bool,
+    /// The bots that the job's trust lists. The merge queue can name one as a change's author.
+    pub listed_bots: Vec<String>,
+    /// Whether the account that re-runs jobs started this one, and it's unknown for whom.
+    pub has_lost_starter: bool,
     /// As the job reports it with each request. Nothing proves it.
     #[serde(skip)]
     pub commit_author: Option<String>,
@@ -66,8 +70,16 @@ impl VerifiedJob {
             co_requester: None,
             allow_merge_queue: false,
             is_from_listed_bot: false,
+            listed_bots: Vec::new(),
+            has_lost_starter: false,
             commit_author: None,
         }
+    }
+
+    /// Whether an author that the merge queue names, such as `github:renovate[bot]`, is a listed bot.
+    pub fn lists_bot(&self, author: &str) -> bool {
+        let is_listed = |name: &str| self.listed_bots.iter().any(|bot| bot.eq_ignore_ascii_case(name));
+        author.strip_prefix("github:").is_some_and(is_listed)
     }
 
     pub fn is_from_merge_queue(&self) -> bool {

@@ -2,6 +2,7 @@
 
 use crate::Error;
 use crate::store::Tx;
+use crate::store::identity::code_host_tokens;
 use crate::store::organization::facts;
 use crate::store::outgoing::request_jobs::{self, RequestJob};
 use governance::ids::OrganizationId;
@@ -22,7 +23,9 @@ pub(crate) async fn restore_starter(
     if origin.host == CodeHost::GitHub && job.rerun_by.is_none() {
         return Ok(false);
     }
-    let mut reruns = request_jobs::rerun_in(tx, organization, &job.issuer, run).await?;
+    // GitLab gives a child pipeline an ID of its own.
+    let commit = origin.commit_url.as_deref().filter(|_| origin.host == CodeHost::GitLab);
+    let mut reruns = request_jobs::rerun_in(tx, organization, &job.issuer, run, commit).await?;
     reruns.retain(|rerun| rerun.rerun.posts.iter().any(|post| has_started(origin.host, post, claims)));
     let Some(first) = reruns.first() else { return Ok(false) };
     let roster = facts::roster(tx, organization).await?;
@@ -51,16 +54,34 @@ pub(crate) async fn restore_starter(
     Ok(true)
 }
 
+/// Whether the account of the token for re-runs has started the job.
+pub(crate) async fn is_from_tokens_account(
+    tx: &Tx,
+    organization: OrganizationId,
+    claims: &JobClaims,
+    job: &VerifiedJob,
+) -> Result<bool, Error> {
+    let token = code_host_tokens::find_usable(tx, organization, &job.issuer).await?;
+    Ok(token.is_some_and(|token| is_from_account(token.host, token.account_id, &token.account_name, claims)))
+}
+
 fn has_started(host: CodeHost, post: &RerunPost, claims: &JobClaims) -> bool {
-    let number = |claim: &Option<String>| claim.as_ref().and_then(|text| text.parse::<u64>().ok());
+    let is_its_attempt = post.attempt.is_some() && post.attempt == number(claims.run_attempt.as_deref());
+    is_from_account(host, post.account_id, &post.account_name, claims) && (host == CodeHost::GitLab || is_its_attempt)
+}
+
+fn is_from_account(host: CodeHost, id: u64, name: &str, claims: &JobClaims) -> bool {
     match host {
         CodeHost::GitHub => {
             let reported = claims.triggered_by.as_deref().unwrap_or_default().trim();
-            let is_account = names::same(reported.trim_start_matches("github:"), &post.account_name);
-            is_account && post.attempt.is_some() && post.attempt == number(&claims.run_attempt)
+            names::same(reported.trim_start_matches("github:"), name)
         }
-        CodeHost::GitLab => number(&claims.user_id) == Some(post.account_id),
+        CodeHost::GitLab => number(claims.user_id.as_deref()) == Some(id),
     }
+}
+
+fn number(claim: Option<&str>) -> Option<u64> {
+    claim?.parse().ok()
 }
 
 fn has_same_starter(one: &RequestJob, other: &RequestJob) -> bool {

@@ -1,7 +1,7 @@
 //! Exchanges a CI job's ID token for an API token. The server has already verified the ID token's signature.
 
 use super::code_host_ids;
-use crate::reruns::starters::restore_starter;
+use crate::reruns::starters::{is_from_tokens_account, restore_starter};
 use crate::secret::fingerprint;
 use crate::store::Tx;
 use crate::store::identity::pipeline_sessions::{self, PipelineSession as Kept};
@@ -83,12 +83,15 @@ pub async fn sign_in_with_run(
         let mut job = VerifiedJob::new(pipeline, claims, run);
         job.allow_merge_queue = token.allow_merge_queue;
         job.is_from_listed_bot = lists_starter(&token, claims);
+        job.listed_bots.clone_from(&token.bots);
         job
     });
-    if let Some(job) = &mut job
-        && restore_starter(&tx, token.organization, claims, job).await?
-    {
-        started_by.clone_from(&job.starter);
+    if let Some(job) = &mut job {
+        if restore_starter(&tx, token.organization, claims, job).await? {
+            started_by.clone_from(&job.starter);
+        } else {
+            job.has_lost_starter = is_from_tokens_account(&tx, token.organization, claims, job).await?;
+        }
     }
     let secret = new_secret();
     let session = Kept {

@@ -476,7 +476,7 @@ pub(crate) async fn open_in_transaction(
         let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
         (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now()), summary)
     };
-    let outcome = outcome.map_err(|refusal| people.add_advice(system, refusal))?;
+    let outcome = outcome.map_err(|refusal| people.add_advice(system, new.job.as_ref(), refusal))?;
     let mut outcome = outcome.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
     let lineage = outcome.origin().map(|origin| origin.lineage(new.leg)).unwrap_or_default();
     let arrival = Arrival::find(tx, caller.organization, &outcome.request, lineage, system.now()).await?;

@@ -67,7 +67,12 @@ impl RequesterAttribution {
                 Self::for_bot(caller, starter_name, author.unwrap_or_default(), roster)
             }
             (None, _) => Self::for_job_starter(caller, member, starter_name, true),
-            (Some(name), Some(job)) if job.allow_merge_queue => as_reported(name),
+            (Some(name), Some(job)) if job.allow_merge_queue => {
+                match job.lists_bot(name) && roster.find_job_starter(name).is_none() {
+                    true => Self::for_bot(caller, name, job.commit_author.as_deref().unwrap_or_default(), roster),
+                    false => as_reported(name),
+                }
+            }
             (Some(_), Some(_)) => {
                 let url = format!("{}/settings/service-accounts/{}", system.base_url(), caller.member);
                 return Err(Error::field("triggeredBy", t!(requests.merge_queue_not_allowed, url)));
@@ -107,13 +112,15 @@ impl RequesterAttribution {
     }
 
     /// Adds the missing step to the refusal of a job whose starter is no known member.
-    pub fn add_advice(&self, system: &System, mut refusal: Refusal) -> Refusal {
+    pub fn add_advice(&self, system: &System, job: Option<&VerifiedJob>, mut refusal: Refusal) -> Refusal {
         let unknown = self.triggered_by.as_ref().filter(|starter| starter.id.is_none());
         let (Some(starter), Refusal::Violations(violations)) = (unknown, &mut refusal) else { return refusal };
         // GitLab's ID token has the email address first, and the account name second.
         let has_account_name = !starter.name.is_empty() && (starter.verified || starter.name.contains(':'));
         for Violation { message, .. } in violations.iter_mut().filter(|one| one.code == "unknown-trigger") {
-            if starter.name == MERGE_QUEUE_BOT {
+            if job.is_some_and(|job| job.has_lost_starter) {
+                *message = t!(requests.retry_in_person, refusal = message);
+            } else if starter.name == MERGE_QUEUE_BOT {
                 *message = t!(requests.name_merge_queue_author, refusal = message);
             } else if starter.verified && looks_like_bot(&starter.name) {
                 let url = format!("{}/settings/service-accounts/{}#pipeline-bots", system.base_url(), self.requester);

@@ -16,8 +16,8 @@ use governance::request::{Outcome, Request};
 use governance::{StateName, Timestamp};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
-    Select, Set, UpdateMany,
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
+    QueryTrait, Select, Set, UpdateMany,
 };
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -235,14 +235,18 @@ pub(in crate::store) async fn find_many(tx: &Tx, requests: Vec<Uuid>) -> Result<
     Ok(jobs.into_iter().map(|job| (job.request.0, job)).collect())
 }
 
-/// Returns the jobs of a run that Countersign has re-run.
+/// Returns the jobs that Countersign has re-run in a run, or for a repository's commit.
 pub(crate) async fn rerun_in(
     tx: &Tx,
     organization: OrganizationId,
     issuer: &str,
     run: &str,
+    commit_url: Option<&str>,
 ) -> Result<Vec<RequestJob>, Error> {
-    let query = Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::Run.eq(run));
+    // Each side names the organization, so that it can use its own index.
+    let own = |condition: Expr| Condition::all().add(C::OrganizationId.eq(organization.0)).add(condition);
+    let of_commit = commit_url.map(|url| own(C::CommitUrl.eq(url)));
+    let query = Entity::find().filter(Condition::any().add(own(C::Run.eq(run))).add_option(of_commit));
     load(tx, query.filter(C::Issuer.eq(issuer)).filter(C::Posts.ne("[]"))).await
 }
 

@@ -72,3 +72,23 @@ async fn policy_that_wants_proof_refuses_a_listed_bot() {
         assert!(refusal(submit(&scene, json!({ "actor": BOT }), author).await).contains("proves who started the job"));
     }
 }
+
+#[tokio::test]
+async fn listed_bots_change_in_the_merge_queue_counts_as_that_bots() {
+    let scene = Releases::new().await.at_github().await;
+    list_bot(&scene).await;
+    let merge = async |author: &str| {
+        let mut submission = release("1.0");
+        submission.body.triggered_by = Some(format!("github:{author}"));
+        scene.start_job(json!({ "actor": "github-merge-queue[bot]" })).await.submit(submission).await
+    };
+    assert!(refusal(merge(BOT).await).contains("Let the merge queue name the requester"));
+    let account = scene.start_job(json!({})).await.caller.member;
+    let trust = body(json!({ "host": "github", "repository": "acme/shop", "allowMergeQueue": true }));
+    service_accounts::add_trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
+
+    assert_eq!(merge(BOT).await.unwrap().requester.name, "Deployments");
+    for author in ["dependabot[bot]", "newcomer"] {
+        assert!(refusal(merge(author).await).contains("unknown-trigger"));
+    }
+}

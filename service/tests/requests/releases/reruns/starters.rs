@@ -16,7 +16,7 @@ async fn open_next(scene: &Scene, claims: Value) -> Result<RequestView, Error> {
 
 async fn assert_unknown(scene: &Scene, claims: Value) {
     let error = format!("{:?}", open_next(scene, claims).await.unwrap_err());
-    assert!(error.contains("unknown-trigger"), "{error}");
+    assert!(error.contains("unknown-trigger") && error.contains("Re-run it yourself"), "{error}");
 }
 
 #[tokio::test]
@@ -132,4 +132,32 @@ async fn retry_of_a_bots_job_continues_its_request_at_gitlab_although_only_a_new
     let retry = scene.job(101, scene.by_robot(2)).await;
     assert_eq!(retry.submit_with_key(release("1.0"), Some("1")).await.unwrap().id, request.id);
     assert_eq!(open_next(&scene, scene.by_robot(2)).await.unwrap().requester.name, "Deployments");
+}
+
+#[tokio::test]
+async fn next_child_pipeline_inherits_the_starter_only_for_one_persons_project_and_commit() {
+    let scene = Scene::new(CodeHost::GitLab).await;
+    let account = scene.job(50, json!({})).await.caller.member;
+    let trust = body(json!({ "host": "gitlab", "repository": "acme/fork" }));
+    service::service_accounts::add_trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
+    let rerun = async |id: u64, email: &str| {
+        scene.fake.state().jobs.push(HostJob::new(id, id.to_string(), 1, JobStatus::Failed));
+        let job = scene.job(id, json!({ "pipeline_id": id, "sha": "abc", "user_email": email })).await;
+        scene.approve(&job.submit(release("1.0")).await.unwrap()).await;
+        scene.after(15).await;
+    };
+    let child = |project: &str, commit: &str| {
+        let mut claims = scene.by_robot(2);
+        claims["pipeline_id"] = json!(2);
+        claims["project_path"] = json!(project);
+        claims["sha"] = json!(commit);
+        claims
+    };
+    assert_unknown(&scene, child("acme/shop", "abc")).await;
+    rerun(1, "cy@example.com").await;
+    assert_eq!(open_next(&scene, child("acme/shop", "abc")).await.unwrap().requester.name, "Cy");
+    assert_unknown(&scene, child("acme/shop", "def")).await;
+    assert_unknown(&scene, child("acme/fork", "abc")).await;
+    rerun(3, "bo@example.com").await;
+    assert_unknown(&scene, child("acme/shop", "abc")).await;
 }

@@ -21,6 +21,7 @@ const RARE_OPTIONS: &[&str] = &[
     "skip-empty-plan",
     "timezone",
     "triggered-by",
+    "wait-healthy",
     "wait-only",
 ];
 

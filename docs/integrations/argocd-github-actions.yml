@@ -23,4 +23,5 @@ jobs:
           curl -fsS --retry 5 --create-dirs -o .bin/argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64"
           chmod +x .bin/countersign .bin/argocd
           exec .bin/countersign run --ci="$APP" --action release.deploy --project api --environment production \
-            --timeout 2h --argocd ${LIVE:+--live} -- .bin/argocd app sync "$APP" --revision "$GITHUB_SHA" --prune
+            --timeout 2h --argocd ${LIVE:+--live} --wait-healthy 10m -- \
+            .bin/argocd app sync "$APP" --revision "$GITHUB_SHA" --prune

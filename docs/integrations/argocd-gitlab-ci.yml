@@ -23,4 +23,5 @@ sync:
     # To compare with the live objects, start a pipeline with the variable LIVE.
     - |
       .bin/countersign run --ci="$APP" --action release.deploy --project api --environment production \
-        --timeout 2h --argocd ${LIVE:+--live} -- .bin/argocd app sync "$APP" --revision "$CI_COMMIT_SHA" --prune
+        --timeout 2h --argocd ${LIVE:+--live} --wait-healthy 10m -- \
+        .bin/argocd app sync "$APP" --revision "$CI_COMMIT_SHA" --prune

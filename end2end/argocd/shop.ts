@@ -53,6 +53,8 @@ interface SetUpOptions {
   pinnedFolder?: string;
   /** A second Application in the same namespace. */
   otherApplication?: { name: string; folder: string };
+  /** No pods run, so a job waits for health only if it gets a time for that. */
+  waitHealthy?: string;
   editRecipe?: (recipe: string) => string;
 }
 
@@ -74,9 +76,12 @@ export class Shop {
 
   /** Commits and syncs these files before the gate enforces. */
   async setUp(host: Host, files: Record<string, string>, options: SetUpOptions = {}): Promise<Run> {
-    const { environment = "production", pinnedFolder, otherApplication, editRecipe } = options;
+    const { environment = "production", pinnedFolder, otherApplication, waitHealthy, editRecipe } = options;
     const printed = await this.site.recipe(host, { kind: "argocd" });
-    const filledIn = printed.replace('APP: "api"', `APP: ${this.name}`).replace("--environment production", `--environment ${environment}`);
+    const filledIn = printed
+      .replace('APP: "api"', `APP: ${this.name}`)
+      .replace("--environment production", `--environment ${environment}`)
+      .replace("--wait-healthy 10m", waitHealthy ? `--wait-healthy ${waitHealthy}` : "");
     const recipe = editRecipe?.(filledIn) ?? filledIn;
     appendFileSync(this.site.authority, readFileSync(clusterFile("ca.crt")));
     this.variables.ARGOCD_AUTH_TOKEN = this.argocd.tokens.ci;

@@ -48,6 +48,18 @@ for (const host of ["github", "gitlab"] as const) {
     const releases = items.filter(({ action }: { action: string }) => action !== "environment.policy_update");
     expect(releases.map(({ state }: { state: string }) => state).reverse()).toEqual(["succeeded", "succeeded", "succeeded", "rejected", "succeeded", "succeeded"]);
   });
+
+  test(`at ${host}, a Deployment that never becomes ready fails its request`, async ({ site, shop }) => {
+    const withoutPods = (version: string) => ({ "api/checkout.json": deployment(version).replace('"spec":{', '"spec":{"replicas":0,') });
+    await shop.setUp(host, withoutPods("1.0.0"), { waitHealthy: "15s" });
+    await release(site, shop, shop.commit("Faster checkout", withoutPods("1.1.0")));
+
+    const { job, id } = await open(site, shop, shop.commit("Open the checkout", { "api/checkout.json": deployment("1.2.0") }));
+    await site.review("cy", id);
+    await expectExit(job, 1, `didn't report ${shop.name} as healthy`);
+    expect((await site.rest.get(`/requests/${id}`)).state).toBe("failed");
+    expect(await shop.image()).toBe("shop:1.2.0");
+  });
 }
 
 test("a matrix compares and syncs each Application by itself", async ({ site, shop }) => {
@@ -173,7 +185,7 @@ for (const host of ["github", "gitlab"] as const) {
     }).unref();
     const port = await listen(colleague);
     const files = { "api/checkout.json": deployment("1.0.0"), "late.sh": `[ "$2" != sync ] || curl -s 127.0.0.1:${port}; exec .bin/argocd "$@"` };
-    await shop.setUp(host, files, { environment: "staging", editRecipe: (recipe) => recipe.replace("-- .bin/argocd", "-- sh late.sh") });
+    await shop.setUp(host, files, { environment: "staging", editRecipe: (recipe) => recipe.replace(".bin/argocd app sync", "sh late.sh app sync") });
     await expectExit(await shop.start(shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") })), 0, "Succeeded");
     expect(await shop.image()).toBe("shop:1.1.0");
     expect(tries).toBe(3);

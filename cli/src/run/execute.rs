@@ -37,7 +37,8 @@ impl RunContext<'_> {
         }
         self.progress.log(&t!(run.claimed, program = program.display()));
         if let Some(release) = self.release {
-            return self.sync(release).unwrap_or_else(|stopped| stopped);
+            let synced = self.sync(release).unwrap_or_else(|stopped| stopped);
+            return self.wait_until_healthy(release, synced);
         }
         let renewal = self.start_renewal(tokens.as_ref());
         let ended =

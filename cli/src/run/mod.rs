@@ -57,6 +57,10 @@ pub struct Args {
     #[arg(help = t!(help.run_live))]
     #[arg(long, requires = "argocd", conflicts_with_all = ["payload", "access", "credential"])]
     live: bool,
+    #[arg(help = t!(help.run_wait_healthy))]
+    #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
+    #[arg(requires = "argocd", conflicts_with_all = ["payload", "before", "media_type", "access", "credential"])]
+    wait_healthy: Option<Duration>,
     #[arg(help = t!(help.run_credential))]
     #[arg(long, value_name = "VARIABLE=AUDIENCE")]
     credential: Vec<CredentialArg>,

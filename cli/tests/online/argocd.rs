@@ -14,7 +14,7 @@ case "$2 $last" in
   'manifests --revision=bad') echo 'kind: Other' ;;
   'manifests live') echo '{ kind: Pod, metadata: { name: pruned } }'; [ ! -e waited ] || cat added ;;
   manifests*) echo '{ kind: Pod, metadata: { name: api, namespace: shop } }'; cat edit 2>/dev/null || true ;;
-  wait*) touch waited ;;
+  wait*) echo "$*" > waited; [ ! -e unhealthy ] ;;
   sync*) echo "$last" >> syncs; . ./on-sync ;;
 esac"#;
 
@@ -175,5 +175,21 @@ fn anything_but_a_plain_sync_opens_no_request() {
         let job = Job::new("pending", "");
         job.run(arguments).expect(2, &[message]);
         assert_eq!(job.server.request().opened, 0);
+    }
+}
+
+#[test]
+fn health_decides_the_result_only_with_its_flag_and_after_a_sync() {
+    for (flags, on_sync, status, message, seconds) in [
+        ("--argocd --wait-healthy 10m", "", 0, "and api is healthy", Some(600)),
+        ("--argocd --wait-healthy 0s", "touch unhealthy", 1, "didn't report api as healthy", Some(1)),
+        ("--argocd --wait-healthy 10m", "exit 20", 20, "status 20", None),
+        ("--argocd", "touch unhealthy", 0, "status 0", None),
+    ] {
+        let job = Job::new("pending", on_sync);
+        job.run_with(flags, SYNC).expect(status, &[message]);
+        let wait = seconds.map(|seconds| format!("app wait api --health --timeout {seconds}\n"));
+        assert_eq!(job.sandbox.read("waited").unwrap_or_default(), wait.unwrap_or_default());
+        assert_eq!(job.server.request().results[0]["status"], if status == 0 { "succeeded" } else { "failed" });
     }
 }

@@ -50,10 +50,15 @@ impl SyncArgs {
         self.read("manifests", &[&self.revisions, newest].concat())
     }
 
+    /// Returns the arguments for `argocd app VERB NAME`.
+    pub fn words_for(&self, verb: &str) -> Vec<OsString> {
+        self.options.iter().map(String::as_str).chain(["app", verb, &self.name]).map(OsString::from).collect()
+    }
+
     /// Returns the output of `argocd app VERB NAME FLAGS`.
     pub fn read(&self, verb: &str, flags: &[impl AsRef<OsStr>]) -> Result<String, String> {
         let mut command = Command::new(&self.program);
-        command.args(&self.options).args(["app", verb, &self.name]).args(flags);
+        command.args(self.words_for(verb)).args(flags);
         let output = command.output().map_err(|error| t!(run.not_started, program = self.program.display(), error))?;
         if !output.status.success() {
             return Err(t!(argocd.call_failed, verb, error = sanitize(&String::from_utf8_lossy(&output.stderr))));

@@ -1,6 +1,7 @@
 //! `run --argocd`: takes the payload from Argo CD, and runs the approved sync.
 
 mod command;
+mod health;
 mod snapshot;
 mod sync;
 

@@ -200,6 +200,12 @@ test.describe("with two sources", () => {
   const files = { ...FILES, "base/logs.json": volumeClaim({ name: "logs" }) };
   const editRecipe = (recipe: string) => recipe.replace("--revision ", "--source-positions 2 --revisions ");
 
+  test("the recipe as written names the flags, and asks no one", async ({ site, shop }) => {
+    const first = await shop.setUp("github", files, { pinnedFolder: "base" });
+    await expectExit(await shop.start(first), 1, "changes: --revisions COMMIT --source-positions 2");
+    expect((await site.rest.get("/requests?state=pending")).items).toEqual([]);
+  });
+
   test("an approval outlasts a commit to another folder", async ({ site, shop }) => {
     await shop.setUp("github", files, { pinnedFolder: "base", editRecipe });
     const update = shop.commit("Faster checkout", { "api/checkout.json": deployment("1.1.0") });

@@ -193,3 +193,13 @@ fn health_decides_the_result_only_with_its_flag_and_after_a_sync() {
         assert_eq!(job.server.request().results[0]["status"], if status == 0 { "succeeded" } else { "failed" });
     }
 }
+
+#[test]
+fn plain_revision_with_several_sources_opens_no_request_and_names_the_flags() {
+    let job = Job::new("pending", "");
+    let sources = json!([{ "chart": "api", "targetRevision": "1.0.0" }, { "ref": "values", "targetRevision": "main" }]);
+    job.sandbox.write_file("application", &json!({ "spec": { "sources": sources } }).to_string());
+    job.run(SYNC).expect(2, &["changes: --revisions COMMIT --source-positions 2"]);
+    assert_eq!(job.server.request().opened, 0);
+    job.run("app sync api --revisions abc --source-positions 2").expect(0, &[]);
+}

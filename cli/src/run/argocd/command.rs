@@ -2,6 +2,7 @@
 
 use crate::output::sanitize;
 use admission::SyncCommand;
+use serde_json::Value;
 use std::ffi::{OsStr, OsString};
 use std::process::Command;
 
@@ -45,6 +46,21 @@ impl SyncArgs {
         Ok(Self { program: program.clone(), options: words[..start].to_vec(), name: name.clone(), revisions })
     }
 
+    /// Argo CD renders an Application with `sources` despite `--revision`, and refuses the flag only in the sync.
+    pub fn check_sources(&self, application: &Value) -> Result<(), String> {
+        let sources = application["spec"]["sources"].as_array().map_or(&[][..], Vec::as_slice);
+        if sources.is_empty() || !self.revisions.iter().any(|flag| flag.starts_with("--revision=")) {
+            return Ok(());
+        }
+        let moving = sources.iter().zip(1..).filter(|(source, _)| can_move(source));
+        let mut positions = Vec::from_iter(moving.map(|(_, position)| position));
+        if positions.is_empty() {
+            positions.extend(1..=sources.len());
+        }
+        let flags = positions.iter().map(|position| format!("--revisions COMMIT --source-positions {position}"));
+        Err(t!(argocd.several_sources, name = self.name, flags = Vec::from_iter(flags).join(" ")))
+    }
+
     /// Returns the commit's manifests. The flags in `newest` come last, so they win.
     pub fn render(&self, newest: &[String]) -> Result<String, String> {
         self.read("manifests", &[&self.revisions, newest].concat())
@@ -65,6 +81,13 @@ impl SyncArgs {
         }
         String::from_utf8(output.stdout).map_err(|error| t!(argocd.unreadable, error))
     }
+}
+
+/// Whether a source is in Git, and isn't fixed at one commit.
+fn can_move(source: &Value) -> bool {
+    let revision = source["targetRevision"].as_str().unwrap_or_default();
+    let is_commit = revision.len() >= 40 && revision.bytes().all(|byte| byte.is_ascii_hexdigit());
+    source["chart"].is_null() && !is_commit
 }
 
 fn is_value(word: &str) -> bool {

@@ -25,6 +25,7 @@ impl Snapshot {
         // The gate learns from Argo CD's comparison where a commit lands, so that must be up to date.
         let application = args.read("get", &["--refresh", "--output", "json"])?;
         let application: Value = serde_json::from_str(&application).map_err(|error| t!(argocd.unreadable, error))?;
+        args.check_sources(&application)?;
         let namespace = &application["spec"]["destination"]["namespace"];
 
         let rendered = args.render(&[])?;

@@ -202,3 +202,18 @@ fn secret_that_argo_cd_hides_is_never_promised_to_be_the_same() {
         assert_eq!(judged, Assessment::certain(Danger::Secret.into()));
     }
 }
+
+#[test]
+fn a_checksum_annotation_is_an_ordinary_change() {
+    let release = |version: &str, name: &str, hash: &str| {
+        chart(version).replace("checksum/config: 8f3a", &format!("{name}: {}", hash.repeat(16)))
+    };
+    let change = |name: &str| compare(&release("1.0.0", name, "8f3a"), &release("1.1.0", name, "77b1")).summary;
+    for name in ["checksum/secret", "checksum/db-password", "checksum/secrets"] {
+        assert_eq!(change(name).headline, "1.0.0 → 1.1.0, and 1 other change", "{name}");
+        assert!(change(name).dangers.is_empty(), "{name}");
+    }
+    assert!(change("example.com/secret").dangers.contains(Danger::Secret));
+    let values = |hash: &str| format!("settings:\n  checksum/secret: {}\n", hash.repeat(16));
+    assert!(summary(YAML, Some(&values("8f3a")), &values("77b1")).dangers.contains(Danger::Secret));
+}

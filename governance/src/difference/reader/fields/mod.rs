@@ -431,7 +431,12 @@ impl<'o> Comparison<'o> {
         };
         let is_secret_set = new.is_some_and(|node| node.is_secret && !node.is_null() && node.text().is_some());
         let (inner_dangers, inner_certainty) = self.read_within_text(context, old.and_then(Node::text), text, effect);
-        let dangers = effect.dangers | Dangers::when(is_secret_set, Danger::Secret) | inner_dangers;
+        // A chart hashes its templates to restart pods, so `checksum/secret` changes with each release.
+        let is_checksum = context.parent_key.ends_with("annotations") && context.written_key.starts_with("checksum/");
+        let dangers = match is_checksum {
+            true => Dangers::NONE,
+            false => effect.dangers | Dangers::when(is_secret_set, Danger::Secret) | inner_dangers,
+        };
         let is_known = effect.is_routine || is_secret_set || !effect.dangers.is_empty();
         let lacks_key = self.subject.is_fragment && context.key.is_empty() && dangers.is_empty();
         let is_routine = effect.is_routine && rank == FieldRank::Value || context.scope.is_label;

@@ -5,6 +5,8 @@ use sea_orm_migration::schema::*;
 
 const CREATE_INDEX: &str = "CREATE INDEX request_jobs_of_commit ON request_jobs (organization_id, commit_url)";
 
+const MARK_READABLE: &str = "UPDATE request_jobs SET is_readable = TRUE WHERE posts <> '[]'";
+
 /// Lets the worker read the runs of the requests that can't run yet.
 const PLAN_CHECKS: &str = "UPDATE request_jobs SET next_at = (SELECT saved_at FROM code_host_tokens AS token \
         WHERE token.organization_id = request_jobs.organization_id AND token.issuer = request_jobs.issuer) \
@@ -23,6 +25,7 @@ impl MigrationTrait for Migration {
         for column in columns() {
             manager.alter_table(Table::alter().table("request_jobs").add_column(column).to_owned()).await?;
         }
+        manager.get_connection().execute_unprepared(MARK_READABLE).await?;
         manager.get_connection().execute_unprepared(PLAN_CHECKS).await?;
         manager.get_connection().execute_unprepared(CREATE_INDEX).await.map(drop)
     }

@@ -62,6 +62,13 @@ impl HostRun {
         }
     }
 
+    /// Whether the job has started again since `post`. GitHub also copies a job that has ended into the attempt of
+    /// another job, so there only one that is still going shows that.
+    pub fn has_started_since(&self, host: CodeHost, post: &RerunPost, claimed_id: u64) -> bool {
+        let newer = self.newest_attempt(claimed_id).filter(|job| job.id != post.job);
+        newer.is_some_and(|job| host == CodeHost::GitLab || job.status == JobStatus::Unfinished)
+    }
+
     /// Returns the attempt that `post` has started if it has ended, or `None` while it can still lead to a claim.
     pub fn ended_rerun(&self, post: &RerunPost, claimed_id: u64) -> Result<Option<&HostJob>, RerunFailure> {
         let Some(newest) = self.newest_attempt(claimed_id) else {

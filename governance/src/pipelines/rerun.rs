@@ -48,11 +48,14 @@ pub struct RerunPost {
     pub account_name: String,
     /// The attempt of the run that the post starts, at GitHub.
     pub attempt: Option<u64>,
+    /// The start of the post's round. Posts from before 0.7.0 have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub round: Option<Timestamp>,
 }
 
 impl RerunPost {
     pub const fn new(job: u64, account_id: u64, account_name: String, attempt: Option<u64>) -> Self {
-        Self { job, account_id, account_name, attempt }
+        Self { job, account_id, account_name, attempt, round: None }
     }
 }
 
@@ -168,6 +171,13 @@ impl Rerun {
     /// Plans another check of the run, after a host that was unavailable.
     pub fn plan_next_check(&mut self, now: Timestamp) {
         self.next_at = Some(now + MAX_LOOK_INTERVAL);
+    }
+
+    /// Returns this round's post, if the host's answer to it was lost.
+    pub fn unanswered_post(&self) -> Option<&RerunPost> {
+        self.posts
+            .last()
+            .filter(|post| self.started_at.is_none() && post.round.is_some() && post.round == self.ready_at)
     }
 
     /// Returns this round's post, once the host has accepted it.

@@ -83,6 +83,10 @@ impl OutgoingRerun {
 
     async fn find_failed_job(&self, api: &dyn CodeHostApi, access: &HostAccess) -> Result<FailedJob, AttemptResult> {
         let run = api.read_run(access, &self.job.origin).await?;
+        let unanswered = self.job.rerun.unanswered_post();
+        if unanswered.is_some_and(|post| run.has_started_since(access.host, post, self.job.id)) {
+            return Err(AttemptResult::Started);
+        }
         match run.job_to_rerun(access.host, self.job.id) {
             Ok(Some(job)) => {
                 Ok(FailedJob { job: job.clone(), next_attempt: run.attempt.map(|last| last.saturating_add(1)) })
@@ -94,7 +98,7 @@ impl OutgoingRerun {
 
     /// Counts the post and records it in the log. Returns `false` if the request, its job or the token has changed since the
     /// lease.
-    async fn commit_post(&self, system: &System, post: RerunPost) -> Result<bool, Error> {
+    async fn commit_post(&self, system: &System, mut post: RerunPost) -> Result<bool, Error> {
         let mut round = Round::load(system, self.job.organization, self.job.request).await?;
         let is_unchanged = round.job.attempts == self.job.attempts && round.job.id == self.job.id;
         if !is_unchanged || round.readiness().await? != Readiness::Ready || round.find_token().await?.is_none() {
@@ -107,6 +111,7 @@ impl OutgoingRerun {
             let link = JobLink::new(self.token.host, self.job.origin.job_url(post.job));
             round.record(&round.request().rerun_job(link, round.now)).await?;
         }
+        post.round = round.job.rerun.ready_at;
         round.job.rerun.posts.push(post);
         round.job.rerun.is_readable = true;
         round.commit(Ok(())).await?;

@@ -148,6 +148,8 @@ impl Outbox for Reruns {
         }
         let host = outgoing.token.host.title();
         round.job.rerun.is_readable |= matches!(attempt.result, AttemptResult::Readable | AttemptResult::Busy);
+        // A host that has never answered may never do so. It gets two tries.
+        let is_last_try = !round.job.rerun.is_readable && round.job.rerun.delay.is_some();
         let result = match attempt.result.clone() {
             AttemptResult::Readable => {
                 round.job.rerun.next_at = None;
@@ -162,8 +164,7 @@ impl Outbox for Reruns {
                 round.job.rerun.plan_next_check(now);
                 Ok(())
             }
-            // A host that has never answered may never do so.
-            AttemptResult::Unavailable(answer) if !round.job.rerun.is_readable => Err(RerunFailure::host(answer)),
+            AttemptResult::Unavailable(answer) if is_last_try => Err(RerunFailure::host(answer)),
             AttemptResult::Unavailable(answer) => {
                 return round.look_again(Some(t!(reruns.unavailable, host, answer))).await;
             }

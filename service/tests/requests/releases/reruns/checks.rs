@@ -59,10 +59,12 @@ async fn approval_during_the_check_still_reruns_the_job() {
 }
 
 #[tokio::test]
-async fn people_hear_at_once_of_a_host_that_has_never_answered() {
+async fn people_hear_soon_of_a_host_that_has_never_answered() {
     let scene = Scene::new(CodeHost::GitLab).await;
     scene.fake.state().error = Some(HostError::unavailable("timed out"));
     scene.approved_after_timeout().await;
     scene.after(15).await;
+    assert_eq!(scene.newest_notification(&scene.releases.cast.cy).await, "Your request is approved");
+    scene.after(30).await;
     assert!(scene.newest_notification(&scene.releases.cast.cy).await.contains("(timed out). Re-run the job"));
 }

@@ -9,10 +9,13 @@ use service::reruns::HostError;
 #[tokio::test]
 async fn people_hear_once_and_at_once_of_a_rerun_that_ends_without_a_claim() {
     for host in CodeHost::ALL {
-        for status in [JobStatus::Failed, JobStatus::Stopped] {
+        for (status, is_answer_lost) in
+            [(JobStatus::Failed, false), (JobStatus::Stopped, false), (JobStatus::Failed, true)]
+        {
             let scene = Scene::new(host).await;
             let request = scene.approved_after_timeout().await;
-            scene.after(15).await;
+            scene.fake.state().post_error = is_answer_lost.then(|| (HostError::unavailable("timed out"), true));
+            scene.run_for(2).await;
             scene.fake.state().jobs.push(HostJob::new(9, "clean up".into(), 2, JobStatus::Unfinished));
             scene.fake.state().end(101, status);
             scene.after(30).await;

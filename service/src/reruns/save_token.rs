@@ -48,7 +48,7 @@ pub async fn save_token(
         refusal: None,
     };
     code_host_tokens::save(&tx, &token).await?;
-    request_jobs::try_new_token(&tx, caller.organization, &token.issuer, token.saved_at).await?;
+    request_jobs::try_new_token(&tx, &token).await?;
     record_token_change(&tx, caller.organization, caller.actor(), TokenChange::Saved, change, token.saved_at).await?;
     let saved = find_issuer(&tx, caller, &token.issuer).await?;
     tx.commit().await?;

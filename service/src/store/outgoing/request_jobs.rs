@@ -7,11 +7,11 @@ use crate::store::database::json;
 use crate::store::entities::code_host_tokens::Column as TokenColumn;
 use crate::store::entities::request_jobs::{ActiveModel, Column as C, Entity, Model};
 use crate::store::entities::requests;
-use crate::store::identity::code_host_tokens;
+use crate::store::identity::code_host_tokens::{self, CodeHostToken};
 use crate::store::requests::LoadedRequest;
 use crate::{Error, OrInternal};
 use governance::ids::{MemberId, OrganizationId, RequestId};
-use governance::pipelines::{JobLink, MAX_CLAIM_DELAY, Origin, Rerun, VerifiedJob};
+use governance::pipelines::{JobLink, MAX_CLAIM_DELAY, Origin, Rerun, RerunFailure, VerifiedJob};
 use governance::request::{Outcome, Request};
 use governance::{StateName, Timestamp};
 use sea_orm::sea_query::{Expr, OnConflict};
@@ -164,14 +164,13 @@ async fn end_round(tx: &Tx, request: RequestId) -> Result<(), Error> {
 }
 
 /// Tries a new token: begins another round where one has failed, and checks the runs of requests that can't run yet.
-pub(crate) async fn try_new_token(
-    tx: &Tx,
-    organization: OrganizationId,
-    issuer: &str,
-    now: Timestamp,
-) -> Result<(), Error> {
-    let due = reset_round(Some(now)).filter(C::OrganizationId.eq(organization.0)).filter(C::Issuer.eq(issuer));
-    due.clone().filter(C::Failure.is_not_null()).exec(&**tx).await?;
+/// After an outage or a job that has started, people decide.
+pub(crate) async fn try_new_token(tx: &Tx, token: &CodeHostToken) -> Result<(), Error> {
+    let CodeHostToken { organization, issuer, .. } = token;
+    let due =
+        reset_round(Some(token.saved_at)).filter(C::OrganizationId.eq(organization.0)).filter(C::Issuer.eq(issuer));
+    let has_other_failure = C::Failure.ne(RerunFailure::Outage.describe(token.host));
+    due.clone().filter(has_other_failure).filter(C::StartedAt.is_null()).exec(&**tx).await?;
     let waiting = requests::Entity::find()
         .select_only()
         .column(requests::Column::Id)
@@ -263,5 +262,10 @@ pub(crate) async fn due(
 }
 
 pub(crate) async fn postpone(tx: &Tx, request: RequestId, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+    // With a new time, an overdue look would start the job after all.
+    let planned_at = find(tx, request).await?.and_then(|job| job.rerun.next_at);
+    if planned_at.is_some_and(|at| Rerun::is_overdue(at, now)) {
+        return Ok(());
+    }
     lease::postpone::<Entity>(tx, C::Id.eq(request.0), now, until).await
 }

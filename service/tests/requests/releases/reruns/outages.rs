@@ -9,6 +9,7 @@ use governance::pipelines::{HostJob, JobStatus};
 use serde_json::json;
 
 async fn assert_left_to_people(scene: &Scene) {
+    scene.save_token("robot").await.unwrap();
     scene.run_for(6).await;
     assert!(scene.posts().is_empty());
     let sentence = scene.newest_notification(&scene.releases.cast.cy).await;

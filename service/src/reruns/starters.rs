@@ -1,13 +1,13 @@
 //! Keeps the starter of the jobs that run after a re-run by Countersign. The host names the token's account instead.
 
 use crate::Error;
-use crate::store::Tx;
 use crate::store::identity::code_host_tokens;
 use crate::store::organization::facts;
 use crate::store::outgoing::request_jobs::{self, RequestJob};
+use crate::store::{Reader, Tx, requests};
 use governance::ids::OrganizationId;
 use governance::pipelines::{JobClaims, RerunPost, VerifiedJob};
-use governance::{CodeHost, names};
+use governance::{CodeHost, Timestamp, names};
 use std::collections::BTreeSet;
 
 /// Puts the earlier starter and co-requester in the account's place, if Countersign started this attempt. Returns whether
@@ -17,6 +17,7 @@ pub(crate) async fn restore_starter(
     organization: OrganizationId,
     claims: &JobClaims,
     job: &mut VerifiedJob,
+    now: Timestamp,
 ) -> Result<bool, Error> {
     let Some(origin) = job.origin.clone() else { return Ok(false) };
     let Some(run) = &origin.run_url else { return Ok(false) };
@@ -38,9 +39,11 @@ pub(crate) async fn restore_starter(
         job.is_from_listed_bot = false;
         return Ok(false);
     }
+    job.co_requester = co_requester;
+    let request = requests::read(tx, Reader::system(organization), first.request, now).await?;
     match origin.host {
-        // The first starter is the co-requester only after an unknown colleague's re-run. That colleague stays unknown.
-        CodeHost::GitHub if co_requester.is_some() && co_requester == first.starter => return Ok(false),
+        // An unknown colleague's re-run has made the request's starter unknown. The account now stands for them.
+        CodeHost::GitHub if request.opened_by.is_none() => return Ok(false),
         // The ID token still names the starter of the first attempt.
         CodeHost::GitHub => job.rerun_by = None,
         CodeHost::GitLab => {
@@ -50,7 +53,6 @@ pub(crate) async fn restore_starter(
             job.is_from_listed_bot = first.is_from_listed_bot;
         }
     }
-    job.co_requester = co_requester;
     Ok(true)
 }
 

@@ -87,7 +87,7 @@ pub async fn sign_in_with_run(
         job
     });
     if let Some(job) = &mut job {
-        if restore_starter(&tx, token.organization, claims, job).await? {
+        if restore_starter(&tx, token.organization, claims, job, now).await? {
             started_by.clone_from(&job.starter);
         } else {
             job.has_lost_starter = is_from_tokens_account(&tx, token.organization, claims, job).await?;

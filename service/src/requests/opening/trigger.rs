@@ -79,10 +79,11 @@ impl RequesterAttribution {
             }
             (Some(_), None) => return Err(Error::field("triggeredBy", t!(requests.trigger_differs))),
         };
-        Ok(match job.and_then(|job| job.rerun_by.as_deref()) {
+        let people = match job.and_then(|job| job.rerun_by.as_deref()) {
             Some(colleague) => first_attempt.rerun_by(caller, colleague, roster),
-            None => first_attempt.with_co_requester(job.and_then(|job| job.co_requester)),
-        })
+            None => first_attempt,
+        };
+        Ok(people.with_co_requester(job.and_then(|job| job.co_requester)))
     }
 
     /// The commit's author is the requester if that's a member, and otherwise the service account. Neither is proved.

@@ -9,7 +9,7 @@ use service::{Error, service_accounts};
 
 const BOT: &str = "renovate[bot]";
 
-async fn list_bot(scene: &Releases) {
+pub(super) async fn list_bot(scene: &Releases) {
     let account = scene.start_job(json!({})).await.caller.member;
     let trust = body(json!({ "host": "github", "repository": "acme/shop", "bots": [BOT] }));
     service_accounts::add_trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();

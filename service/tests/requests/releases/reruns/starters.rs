@@ -77,18 +77,24 @@ async fn colleague_who_rolls_back_cannot_approve_the_step_after_a_rerun() {
 
 #[tokio::test]
 async fn unknown_colleague_stays_unknown_after_a_rerun() {
-    let scene = Scene::new(CodeHost::GitHub).await;
-    let mut unprotected = release("1.0");
-    unprotected.body.target.environment = Some("staging".into());
-    let by_stranger = scene.job(2, json!({ "run_attempt": "2", "rerun_by": "github:newcomer" })).await;
-    let request = by_stranger.submit_with_key(unprotected.clone(), Some("2")).await.unwrap();
-    time_out_in_second_attempt(&scene);
-    scene.after(15).await;
-    assert_eq!(scene.posts(), [2]);
+    for actor in ["octocat", "renovate[bot]"] {
+        let scene = Scene::new(CodeHost::GitHub).await;
+        super::super::bots::list_bot(&scene.releases).await;
+        let mut unprotected = release("1.0");
+        unprotected.body.target.environment = Some("staging".into());
+        let by_stranger =
+            scene.job(2, json!({ "actor": actor, "run_attempt": "2", "rerun_by": "github:newcomer" })).await;
+        let request = by_stranger.submit_with_key(unprotected.clone(), Some("2")).await.unwrap();
+        time_out_in_second_attempt(&scene);
+        scene.after(15).await;
+        assert_eq!(scene.posts(), [2]);
 
-    let rerun = scene.job(102, scene.by_robot(3)).await;
-    assert_eq!(rerun.submit_with_key(unprotected, Some("2")).await.unwrap().id, request.id);
-    assert_unknown(&scene, scene.by_robot(3)).await;
+        let mut by_robot = scene.by_robot(3);
+        by_robot["actor"] = json!(actor);
+        let rerun = scene.job(102, by_robot.clone()).await;
+        assert_eq!(rerun.submit_with_key(unprotected, Some("2")).await.unwrap().id, request.id);
+        assert_unknown(&scene, by_robot).await;
+    }
 }
 
 fn time_out_in_second_attempt(scene: &Scene) {

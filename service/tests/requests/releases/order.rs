@@ -165,6 +165,7 @@ async fn setting_that_cancels_older_requests_leaves_the_slow_build_to_its_approv
     let slow = scene.submit_in_run(41, release("41")).await;
     assert_eq!(slow.state, StateName::Pending);
     scene.ship(&newer).await;
+    scene.world.clock.advance(chrono::TimeDelta::minutes(1));
     scene.approve_despite(&slow, newer.number).await;
     scene.try_claim(&slow, false).await.unwrap();
 }

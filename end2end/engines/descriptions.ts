@@ -10,9 +10,14 @@ const ENGINES = process.env.ENGINES!;
 const Ajv = createRequire(`${ENGINES}/`)("ajv");
 const loaded: Partial<Record<Host, Description>> = {};
 
+/** GitHub leaves `null` out of a nullable enum, such as the conclusion of a job that is still going. Ajv needs it there. */
+function allowNull(_key: string, value: Json | null): Json | null {
+  return value?.nullable && Array.isArray(value.enum) ? { ...value, enum: [...value.enum, null] } : value;
+}
+
 export function descriptionOf(host: Host): Description {
   const read = (path: string) => readFileSync(`${ENGINES}/${path}`, "utf8");
-  if (host === "github") return (loaded.github ??= new Description(JSON.parse(read("node_modules/@octokit/openapi/generated/api.github.com.json"))));
+  if (host === "github") return (loaded.github ??= new Description(JSON.parse(read("node_modules/@octokit/openapi/generated/api.github.com.json"), allowNull)));
   return (loaded.gitlab ??= new Description(parse(read("gitlab-openapi.yaml"), { uniqueKeys: false })));
 }
 

@@ -25,6 +25,8 @@ struct MockHost {
     calls: Vec<String>,
     is_token_expired: bool,
     redirects: bool,
+    /// The re-runs that have ended at GitHub.
+    ended_reruns: u64,
 }
 
 /// The run's first page has 100 other jobs. Job 7 has failed, and is on the second.
@@ -48,7 +50,9 @@ fn answer(host: &mut MockHost, request: &Request) -> Response {
     let body = match request.uri().path() {
         "/api/v3/user" => json!({ "id": 99, "login": "robot", "email": null }),
         "/api/v4/user" => json!({ "id": 99, "username": "robot" }),
-        "/api/v3/repos/acme/api/actions/runs/5" => json!({ "status": "completed", "run_attempt": 1 }),
+        "/api/v3/repos/acme/api/actions/runs/5" => {
+            json!({ "status": "completed", "run_attempt": 1 + host.ended_reruns })
+        }
         "/api/v3/repos/acme/api/actions/runs/5/jobs" => json!({ "jobs": jobs }),
         "/api/v4/projects/acme%2Fapi/pipelines/5/jobs" => jobs,
         _ => return StatusCode::CREATED.into_response(),
@@ -173,6 +177,21 @@ async fn job_on_a_later_page_is_rerun_at_both_hosts() {
         assert_eq!(owner.find("#check-job").link("Open the job").attribute("href"), format!("{}{link}", scene.issuer));
         owner.main().assert_lacks("No job is waiting");
     }
+}
+
+#[tokio::test]
+async fn page_does_not_advise_to_repeat_a_rerun_that_ended_without_a_claim() {
+    let scene = Scene::new("github").await;
+    scene.save_token().await;
+    let page = scene.approve_and_rerun().await;
+    scene.host.lock().unwrap().ended_reruns = 1;
+    scene.acme.site.clock.advance(TimeDelta::seconds(30));
+    scene.look().await;
+    let owner = scene.acme.owner().await;
+    owner.open(&page).await;
+    owner.find("#check-job").assert_shows("Read its log");
+    owner.find("#outcome").assert_shows("The job was re-run, but hasn't run this request");
+    owner.save_for_axe();
 }
 
 #[tokio::test]

@@ -24,6 +24,8 @@ use crate::server_functions::requests::{FinishRun, RunRequestNow};
 pub struct MissingJob {
     /// The job's run at its code host, if that is known.
     pub run_url: Option<String>,
+    /// Whether Countersign has re-run it in vain. A check then says what to do.
+    pub was_rerun: bool,
 }
 
 /// Describes the state of a request that is no longer pending, and offers the next step.
@@ -231,7 +233,10 @@ fn ClaimInstructions(
     let expiry = request.expires_at.filter(|_| request.start.is_none()).map(|at| {
         let when = moment.relative_time(at);
         match missing_job {
-            Some(MissingJob { run_url }) => {
+            Some(MissingJob { was_rerun: true, .. }) => {
+                view! { <p>{rich!(request_run.rerun_failed, when)}</p> }.into_any()
+            }
+            Some(MissingJob { run_url, .. }) => {
                 let retry = match run_url {
                     Some(url) => {
                         view! { <a class="link" href=url rel="noreferrer">{t!(request_run.retry_job)}</a> }.into_any()

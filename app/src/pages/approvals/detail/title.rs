@@ -153,6 +153,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
     let was_started_in_person = claim.is_some_and(|event| event.actor.is_some() && event.token.is_none());
     let can_report = request.admission.is_none() && (is_requester || data.can_manage_requests);
     let run_url = overview.context.job.as_ref().and_then(|job| job.url.clone());
+    let was_rerun = overview.context.job.as_ref().is_some_and(|job| job.rerun_started && job.rerun_failure.is_some());
     let card = view! {
         <OutcomeCard
             request=request.clone()
@@ -165,7 +166,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
             is_only_approver=data.is_only_approver()
             can_manage=data.can_manage_requests
             is_own=is_requester
-            missing_job=overview.is_job_missing.then_some(MissingJob { run_url })
+            missing_job=overview.is_job_missing.then_some(MissingJob { run_url, was_rerun })
             session=overview.started_session
             role=data.role.clone()
             moment=data.moment

@@ -3,7 +3,7 @@
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::*;
 
-const CREATE_INDEX: &str = "CREATE INDEX request_jobs_of_commit ON request_jobs (organization_id, commit_url)";
+const CREATE_INDEX: &str = "CREATE INDEX request_jobs_of_commit ON request_jobs (organization_id, commit_link)";
 
 const MARK_READABLE: &str = "UPDATE request_jobs SET is_readable = TRUE WHERE posts <> '[]'";
 
@@ -13,7 +13,7 @@ const PLAN_CHECKS: &str = "UPDATE request_jobs SET next_at = (SELECT saved_at FR
     WHERE id IN (SELECT id FROM requests WHERE state = 'pending' OR (state = 'approved' AND wait_state IS NOT NULL))";
 
 fn columns() -> [ColumnDef; 3] {
-    [text_null("commit_url"), boolean("is_readable").default(false).take(), text_null("delay")]
+    [text_null("commit_link"), boolean("is_readable").default(false).take(), text_null("delay")]
 }
 
 #[derive(DeriveMigrationName)]

@@ -26,7 +26,7 @@ pub struct Model {
     /// The re-runs that Countersign asked for, as JSON.
     pub posts: String,
     /// The link to the job's commit, which also names its repository. Jobs from before 0.7.0 have none.
-    pub commit_url: Option<String>,
+    pub commit_link: Option<String>,
     pub is_readable: bool,
     pub delay: Option<String>,
 }

@@ -102,12 +102,12 @@ pub(crate) async fn remember(
         started_at: Set(None),
         failure: Set(None),
         posts: Set("[]".to_owned()),
-        commit_url: Set(origin.commit_url.clone()),
+        commit_link: Set(origin.commit_url.clone()),
         is_readable: Set(false),
         delay: Set(None),
     };
     let replace_job =
-        OnConflict::column(C::Id).update_columns([C::Issuer, C::Run, C::Origin, C::CommitUrl, C::JobId]).to_owned();
+        OnConflict::column(C::Id).update_columns([C::Issuer, C::Run, C::Origin, C::CommitLink, C::JobId]).to_owned();
     Ok(tx.write_later(Entity::insert(row).on_conflict(replace_job)).await?)
 }
 
@@ -244,7 +244,7 @@ pub(crate) async fn rerun_in(
 ) -> Result<Vec<RequestJob>, Error> {
     // Each side names the organization, so that it can use its own index.
     let own = |condition: Expr| Condition::all().add(C::OrganizationId.eq(organization.0)).add(condition);
-    let of_commit = commit_url.map(|url| own(C::CommitUrl.eq(url)));
+    let of_commit = commit_url.map(|url| own(C::CommitLink.eq(url)));
     let query = Entity::find().filter(Condition::any().add(own(C::Run.eq(run))).add_option(of_commit));
     load(tx, query.filter(C::Issuer.eq(issuer)).filter(C::Posts.ne("[]"))).await
 }

@@ -26,6 +26,8 @@ test("the README's example runs from start to end", async ({ server, page, visit
     await expect(main(page)).toContainText(/1\.4\.1 → 1\.4\.2\. Nothing else changed\.Since #\d+, deployed/);
     await page.getByRole("button", { name: /^Approve #/ }).click();
     await expectNotice(page, "You approved #");
+    // A live update with this person's cookie must not overlap the next login.
+    await page.goto("about:blank");
   }
 
   await expectExit(running, 0, "kind: Deployment");

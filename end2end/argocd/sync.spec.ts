@@ -203,7 +203,7 @@ test.describe("with two sources", () => {
   test("the recipe as written names the flags, and asks no one", async ({ site, shop }) => {
     const first = await shop.setUp("github", files, { pinnedFolder: "base" });
     await expectExit(await shop.start(first), 1, "changes: --revisions COMMIT --source-positions 2");
-    expect((await site.rest.get("/requests?state=pending")).items).toEqual([]);
+    expect((await site.rest.get("/requests")).items).not.toContainEqual(expect.objectContaining({ action: "release.deploy" }));
   });
 
   test("an approval outlasts a commit to another folder", async ({ site, shop }) => {

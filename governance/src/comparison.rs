@@ -82,6 +82,14 @@ impl Recipient {
     pub const fn member(id: MemberId) -> Self {
         Self(Some(id))
     }
+
+    /// Whether a recipient who is shown `request` can also read `other`.
+    pub fn can_read(self, other: &Request, request: &Request, roster: &Roster) -> bool {
+        match self.0 {
+            Some(member) => other.is_readable_by(member, roster),
+            None => !roster.is_restricted(&other.access_scope()) || other.access_scope() == request.access_scope(),
+        }
+    }
 }
 
 impl Comparison {
@@ -114,14 +122,11 @@ impl Comparison {
 
     /// Whether the recipient could see as much on the page of `base`. Even "unchanged" would confirm a guessed secret.
     pub fn is_visible_to(&self, recipient: Recipient, request: &Request, base: &Request, roster: &Roster) -> bool {
-        let (can_read, can_reveal_secrets) = match recipient.0 {
-            Some(member) => (base.is_readable_by(member, roster), base.can_reveal_secrets(member, roster)),
-            None => {
-                let is_open = !roster.is_restricted(&base.access_scope());
-                (is_open || base.access_scope() == request.access_scope(), is_open)
-            }
+        let can_reveal_secrets = match recipient.0 {
+            Some(member) => base.can_reveal_secrets(member, roster),
+            None => !roster.is_restricted(&base.access_scope()),
         };
-        can_read && (can_reveal_secrets || !self.base.has_secrets)
+        recipient.can_read(base, request, roster) && (can_reveal_secrets || !self.base.has_secrets)
     }
 
     /// Whether unchanged dangers are only counted. Without another person's approval of the base, no one has seen them.

@@ -22,6 +22,30 @@ pub async fn table(
     manager.create_table(table).await
 }
 
+/// Adds each column in a statement of its own, as SQLite requires.
+pub(crate) async fn add_columns(
+    manager: &SchemaManager<'_>,
+    table: &'static str,
+    columns: &[ColumnDef],
+) -> Result<(), DbErr> {
+    for column in columns {
+        manager.alter_table(Table::alter().table(table).add_column(column.clone()).to_owned()).await?;
+    }
+    Ok(())
+}
+
+/// Undoes [`add_columns`].
+pub(crate) async fn drop_columns(
+    manager: &SchemaManager<'_>,
+    table: &'static str,
+    columns: &[ColumnDef],
+) -> Result<(), DbErr> {
+    for column in columns {
+        manager.alter_table(Table::alter().table(table).drop_column(column.get_column_name()).to_owned()).await?;
+    }
+    Ok(())
+}
+
 /// Creates an index named after its table and columns.
 pub async fn index(manager: &SchemaManager<'_>, table: &'static str, columns: &[&'static str]) -> Result<(), DbErr> {
     manager.create_index(index_statement(table, columns)).await

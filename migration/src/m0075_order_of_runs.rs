@@ -1,5 +1,6 @@
 //! A request stores the place of its verified run. Earlier requests get none, so they keep the order of their opening.
 
+use crate::build::{add_columns, drop_columns};
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::*;
 
@@ -21,17 +22,12 @@ pub struct Migration;
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        for column in columns() {
-            manager.alter_table(Table::alter().table("requests").add_column(column).to_owned()).await?;
-        }
+        add_columns(manager, "requests", &columns()).await?;
         manager.get_connection().execute_unprepared(CREATE_INDEX).await.map(drop)
     }
 
     async fn down(&self, manager: &SchemaManager) -> Result<(), DbErr> {
         manager.get_connection().execute_unprepared("DROP INDEX requests_ranked").await?;
-        for name in columns().map(|column| column.get_column_name()) {
-            manager.alter_table(Table::alter().table("requests").drop_column(name).to_owned()).await?;
-        }
-        Ok(())
+        drop_columns(manager, "requests", &columns()).await
     }
 }

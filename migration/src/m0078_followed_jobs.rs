@@ -1,5 +1,6 @@
 //! A request's job stores its commit, whether its run could be read, and why its re-run waits.
 
+use crate::build::{add_columns, drop_columns};
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::*;
 
@@ -22,9 +23,7 @@ pub struct Migration;
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        for column in columns() {
-            manager.alter_table(Table::alter().table("request_jobs").add_column(column).to_owned()).await?;
-        }
+        add_columns(manager, "request_jobs", &columns()).await?;
         manager.get_connection().execute_unprepared(MARK_READABLE).await?;
         manager.get_connection().execute_unprepared(PLAN_CHECKS).await?;
         manager.get_connection().execute_unprepared(CREATE_INDEX).await.map(drop)
@@ -32,9 +31,6 @@ impl MigrationTrait for Migration {
 
     async fn down(&self, manager: &SchemaManager) -> Result<(), DbErr> {
         manager.get_connection().execute_unprepared("DROP INDEX request_jobs_of_commit").await?;
-        for name in columns().map(|column| column.get_column_name()) {
-            manager.alter_table(Table::alter().table("request_jobs").drop_column(name).to_owned()).await?;
-        }
-        Ok(())
+        drop_columns(manager, "request_jobs", &columns()).await
     }
 }

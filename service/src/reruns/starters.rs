@@ -25,7 +25,7 @@ pub(crate) async fn restore_starter(
         return Ok(false);
     }
     // GitLab gives a child pipeline an ID of its own.
-    let commit = origin.commit_url.as_deref().filter(|_| origin.host == CodeHost::GitLab);
+    let commit = if origin.host == CodeHost::GitLab { origin.commit_url.as_deref() } else { None };
     let mut reruns = request_jobs::rerun_in(tx, organization, &job.issuer, run, commit).await?;
     reruns.retain(|rerun| rerun.rerun.posts.iter().any(|post| has_started(origin.host, post, claims)));
     let Some(first) = reruns.first() else { return Ok(false) };

@@ -11,7 +11,10 @@ use std::time::Duration;
 impl RunContext<'_> {
     /// Returns the result of the release, whose sync has ended with `synced`.
     pub(in crate::run) fn wait_until_healthy(&mut self, release: &Release, synced: CommandResult) -> CommandResult {
-        let Some(limit) = self.args.wait_healthy.filter(|_| synced.succeeded) else { return synced };
+        let Some(limit) = self.args.wait_healthy else { return synced };
+        if !synced.succeeded {
+            return synced;
+        }
         let name = &release.args.name;
         let program = &release.args.program;
         self.progress.log(&t!(argocd.waiting_for_health, name, duration = format_duration(limit)));

@@ -59,22 +59,20 @@ impl ShownChanges {
             return Ok(shown);
         }
         let Some(stored) = payloads::changes(tx, &[request.id]).await?.remove(&request.id) else { return Ok(shown) };
-        let can_read = |run: &Request| match recipient {
-            Some(member) => run.is_readable_by(member, &facts.roster),
-            None => !facts.roster.is_restricted(&run.access_scope()) || run.access_scope() == request.access_scope(),
-        };
         let recipient = recipient.map_or(Recipient::CHANNEL, Recipient::member);
         let found = Vec::from_iter(stored.comparison.map(|comparison| (request, comparison)));
         shown.comparison =
             keep_visible(tx, organization, recipient, found, facts, system.now()).await?.remove(&request.id);
         shown.summary = Some(stored.summary);
-        if let Some(comparison) = shown.comparison.as_mut().filter(|_| request.state.name().is_open()) {
+        if let Some(comparison) = &mut shown.comparison
+            && request.state.name().is_open()
+        {
             // A message names only the numbers and states of these runs, on a target that its recipient can read.
             let (reader, now) = (Reader::system(organization), system.now());
             let mut runs =
                 later_runs::runs_since(tx, reader, request, stored.outline.as_ref(), comparison, now).await?;
             // A command at a gate can also concern other projects.
-            runs.retain(|run| run.admission.is_none() || can_read(run));
+            runs.retain(|run| run.admission.is_none() || recipient.can_read(run, request, &facts.roster));
             shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::later(run, "", now)).collect();
         }
         Ok(shown)

@@ -27,7 +27,9 @@ pub(super) async fn load_job_view(tx: &Tx, loaded: &LoadedRequest, now: Timestam
         };
         view.rerun_unchecked = !view.automatic_rerun && job.rerun.next_at.is_some();
         view.rerun_started = job.rerun.started_at.is_some();
-        view.rerun_delay = job.rerun.delay.filter(|_| view.automatic_rerun && !view.rerun_started);
+        if view.automatic_rerun && !view.rerun_started {
+            view.rerun_delay = job.rerun.delay;
+        }
         view.rerun_failure = job.rerun.failure;
     }
     Ok(Some(view))

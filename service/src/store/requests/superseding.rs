@@ -56,7 +56,10 @@ async fn newest_of_each_leg(
     while let Some((id, leg)) = remaining.clone().into_tuple::<(Uuid, Option<String>)>().one(&**tx).await? {
         found.push(RequestId(id));
         // Only a request without a leg supersedes several.
-        let Some(leg) = leg.filter(|_| new.leg.is_none()) else { break };
+        if new.leg.is_some() {
+            break;
+        }
+        let Some(leg) = leg else { break };
         remaining = remaining.filter(C::Leg.ne(leg));
     }
     Ok(found)

@@ -5,7 +5,7 @@ use crate::evaluation::{FeasibilityOutlook, blocked_requesters, suggest_approver
 use crate::fields::FieldErrors;
 use crate::gate::BindingPools;
 use crate::ids::TemplateId;
-use crate::list::abridge;
+use crate::list::{abridge, join_with_conjunction};
 use crate::names::sort_key;
 use crate::people::{Member, Permission, Roster};
 use crate::policy::approvers::EligibilityReason;
@@ -271,11 +271,47 @@ fn group_approvers_by_place(policy: &Policy, pools: &BindingPools) -> Vec<Approv
     for ((.., name), indexes) in pools_by_member {
         names_by_pools.entry(indexes).or_default().push(name.clone());
     }
-    let group = |(indexes, names): (Vec<usize>, _)| {
-        let places = BTreeSet::from_iter(indexes.iter().flat_map(|index| &pools.groups[*index].places));
-        ApproverGroup { ground: t!(grants.approves_in, places = abridge(places.into_iter().cloned())), names }
+    let mut names_by_places = BTreeMap::<BTreeSet<&String>, Vec<String>>::new();
+    for (indexes, names) in names_by_pools {
+        let places = indexes.iter().flat_map(|index| &pools.groups[*index].places).collect();
+        names_by_places.entry(places).or_default().extend(names);
+    }
+    let places = describe_apart(&Vec::from_iter(names_by_places.keys()));
+    let group = |(places, mut names): (String, Vec<String>)| {
+        names.sort_by_cached_key(|name| sort_key(name));
+        ApproverGroup { ground: t!(grants.approves_in, places), names }
     };
-    names_by_pools.into_iter().map(group).collect()
+    places.into_iter().zip(names_by_places.into_values()).map(group).collect()
+}
+
+/// Abridges each set of places, so that no two read alike. The places that set it apart come first.
+fn describe_apart(sets: &[&BTreeSet<&String>]) -> Vec<String> {
+    let mut frequency = BTreeMap::<&String, usize>::new();
+    for place in sets.iter().copied().flatten() {
+        *frequency.entry(place).or_default() += 1;
+    }
+    let mut texts = Vec::new();
+    for set in sets {
+        let mut places = Vec::from_iter(set.iter().copied());
+        places.sort_by_cached_key(|place| frequency[place]);
+        let names = places.into_iter().cloned();
+        let short = abridge(names.clone());
+        let is_taken = texts.contains(&short);
+        texts.push(if is_taken { join_with_conjunction(&Vec::from_iter(names), t!(policy.and)) } else { short });
+    }
+    texts
 }
 
 pub use crate::deprecated::preview::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn groups_of_places_lead_with_their_difference() {
+        let places = ["api", "checkout", "eu-1", "ledger", "search"].map(str::to_owned);
+        let with = |own: usize| BTreeSet::from_iter(places[..3].iter().chain([&places[own]]));
+        assert_eq!(describe_apart(&[&with(3), &with(4)]), ["ledger, api and 2 more", "search, api and 2 more"]);
+    }
+}

@@ -75,6 +75,10 @@ impl PreviewContext {
         Self { data: facts.to_editor_data(), facts, fetched_at_ms: Date::now() }
     }
 
+    pub(super) fn team_name(&self, id: &str) -> Option<String> {
+        self.data.roster.find_team(id).map(|team| team.name.clone())
+    }
+
     /// Validates and previews the form's values, using the server's time.
     pub(super) fn draft(&self, form: PolicyForm) -> DraftPreview {
         self.data.preview_with_clocks(&form.into_draft(), &self.facts.clocks, self.now())

@@ -12,7 +12,9 @@ use words::view;
 
 use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
 use super::{facts, hydrated};
-use crate::components::studio::{APPROVALS_NOUN_ID, PolicyPreviewCards, approvals_noun};
+use crate::components::studio::{
+    APPROVALS_NOUN_ID, PolicyPreviewCards, QUORUM_TEXT_ID, approvals_noun, describe_quorum,
+};
 use crate::form;
 use crate::kit::field::FieldError;
 use crate::kit::{Button, Glyph, Size};
@@ -47,9 +49,9 @@ pub fn Studio(
             move |()| {
                 let Some(context) = context.get_untracked() else { return };
                 let Some(form) = read_policy_form(&id) else { return };
-                if let Some(noun) = document().get_element_by_id(APPROVALS_NOUN_ID) {
-                    noun.set_text_content(Some(approvals_noun(&form.min_approvals)));
-                }
+                let body = form.clone().into_body();
+                set_text(APPROVALS_NOUN_ID, approvals_noun(&form.min_approvals));
+                set_text(QUORUM_TEXT_ID, &describe_quorum(&body.quorum, |id| context.team_name(id)));
                 let next = context.draft(form);
                 let readable = next.preview.is_some();
                 stale.set(!readable && draft.with_untracked(|draft| draft.preview.is_some()));
@@ -123,6 +125,15 @@ pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+/// Leaves an equal text alone, because a screen reader would announce it again.
+fn set_text(id: &str, text: &str) {
+    if let Some(element) = document().get_element_by_id(id)
+        && element.text_content().as_deref() != Some(text)
+    {
+        element.set_text_content(Some(text));
+    }
 }
 
 /// Reads the form's current values from the DOM.

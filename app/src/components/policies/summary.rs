@@ -49,13 +49,13 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
         <div class="grid gap-4">
             <Facts>
                 <Fact term=t!(policies.protects)>{actions}</Fact>
-                <Fact term=t!(policies.needs)>{capital(&policy.quorum_says)}</Fact>
-                <Fact term=t!(policies.can_approve)>{policy.approvers_say}</Fact>
-                <Fact term=t!(policies.applies)>{conditions}</Fact>
+                <Fact term=t!(policies.quorum)>{capital(&policy.quorum_says)}</Fact>
+                <Fact term=t!(policies.approvers)>{policy.approvers_say}</Fact>
+                <Fact term=t!(policies.conditions)>{conditions}</Fact>
                 {requirements}
                 <Fact term=t!(policies.reason)>{reason}</Fact>
                 <Fact term=t!(policies.requester)>{self_approval}</Fact>
-                {body.require_step_up.then(|| view! { <Fact term=t!(policies.approvers)>{t!(policies.approvers_confirm)}</Fact> })}
+                {body.require_step_up.then(|| view! { <Fact term=t!(policies.confirmation)>{t!(policies.approvers_confirm)}</Fact> })}
                 {body.allow_chat_approval.then(|| view! { <Fact term=t!(policies.slack)>{if body.require_step_up { t!(policies.can_reject_in_slack) } else { t!(policies.can_decide_in_slack) }}</Fact> })}
                 {body.allow_delegates.then(|| view! { <Fact term=t!(policies.delegates)>{t!(policies.delegates_can_approve)}</Fact> })}
                 <Fact term=t!(policies.unknown_starter)>{unknown}</Fact>

@@ -11,7 +11,7 @@ pub fn PolicyTabs(
     current: &'static str,
 ) -> impl IntoView {
     let tabs = [
-        (t!(policies.title), "/approval-policies"),
+        (t!(policies.tab), "/approval-policies"),
         (t!(schedules.title), "/schedules"),
         (t!(schedules.calendar_title), "/calendar"),
     ];

@@ -1,5 +1,9 @@
 //! The labels of the policy editor's fields, for use in error messages.
 
+use governance::letters::capital;
+use governance::policy::approvals::NeededApprovals;
+use governance::policy::draft::QuorumBody;
+
 use crate::app_error::{backticks_to_quotes, to_sentence};
 
 /// The name and label of each field that can have an error, in form order. Labels must match those in the form.
@@ -45,6 +49,16 @@ pub const APPROVALS_NOUN_ID: &str = "approvals-noun";
 
 pub fn approvals_noun(typed_number: &str) -> &'static str {
     if typed_number.trim() == "1" { t!(editor.rule_approval) } else { t!(editor.rule_approvals) }
+}
+
+pub(crate) const QUORUM_TEXT_ID: &str = "quorum-text";
+
+/// Repeats the numbers of the editor's sentence. `team_name` looks up a team by its id.
+pub(crate) fn describe_quorum(quorum: &QuorumBody, team_name: impl Fn(&str) -> Option<String>) -> String {
+    let teams = quorum.required_team_ids.iter().map(|team| team_name(team).unwrap_or_else(|| team.clone()));
+    let count = usize::try_from(quorum.min_approvals).unwrap_or_default();
+    let needed = NeededApprovals { count, required_teams: teams.collect(), ..NeededApprovals::default() };
+    t!(editor.quorum_text, quorum = capital(needed.phrase().as_deref().unwrap_or(t!(editor.quorum_none))))
 }
 
 /// Returns a field's label, or its name if it has no label.

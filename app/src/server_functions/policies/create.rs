@@ -6,18 +6,17 @@ use governance::policy::Mode;
 use leptos::prelude::*;
 
 use super::applies_to::AppliesTo;
-use super::form::PolicyForm;
+use super::form::{BIND_IN_TEST_MODE, PolicyForm};
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Creates a policy and its new teams, binds it, and redirects to it. The binding can require approval, and only
-/// records requests if `observe` is "true". `once` is the form's idempotency key.
+/// Creates a policy and its new teams, binds it, and redirects to it. The binding can require approval.
+/// `once` is the form's idempotency key.
 ///
 /// Fails with 409 and a warning if the policy could lock someone out. To go ahead, `confirmed` must be the warning's
 /// digest, and `understood` the confirmation phrase that the user typed.
 #[server(endpoint = "policies/create")]
 pub async fn create_policy(
-    #[server(default)] observe: String,
     #[server(default)] reason: String,
     #[server(default)] confirmed: Option<Digest>,
     #[server(default)] understood: String,
@@ -28,7 +27,8 @@ pub async fn create_policy(
     use service::Idempotency;
     use service::policies::{ChangeReason, NewPolicy, create_bound};
 
-    let mode = if observe == "true" { Mode::Observe } else { Mode::Enforce };
+    policy.check_scope()?;
+    let mode = if policy.binding == BIND_IN_TEST_MODE { Mode::Observe } else { Mode::Enforce };
     let place = policy.applies_to().map(AppliesTo::place);
     let new = NewPolicy { new_teams: policy.new_team_names(), place, mode, body: policy.into_body() };
     let change_reason = ChangeReason::new(reason, locked_out::confirmed_digest(confirmed, &understood));

@@ -12,10 +12,13 @@ use std::collections::BTreeSet;
 
 use super::applies_to::{AppliesTo, EnvironmentChoice};
 use super::protected::ProtectedActions;
+use crate::AppError;
 use crate::form::FormState;
 
 pub const ANY_TEAM: &str = "any";
 pub const NEW_TEAM: &str = "new";
+pub(crate) const BIND_IN_TEST_MODE: &str = "observe";
+pub(crate) const BIND_LATER: &str = "later";
 
 /// Declares [`PolicyForm`] from lines of the form `field: Type = "name in the HTML form"`.
 macro_rules! policy_form {
@@ -46,10 +49,12 @@ policy_form! {
     id: String = "id",
     name: String = "name",
     description: String = "description",
-    /// The policy's scope. Used only if `applies_to` is empty.
+    /// The policy's scope. If it's empty, it follows `applies_to`.
     scope: String = "scope",
     /// An encoded [`AppliesTo`] that says where to bind a new policy, or empty.
     applies_to: String = "appliesTo",
+    /// [`BIND_IN_TEST_MODE`], [`BIND_LATER`], or any other value to enforce the policy.
+    binding: String = "binding",
     /// The choice of actions to protect, parsed by [`ProtectedActions::parse`].
     protects: String = "protects",
     actions: Vec<String> = "actions",
@@ -113,7 +118,10 @@ impl PolicyForm {
         if self.outside_office_hours == "true" {
             return self.with_office_hours().into_body();
         }
-        let applies_to = self.applies_to();
+        let scope = match AppliesTo::parse(&self.applies_to) {
+            Some(place) if self.scope.is_empty() => place.scope().word().to_owned(),
+            _ => self.scope.clone(),
+        };
         let new_teams = self.new_team_names();
         let in_sentence = self.teams.into_iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str()));
         let environments = match EnvironmentChoice::parse(&self.environment_choice) {
@@ -127,7 +135,7 @@ impl PolicyForm {
             name: self.name,
             // A browser sends each line end as CRLF.
             description: self.description.replace("\r\n", "\n"),
-            scope: applies_to.map_or(self.scope, |applies_to| applies_to.scope().word().to_owned()),
+            scope,
             actions,
             except_actions,
             approvers: (self.approvers == "named").then_some(ApproversBody {
@@ -196,7 +204,16 @@ impl PolicyForm {
 
     /// Returns where to bind a new policy, or `None` to leave it unbound.
     pub fn applies_to(&self) -> Option<AppliesTo> {
-        AppliesTo::parse(&self.applies_to)
+        if self.binding == BIND_LATER { None } else { AppliesTo::parse(&self.applies_to) }
+    }
+
+    /// Fails if the policy is to be bound to a resource that the chosen scope doesn't allow.
+    pub fn check_scope(&self) -> Result<(), AppError> {
+        let Some(place) = self.applies_to() else { return Ok(()) };
+        if self.scope.is_empty() || self.scope == place.scope().word() {
+            return Ok(());
+        }
+        Err(AppError::invalid().field("scope", t!(editor.scope_mismatch, scope = self.scope)))
     }
 
     /// Returns the names of the teams to create with the policy, if they don't exist yet.

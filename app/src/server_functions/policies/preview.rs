@@ -13,6 +13,7 @@ pub const PREVIEW_STATUS: u16 = 200;
 #[server(endpoint = "policies/preview")]
 pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(), AppError> {
     use crate::session::{caller, system};
+    policy.check_scope()?;
     service::policies::check(&system()?, &caller().await?, &policy.into_body_without_new_teams()).await?;
     Err(AppError::new(PREVIEW_STATUS, t!(editor.not_saved_yet)))
 }

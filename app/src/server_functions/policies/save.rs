@@ -23,6 +23,7 @@ pub async fn save_policy(
     #[server(default)] understood: String,
     #[server(flatten)] policy: PolicyForm,
 ) -> Result<(), AppError> {
+    policy.check_scope()?;
     let confirm = crate::components::policies::locked_out::confirmed_digest(confirmed, &understood);
     let new_binding = policy.applies_to().map(AppliesTo::place);
     let body = VersionBody { base_version: Some(base_version), policy: policy.into_body(), reason, confirm };

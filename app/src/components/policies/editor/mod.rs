@@ -4,8 +4,8 @@ mod applies;
 mod approval;
 mod choices;
 mod comparison;
-mod conditions;
 mod form_state;
+mod name;
 mod place;
 mod preview;
 mod reminders;
@@ -13,6 +13,8 @@ mod replay;
 mod requirements;
 mod roster_field;
 mod rule;
+mod save;
+mod steps;
 mod teams;
 mod timing;
 
@@ -27,18 +29,19 @@ use leptos::prelude::*;
 use words::view;
 
 use self::comparison::LiveComparison;
-use self::conditions::{ConditionsCard, rows_in_use};
 use self::form_state::FormHandle;
+use self::name::NameCard;
 use self::preview::LivePreview;
 use self::replay::ReplayDraft;
 use self::rule::RuleCard;
+use self::save::SaveCard;
+use self::steps::StepCards;
 use super::LockoutConfirmation;
-use super::binding_changes::ChangeReasonField;
 use crate::AppError;
 use crate::components::picker::{PickerKind, SuggestionList};
 use crate::components::studio::{EDITOR_FIELD_LABELS, message_with_labels};
 use crate::form::{FormState, IdempotencyKeyInput};
-use crate::kit::{Button, Card, Choice, Disclosure, ErrorSummary, Form, LinkButton, Variant};
+use crate::kit::{Button, Choice, ErrorSummary, Form, LinkButton, Variant};
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PREVIEW_STATUS;
 
@@ -125,19 +128,16 @@ pub fn PolicyEditor(
     let has_conflict = form.has_edit_conflict();
     let question = form.clone();
     let form = with_field_labels(form);
-    let used = rows_in_use(&form, &stored);
+    let current =
+        if form.refused.is_some() { PolicyForm::from(&form).into_body() } else { defaults.apply_to(&stored).body };
+    let invalid = Vec::from_iter(form.refused.iter().flat_map(|refused| refused.errors.keys().cloned()));
     let problems = if previewed || has_conflict { Vec::new() } else { form.problems(&EDITOR_FIELD_LABELS) };
     let typed = FormHandle::new(form);
-    let (reason_text, error) = (typed.value("reason", ""), typed.error("reason"));
-    // A reason is only needed if the change requires approval. That is rare for a new policy, so collapse the field.
-    let reason = if edited.is_some() {
-        view! { <Card title=t!(editor.note_title)><ChangeReasonField id="reason" label=t!(editor.reason_label) submitted_value=reason_text error /></Card> }.into_any()
-    } else {
-        let open = !reason_text.is_empty() || error.is_some();
-        view! { <Disclosure summary=t!(editor.note_title) open><ChangeReasonField id="reason" label=t!(editor.reason_label) submitted_value=reason_text error /></Disclosure> }
-            .into_any()
-    };
-    let defaults = edited.is_none().then_some(defaults);
+    let is_new = edited.is_none();
+    let is_bound = !bound_to.is_empty();
+    let has_default_place = !defaults.applies_to.is_empty();
+    let further_targets = if is_bound { options.targets.clone() } else { Vec::new() };
+    let defaults = is_new.then_some(defaults);
     let edited = match edited {
         Some(EditedVersion { id, base }) => view! {
             <input type="hidden" name="id" value=id.to_string() />
@@ -155,8 +155,9 @@ pub fn PolicyEditor(
                 <LockoutConfirmation form=question />
                 {edited}
                 <RuleCard form=typed stored=stored.clone() options=options.clone() defaults bound=bound_to />
-                <ConditionsCard form=typed stored options in_use=used />
-                {reason}
+                <NameCard form=typed stored=stored.clone() is_bound has_default_place />
+                <StepCards form=typed stored current invalid options />
+                <SaveCard form=typed is_new further_targets />
                 {suggested}
                 <div class="save-bar">
                     <Button variant=Variant::Primary>{submit}</Button>

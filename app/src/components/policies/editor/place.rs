@@ -32,25 +32,16 @@ pub(super) fn place_fields(
     let stored_names = &stored.conditions.environments;
     let selected = form.value("appliesTo", applies_to);
     let choices = options.targets.clone();
-    let resources;
-    let mut further_resource = None;
-    if bound.is_empty() {
-        resources = view! {
+    let resources = if bound.is_empty() {
+        view! {
             <Field name="appliesTo" label=t!(editor.place_label)>
                 <Select choices selected blank=t!(editor.place_none) />
             </Field>
         }
-        .into_any();
+        .into_any()
     } else {
-        resources = view! { <strong>{bound.join(", ")}</strong> }.into_any();
-        further_resource = (!choices.is_empty()).then(|| {
-            view! {
-                <Field name="appliesTo" label=t!(editor.further_place_label)>
-                    <Select choices selected blank=t!(editor.place_no_other) />
-                </Field>
-            }
-        });
-    }
+        view! { <strong>{bound.join(", ")}</strong> }.into_any()
+    };
     // CSS chooses the word that fits the actions.
     let preposition = view! {
         <span class="policy-to">{t!(editor.rule_to)}</span>
@@ -59,7 +50,7 @@ pub(super) fn place_fields(
     // "api / production" already is one environment.
     if !bound.is_empty() && stored.scope == Scope::Environment.word() && stored_names.is_empty() {
         let in_sentence = view! { <div class="policy-part">{preposition} {resources}</div> }.into_any();
-        return PlaceFields { in_sentence, below: further_resource.into_any() };
+        return PlaceFields { in_sentence, below: ().into_any() };
     }
     let choices = environment_choices(options);
     let selected = form.value("environments", &initial_choice(stored_names, &choices));
@@ -69,7 +60,7 @@ pub(super) fn place_fields(
             {preposition}
             <Field name="environments" label=t!(editor.environment_choice_label)><Select choices selected /></Field>
         </div>
-        <div class="policy-part"><span>{t!(editor.rule_of)}</span> {resources}</div>
+        <div class="policy-part policy-resource"><span>{t!(editor.rule_of)}</span> {resources}</div>
     };
     let below = view! {
         <p class="field-hint policy-place-hint">
@@ -78,7 +69,6 @@ pub(super) fn place_fields(
             <span class="policy-everywhere">{t!(editor.organization_hint)}</span>
         </p>
         <div class="policy-chosen-environments">{picker}</div>
-        {further_resource}
     };
     PlaceFields { in_sentence: in_sentence.into_any(), below: below.into_any() }
 }

@@ -1,24 +1,18 @@
 //! The editor's main card, which states a policy as one sentence: the actions, the target and the required approvals.
 
-use governance::Scope;
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
 use words::view;
 
-use super::super::scope::scope_title;
 use super::NewPolicyDefaults;
 use super::choices::{PolicyEditorOptions, action_choices, protected_choices, protected_value};
 use super::form_state::FormHandle;
 use super::place::place_fields;
 use super::teams::RequiredTeams;
 use crate::components::studio::{APPROVALS_NOUN_ID, approvals_noun};
-use crate::kit::{
-    Card, Checkbox, CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, NumberInput, RadioGroup, Select,
-    TextArea, TextInput,
-};
+use crate::kit::{Card, CheckboxGroup, ChoiceLayout, ChoiceSearch, Field, NumberInput, Select};
 
-/// The policy as a sentence made of form fields, plus its name and description. A new policy can choose a target to
-/// bind to. An existing policy lists its bindings and can add one more.
+/// The policy as a sentence made of form fields. A policy without bindings can choose a target to bind to.
 #[component]
 pub(super) fn RuleCard(
     form: FormHandle,
@@ -32,34 +26,9 @@ pub(super) fn RuleCard(
 ) -> impl IntoView {
     let protects = form.value("protects", &protected_value(&stored));
     let min_approvals = form.value("quorum.minApprovals", &stored.quorum.min_approvals.to_string());
-    let (name, description) = (form.value("name", &stored.name), form.value("description", &stored.description));
-    let scopes =
-        Scope::ALL.map(|scope| Choice::new(scope.word(), scope_title(scope)).hint(format!("{}.", scope.applies_to())));
     let is_new = defaults.is_some();
     let NewPolicyDefaults { applies_to, new_teams, can_create_teams: creates_teams } = defaults.unwrap_or_default();
-    let is_bound = !bound.is_empty();
     let place = place_fields(form, &stored, &options, &applies_to, &bound);
-    let scope = form.value("scope", &stored.scope);
-    let scope = if is_bound {
-        // A bound policy's scope can't change.
-        view! { <input type="hidden" name="scope" value=scope /> }.into_any()
-    } else {
-        view! {
-            <div class="policy-later">
-                <RadioGroup
-                    name="scope"
-                    legend=t!(editor.scope_label)
-                    required=true
-                    layout=ChoiceLayout::Cards
-                    choices=scopes.to_vec()
-                    selected=scope
-                    hint=t!(editor.scope_hint)
-                    error=form.error("scope")
-                />
-            </div>
-        }
-        .into_any()
-    };
     let new_teams = (is_new && creates_teams).then_some(new_teams);
     let new_team_hint = new_teams
         .is_some()
@@ -70,16 +39,6 @@ pub(super) fn RuleCard(
         t!(editor.any_team)
     };
     let noun = approvals_noun(&min_approvals);
-    let observe = is_new.then(|| {
-        view! {
-            <Checkbox
-                name="observe"
-                label=t!(editor.test_mode_label)
-                hint=t!(editor.test_mode_hint)
-                checked=form.is_selected("observe", "true", false)
-            />
-        }
-    });
     let choices = protected_choices(&protects, &options.actions);
     let action_options = action_choices(&options.actions);
     view! {
@@ -116,14 +75,6 @@ pub(super) fn RuleCard(
                     </ChoiceSearch>
                     <p class="field-hint"><a class="link" href="/settings/actions">{t!(editor.protect_something_else)}</a></p>
                 </div>
-                {scope}
-                <Field name="name" label=t!(editor.name_label) required=true error=form.error("name")>
-                    <TextInput value=name placeholder=t!(editor.name_placeholder) />
-                </Field>
-                <Field name="description" label=t!(editor.description_label) hint=t!(editor.description_hint) error=form.error("description")>
-                    <TextArea rows=2 value=description />
-                </Field>
-                {observe}
             </div>
         </Card>
     }

@@ -7,13 +7,14 @@ use leptos::ev;
 use leptos::leptos_dom::helpers::debounce;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::{Element, Event, FormData, HtmlFormElement};
+use leptos::web_sys::{Element, Event, FormData, HtmlElement, HtmlFormElement};
 use words::view;
 
 use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
 use super::{facts, hydrated};
 use crate::components::studio::{
-    APPROVALS_NOUN_ID, PolicyPreviewCards, QUORUM_TEXT_ID, approvals_noun, describe_quorum,
+    APPROVALS_NOUN_ID, OFF_HOURS_NOTICE_ID, OFF_HOURS_TEXT_ID, PolicyPreviewCards, QUORUM_TEXT_ID, approvals_noun,
+    describe_quorum,
 };
 use crate::form;
 use crate::kit::field::FieldError;
@@ -52,6 +53,7 @@ pub fn Studio(
                 let body = form.clone().into_body();
                 set_text(APPROVALS_NOUN_ID, approvals_noun(&form.min_approvals));
                 set_text(QUORUM_TEXT_ID, &describe_quorum(&body.quorum, |id| context.team_name(id)));
+                show_off_hours_gap(body.conditions.describe_off_hours_gap());
                 let next = context.draft(form);
                 let readable = next.preview.is_some();
                 stale.set(!readable && draft.with_untracked(|draft| draft.preview.is_some()));
@@ -95,7 +97,9 @@ pub fn Studio(
             move |event| on_edit(&event, false)
         });
         let change_listener = window_event_listener(ev::change, move |event| on_edit(&event, true));
+        let click_listener = window_event_listener(ev::click, |event| switch_to_either(&event));
         on_cleanup(move || {
+            click_listener.remove();
             input_listener.remove();
             change_listener.remove();
         });
@@ -125,6 +129,30 @@ pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+fn show_off_hours_gap(gap: Option<String>) {
+    if let Some(notice) = find_element(&format!("#{OFF_HOURS_NOTICE_ID}")) {
+        notice.set_hidden(gap.is_none());
+    }
+    set_text(OFF_HOURS_TEXT_ID, &gap.unwrap_or_default());
+}
+
+/// Lets the button in the notice about off-hours choose "Either is enough".
+fn switch_to_either(click: &Event) {
+    let Some(target) = click.target().and_then(|target| target.dyn_into::<Element>().ok()) else { return };
+    if target.get_attribute("name").as_deref() == Some("useEither")
+        && let Some(either) = find_element("[name='conditions.timeMatch'][value='any']")
+    {
+        click.prevent_default();
+        either.click();
+        // The button is about to disappear.
+        let _ = either.focus();
+    }
+}
+
+fn find_element(selector: &str) -> Option<HtmlElement> {
+    document().query_selector(selector).ok()??.dyn_into().ok()
 }
 
 /// Leaves an equal text alone, because a screen reader would announce it again.

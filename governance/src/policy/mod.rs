@@ -12,6 +12,7 @@ pub mod draft;
 pub mod guard;
 pub mod labels;
 pub mod next_days;
+mod off_hours;
 mod place;
 pub mod presets;
 pub mod production;

@@ -12,7 +12,7 @@ use crate::fields::FieldErrors;
 use crate::ids::{BindingId, TemplateId};
 use crate::payload::Digest;
 use crate::policy::describe::{self, FieldChange};
-use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, Scope, Template};
+use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicyBody, Scope, Template};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -125,6 +125,7 @@ impl PolicyDocument {
         })?;
         let base = PolicyFile::from_facts(facts).digest();
         let mut warnings = set.warnings(facts, now);
+        warnings.extend(self.policies.iter().filter_map(PolicyBody::off_hours_warning));
         warnings.extend(self.schedules.iter().flatten().filter_map(|entry| unstated_limit(entry, &set, facts)));
         Ok(Plan { base, changes: set.planned(facts, now), warnings })
     }

@@ -4,9 +4,9 @@ use axum::extract::State;
 use axum::response::Response;
 use governance::Digest;
 use governance::action::ActionBody;
+use governance::policy::PolicyBody;
 use governance::policy::{Mode, PolicyBody};
 use governance::policy_file::{Plan, PolicyDocument, PolicyFile};
-use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use service::System;
 use service::policies::files::{self, ApplyOptions};
@@ -14,7 +14,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::gated_response;
+use super::common::{GatedWithWarnings, gated_with_warnings};
 use super::extract::{Authenticated, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -132,8 +132,8 @@ async fn plan(
 /// and replaces all bindings. The update is atomic. Needs `policies.manage`, and `requests.open` if bindings or bound
 /// policies change. If any change requires approval, all changes wait for approval in one request.
 #[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(ApplyQuery, IdempotencyHeader), responses(
-    (status = 200, description = "Policies and bindings match the file", body = Gated),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 200, description = "Policies and bindings match the file", body = GatedWithWarnings),
+    (status = 202, description = "A request for this is waiting for approval", body = GatedWithWarnings)))]
 async fn apply(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -144,5 +144,7 @@ async fn apply(
     let key = key.for_body("policy-set", &(&options, &file))?;
     let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
     let options = ApplyOptions { prune, base, reason, confirmed };
-    Ok(gated_response(files::apply_document(&system, &caller, &file, &options, key.as_ref()).await?))
+    let gated = files::apply_document(&system, &caller, &file, &options, key.as_ref()).await?;
+    let warnings = file.policies.iter().filter_map(PolicyBody::off_hours_warning).collect();
+    Ok(gated_with_warnings(gated, warnings))
 }

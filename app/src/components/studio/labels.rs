@@ -51,6 +51,8 @@ pub fn approvals_noun(typed_number: &str) -> &'static str {
     if typed_number.trim() == "1" { t!(editor.rule_approval) } else { t!(editor.rule_approvals) }
 }
 
+pub(crate) const OFF_HOURS_NOTICE_ID: &str = "off-hours-notice";
+pub(crate) const OFF_HOURS_TEXT_ID: &str = "off-hours-text";
 pub(crate) const QUORUM_TEXT_ID: &str = "quorum-text";
 
 /// Repeats the numbers of the editor's sentence. `team_name` looks up a team by its id.

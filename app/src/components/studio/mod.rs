@@ -8,5 +8,5 @@ mod view;
 mod week;
 
 pub use labels::{APPROVALS_NOUN_ID, EDITOR_FIELD_LABELS, approvals_noun, editor_field_label, message_with_labels};
-pub(crate) use labels::{QUORUM_TEXT_ID, describe_quorum};
+pub(crate) use labels::{OFF_HOURS_NOTICE_ID, OFF_HOURS_TEXT_ID, QUORUM_TEXT_ID, describe_quorum};
 pub use view::PolicyPreviewCards;

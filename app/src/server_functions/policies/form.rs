@@ -93,6 +93,8 @@ policy_form! {
     end_hour: String = "conditions.endHour",
     timezone: String = "conditions.timezone",
     time_match: String = "conditions.timeMatch",
+    /// The value `true` overrides `time_match` with `any`. The button beside the warning about off-hours sends it.
+    use_either: String = "useEither",
     require_reason: String = "conditions.requireReason",
     unknown_trigger: String = "conditions.unknownTrigger",
     requester_can_approve: String = "requesterCanApprove",
@@ -123,6 +125,7 @@ impl PolicyForm {
             _ => self.scope.clone(),
         };
         let new_teams = self.new_team_names();
+        let time_match = if self.use_either == "true" { "any".to_owned() } else { self.time_match };
         let in_sentence = self.teams.into_iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str()));
         let environments = match EnvironmentChoice::parse(&self.environment_choice) {
             EnvironmentChoice::All => Vec::new(),
@@ -158,7 +161,7 @@ impl PolicyForm {
                 start_hour: parse_number(&self.start_hour),
                 end_hour: parse_number(&self.end_hour),
                 timezone: Some(self.timezone.trim().to_owned()).filter(|zone| !zone.is_empty()),
-                time_match: Some(self.time_match).filter(|word| !word.is_empty()),
+                time_match: Some(time_match).filter(|word| !word.is_empty()),
                 require_reason: self.require_reason == "true",
                 unknown_trigger: Some(self.unknown_trigger).filter(|word| !word.is_empty()),
                 during: Some(self.during).filter(|name| !name.is_empty()),

@@ -1,23 +1,34 @@
 //! The editor's fields for the conditions under which a policy applies.
 
 use governance::policy::PolicyBody;
+use governance::policy::draft::ConditionsBody;
 use governance::policy::labels::LabelValues;
 use leptos::prelude::*;
 use words::view;
 
 use super::choices::{PolicyEditorOptions, danger_choices, weekday_choices, with_missing_choices};
 use super::form_state::FormHandle;
+use crate::components::studio::{OFF_HOURS_NOTICE_ID, OFF_HOURS_TEXT_ID};
 use crate::components::zones::ZoneList;
+use crate::form::action;
 use crate::kit::{
-    Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextArea, TextInput,
+    Button, Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, Notice, NumberInput, RadioGroup, Select,
+    Size, TextArea, TextInput, Tone,
 };
 use crate::server_functions::policies::form::is_outside_office_hours;
+use crate::server_functions::policies::preview::PreviewPolicy;
 
 /// The number of existing labels that the hint lists as examples.
 const MAX_LABEL_EXAMPLES: usize = 5;
 
-/// Returns the fields for labels, kinds of change, days and hours, and a schedule.
-pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &PolicyEditorOptions) -> [AnyView; 4] {
+/// Returns the fields for labels, kinds of change, days and hours, and a schedule. `current` has the submitted
+/// conditions if there are any.
+pub(super) fn condition_fields(
+    form: FormHandle,
+    stored: PolicyBody,
+    current: &ConditionsBody,
+    options: &PolicyEditorOptions,
+) -> [AnyView; 4] {
     let stored = stored.conditions;
     let number = |value: Option<i64>| value.map(|value| value.to_string()).unwrap_or_default();
     let matches = vec![
@@ -39,6 +50,8 @@ pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &P
     let zone_hint = t!(editor.zone_hint, zone = options.zone);
     let default_zone = options.zone.clone();
     let is_office = form.is_selected("outsideOfficeHours", "true", is_outside_office_hours(&stored));
+    let time_match = current.time_match.clone().unwrap_or_else(|| "all".to_owned());
+    let gap = off_hours_notice(current.describe_off_hours_gap());
     let times = view! {
         <div class="form group">
             <Checkbox name="outsideOfficeHours" label=t!(editor.office_label) hint=t!(editor.office_hint) checked=is_office />
@@ -60,12 +73,13 @@ pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &P
                         <NumberInput value=end />
                     </Field>
                 </FormRow>
+                {gap}
                 <RadioGroup
                     name="conditions.timeMatch"
                     legend=t!(editor.time_match_label)
                     layout=ChoiceLayout::Cards
                     choices=matches
-                    selected=form.value("conditions.timeMatch", stored.time_match.as_deref().unwrap_or("all"))
+                    selected=time_match
                     hint=t!(editor.time_match_hint)
                     error=form.error("conditions.timeMatch")
                 />
@@ -107,4 +121,19 @@ pub(super) fn condition_fields(form: FormHandle, stored: PolicyBody, options: &P
         }
         .into_any(),
     ]
+}
+
+/// The preview's island updates this notice, and handles its button without posting the form.
+fn off_hours_notice(gap: Option<String>) -> impl IntoView {
+    let is_hidden = gap.is_none();
+    view! {
+        <div id=OFF_HOURS_NOTICE_ID role="status" hidden=is_hidden>
+            <Notice tone=Tone::Warn>
+                <p id=OFF_HOURS_TEXT_ID class="mb-2">{gap}</p>
+                <Button name="useEither" value="true" size=Size::Small attr:formnovalidate=true attr:formaction={action::<PreviewPolicy>()}>
+                    {t!(editor.use_either)}
+                </Button>
+            </Notice>
+        </div>
+    }
 }

@@ -151,6 +151,8 @@ pub fn PolicyEditor(
     view! {
         <div class="split split-wide">
             <Form action id=POLICY_FORM_ID>
+                // Enter presses a form's first button, and must save.
+                <button type="submit" hidden=true></button>
                 <ErrorSummary errors=problems />
                 <LockoutConfirmation form=question />
                 {edited}

@@ -35,7 +35,7 @@ pub(super) fn StepCards(
     let when = &current.conditions;
     let team_name = |id: &str| options.teams.iter().find(|team| team.value == id).map(|team| team.label.clone());
     let quorum_text = describe_quorum(quorum, team_name);
-    let [labels, changes, times, schedule] = condition_fields(form, stored.clone(), &options);
+    let [labels, changes, times, schedule] = condition_fields(form, stored.clone(), when, &options);
     let [who_can, who_must, how] = approver_fields(form, stored.clone(), options.clone());
     let requirements = view! { <RequirementFields form stored=stored.conditions.clone() /> }.into_any();
     let timing = view! { <TimingFields form stored=stored.clone() /> }.into_any();

@@ -1,8 +1,10 @@
 //! The list of policies.
 
+use chrono::TimeDelta;
 use governance::analysis::PolicyFinding;
 use governance::ids::OrganizationId;
-use governance::policy::protects::every_action_but;
+use governance::policy::presets::recovery_action_keys;
+use governance::time::length_in_words;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
 use service::policies::PendingChange;
@@ -11,8 +13,9 @@ use words::view;
 use super::scope::capital;
 use super::summary::action_title;
 use super::{BindingChips, FindingLines, InfeasibleLine, PendingChips, findings_for_policy};
-use crate::actions;
 use crate::kit::{Cell, Column, Row, Table};
+
+const MAX_NAMED_ACTIONS: usize = 3;
 
 /// A table of policies with their quorum, conditions and bindings.
 #[component]
@@ -48,16 +51,9 @@ fn policy_row(
     let mut changes = pending.to_vec();
     changes.retain(|change| change.policy == id);
     let findings = findings_for_policy(findings, policy.id);
+    let needs = describe_needs(&policy);
+    let when = describe_when(&policy);
     let body = policy.body;
-    let named: Vec<_> = body.actions.iter().map(|key| action_title(key)).collect();
-    let protects = if named.is_empty() {
-        capital(&every_action_but(&body.except_actions, &actions::known()))
-    } else {
-        named.join(", ")
-    };
-    // Mention approvers only if the policy restricts them.
-    let approvers = body.approvers.is_some().then_some(policy.approvers_say);
-    let reason = body.conditions.require_reason.then_some(t!(policies.reason_is_required));
     // An archived policy blocks no requests, so its feasibility doesn't matter.
     let infeasible = (!policy.archived).then(|| {
         view! { <InfeasibleLine reasons=policy.infeasible blocked_requesters=policy.in_vain /> }
@@ -78,25 +74,72 @@ fn policy_row(
             <Cell>
                 <div class="grid gap-1">
                     <p><a class="cell-title" href=format!("/approval-policies/{id}")>{body.name}</a></p>
-                    {(!body.description.is_empty()).then(|| view! { <p class="text-sm text-muted">{crate::components::markdown::to_plain_text(&body.description)}</p> })}
                     {infeasible}
                     <FindingLines findings />
                 </div>
             </Cell>
-            <Cell label=t!(policies.needs_column)>
-                <div class="lg:min-w-40">
-                    <p>{capital(&policy.quorum_says)}</p>
-                    {approvers.map(|text| view! { <p class="text-sm text-muted">{text}</p> })}
-                </div>
-            </Cell>
-            <Cell label=t!(policies.applies_column)>
-                <div class="lg:min-w-36">
-                    <p>{protects}</p>
-                    <p class="text-sm text-muted">{capital(&policy.conditions_say)}</p>
-                    {reason.map(|reason| view! { <p class="text-sm text-muted">{reason}</p> })}
-                </div>
-            </Cell>
+            <Cell label=t!(policies.needs_column)>{needs}</Cell>
+            <Cell label=if when.is_empty() { "" } else { t!(policies.applies_column) }>{when}</Cell>
             <Cell label=t!(policies.bound_to_column)>{bound}</Cell>
         </Row>
     }
+}
+
+/// Returns a line such as "1 approval · a reason".
+fn describe_needs(policy: &PolicyView) -> String {
+    let body = &policy.body;
+    let quorum = &body.quorum;
+    let required = [&quorum.required_team_ids, &quorum.required_org_roles, &quorum.required_user_ids];
+    let names_someone = required.iter().any(|names| !names.is_empty());
+    let mut needs = Vec::new();
+    if quorum.min_approvals > 0 || names_someone {
+        needs.push(policy.quorum_says.clone());
+        if body.approvers.is_some() && !names_someone {
+            needs.push(policy.approvers_say.clone());
+        }
+    }
+    if let Some(rule) = &body.require_success_in {
+        needs.push(t!(policies.needs_success, environments = rule.describe()));
+    }
+    if let Some(minutes) = body.wait_minutes {
+        needs.push(t!(policies.needs_cool_off, length = length_in_words(TimeDelta::minutes(minutes))));
+    }
+    if body.conditions.require_ticket.is_some() {
+        needs.push(t!(policies.needs_ticket).to_owned());
+    }
+    if body.conditions.require_reason {
+        needs.push(t!(policies.needs_reason).to_owned());
+    }
+    if needs.is_empty() { capital(&policy.quorum_says) } else { capital(&needs.join(" · ")) }
+}
+
+/// Returns the actions and conditions. Leaves out what most policies share: no condition, and the usual exceptions.
+fn describe_when(policy: &PolicyView) -> String {
+    let body = &policy.body;
+    let mut unusual_exceptions = body.except_actions.clone();
+    unusual_exceptions.retain(|key| !recovery_action_keys().contains(key));
+    let mut parts = Vec::new();
+    if !body.actions.is_empty() {
+        parts.push(list_actions(&body.actions));
+    } else if body.except_actions.is_empty() {
+        parts.push(t!(editor.every_action).to_owned());
+    } else if !unusual_exceptions.is_empty() {
+        parts.push(t!(policies.except_actions, actions = list_actions(&unusual_exceptions)));
+    }
+    let when = &body.conditions;
+    let limits_target = !when.environments.is_empty() || !when.labels.is_empty();
+    let limits_time = !when.weekdays.is_empty() || when.start_hour.is_some() || when.during.is_some();
+    if limits_target || limits_time || !when.changes.is_empty() {
+        parts.push(policy.conditions_say.clone());
+    }
+    capital(&parts.join(" · "))
+}
+
+fn list_actions(keys: &[String]) -> String {
+    let titles = Vec::from_iter(keys.iter().map(|key| action_title(key)));
+    if titles.len() <= MAX_NAMED_ACTIONS {
+        return titles.join(", ");
+    }
+    let (named, others) = titles.split_at(MAX_NAMED_ACTIONS - 1);
+    t!(policies.more_actions, actions = named.join(", "), count = others.len())
 }

@@ -10,6 +10,8 @@ use crate::kit::{LinkButton, Size, VisuallyHidden};
 pub fn find_preset(key: &str) -> Option<Preset> {
     let mut preset = presets().into_iter().find(|preset| preset.key == key)?;
     preset.body.conditions.timezone = None;
+    // The description would become false as soon as someone edits the rule.
+    preset.body.description.clear();
     Some(preset)
 }
 

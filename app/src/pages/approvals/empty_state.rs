@@ -64,15 +64,12 @@ fn empty_tab_content(query: &InboxQuery, context: &InboxContext) -> EmptyStateCo
                 0 => t!(inbox.nothing_pending).to_owned(),
                 count => t!(inbox.waiting_for_others, count),
             };
-            let steps = (*pending_for_others > 0).then(|| (query.tab_url(InboxTab::Others), t!(inbox.view_others)));
+            let steps = (*pending_for_others > 0).then(|| (query.tab_url(InboxTab::Pending), t!(inbox.view_pending)));
             (Glyph::CheckCheck, t!(inbox.up_to_date_title), text, steps.into_iter().collect())
         }
-        InboxTab::Others | InboxTab::Pending => (
-            Glyph::Inbox,
-            if query.view == InboxTab::Others { t!(inbox.no_others_title) } else { t!(inbox.no_pending_title) },
-            t!(inbox.no_pending_text).to_owned(),
-            vec![policies],
-        ),
+        InboxTab::Pending => {
+            (Glyph::Inbox, t!(inbox.no_pending_title), t!(inbox.no_pending_text).to_owned(), vec![policies])
+        }
         InboxTab::Mine => (
             Glyph::User,
             t!(inbox.none_mine_title),

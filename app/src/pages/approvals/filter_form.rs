@@ -169,7 +169,7 @@ mod tests {
             };
             choices.into_selects(&InboxQuery { view, ..InboxQuery::default() }).iter().any(|one| one.name == field::AGE)
         };
-        assert!([InboxTab::Waiting, InboxTab::Others, InboxTab::Pending].into_iter().all(offers_age));
+        assert!([InboxTab::Waiting, InboxTab::Pending].into_iter().all(offers_age));
         assert!(![InboxTab::Mine, InboxTab::Decided].into_iter().any(offers_age));
     }
 }

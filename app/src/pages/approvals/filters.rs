@@ -17,9 +17,6 @@ pub enum InboxTab {
     /// Pending requests that need the user's approval.
     #[default]
     Waiting,
-    /// All other pending requests.
-    Others,
-    /// All pending requests. This tab is only shown if a link leads to it.
     Pending,
     /// The user's own requests.
     Mine,
@@ -29,18 +26,20 @@ pub enum InboxTab {
 
 impl InboxTab {
     /// All tabs, in display order.
-    pub const ALL: [Self; 5] = [Self::Waiting, Self::Others, Self::Pending, Self::Mine, Self::Decided];
+    pub const ALL: [Self; 4] = [Self::Waiting, Self::Pending, Self::Mine, Self::Decided];
 
-    /// Returns whether this tab is shown while `current` is selected.
-    pub fn is_visible(self, current: Self) -> bool {
-        self != Self::Pending || current == Self::Pending
+    fn from_key(key: Option<&str>) -> Self {
+        match key {
+            // Links of earlier releases have this key.
+            Some("others") => Self::Pending,
+            _ => Self::ALL.into_iter().find(|tab| tab.key() == key).unwrap_or_default(),
+        }
     }
 
     /// Returns the value of the `view` query parameter, or `None` for the default tab.
     pub fn key(self) -> Option<&'static str> {
         match self {
             Self::Waiting => None,
-            Self::Others => Some("others"),
             Self::Pending => Some("pending"),
             Self::Mine => Some("mine"),
             Self::Decided => Some("decided"),
@@ -50,7 +49,6 @@ impl InboxTab {
     pub fn title(self) -> &'static str {
         match self {
             Self::Waiting => t!(inbox.tab_waiting),
-            Self::Others => t!(inbox.tab_others),
             Self::Pending => t!(inbox.tab_pending),
             Self::Mine => t!(inbox.tab_mine),
             Self::Decided => t!(inbox.tab_decided),
@@ -67,14 +65,14 @@ impl InboxTab {
 
     /// Returns whether the tab only has pending requests.
     pub fn is_pending(self) -> bool {
-        matches!(self, Self::Waiting | Self::Others | Self::Pending)
+        matches!(self, Self::Waiting | Self::Pending)
     }
 
     /// Returns the options of the tab's status filter.
     pub fn states(self) -> Vec<StateName> {
         let all = StateName::ALL.into_iter();
         match self {
-            Self::Waiting | Self::Others | Self::Pending => Vec::new(),
+            Self::Waiting | Self::Pending => Vec::new(),
             Self::Mine => all.collect(),
             Self::Decided => all.filter(|state| *state != StateName::Pending).collect(),
         }
@@ -127,7 +125,7 @@ impl InboxQuery {
         let view = page::query("view");
         let mut warnings = Vec::new();
         let query = Self {
-            view: InboxTab::ALL.into_iter().find(|one| one.key() == view.as_deref()).unwrap_or_default(),
+            view: InboxTab::from_key(view.as_deref()),
             kind: page::query(field::KIND).and_then(|text| text.parse().ok()),
             project: page::query(field::PROJECT),
             environment: page::query(field::ENVIRONMENT),
@@ -166,7 +164,7 @@ impl InboxQuery {
     /// Converts the query to the service's filter.
     pub fn filter(&self) -> RequestListFilter {
         let status = match self.view {
-            InboxTab::Waiting | InboxTab::Others | InboxTab::Pending => Some(StatusFilter::Pending),
+            InboxTab::Waiting | InboxTab::Pending => Some(StatusFilter::Pending),
             InboxTab::Mine => self.status.map(StatusFilter::Only),
             InboxTab::Decided => Some(self.status.map_or(StatusFilter::Decided, StatusFilter::Only)),
         };
@@ -174,11 +172,7 @@ impl InboxQuery {
             status,
             kind: self.kind,
             can_approve: None,
-            needs_me: match self.view {
-                InboxTab::Waiting => Some(true),
-                InboxTab::Others => Some(false),
-                _ => None,
-            },
+            needs_me: (self.view == InboxTab::Waiting).then_some(true),
             requester: if self.view == InboxTab::Mine { Some("me".to_owned()) } else { self.requester.clone() },
             project: self.project.clone(),
             environment: self.environment.clone(),
@@ -198,6 +192,7 @@ impl InboxQuery {
         let mut query = RequestQuery::new(self.filter(), OpenedIn { from, until });
         (query.date, query.basis) = (self.date, self.basis);
         query.overtaken_is_decided = self.view != InboxTab::Mine;
+        query.finds_cluster_rollbacks = true;
         query
     }
 
@@ -268,7 +263,11 @@ impl InboxQuery {
 
     /// Returns another tab's URL, keeping the filters that it supports.
     pub fn tab_url(&self, view: InboxTab) -> String {
-        Self { view, ..self.clone() }.restrict_to_tab().page_url(None)
+        self.for_tab(view).page_url(None)
+    }
+
+    pub(super) fn for_tab(&self, view: InboxTab) -> Self {
+        Self { view, ..self.clone() }.restrict_to_tab()
     }
 
     /// Returns a request's URL, with this list as its sidebar.

@@ -98,14 +98,14 @@ pub fn InboxPage() -> impl IntoView {
 
 fn render_page(data: InboxPageData) -> impl IntoView {
     let InboxPageData { query, results, mut discussions, bases, unknown, choices, me, context, moment } = data;
-    let tabs = InboxTab::ALL.into_iter().filter(|view| view.is_visible(query.view)).map(|view| {
+    let tabs = InboxTab::ALL.into_iter().map(|view| {
         let tab = Tab::new(view.title(), query.tab_url(view), view == query.view);
+        // A count must equal the tab's rows. The totals know no filters, and no finished requests.
         match view {
+            _ if query.for_tab(view).has_filters() => tab,
             InboxTab::Waiting => tab.count(context.counts.waiting_for_me),
-            InboxTab::Others => tab.count(context.pending_for_others),
             InboxTab::Pending => tab.count(context.counts.pending),
-            InboxTab::Mine => tab.count(context.counts.mine),
-            InboxTab::Decided => tab,
+            InboxTab::Mine | InboxTab::Decided => tab,
         }
     });
     let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
@@ -123,12 +123,11 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     let next_url = results.next.as_deref().map(|next| query.page_url(Some(next)));
     let (_, to_start, to_next) = order_labels(query.order);
     // Row selection depends on the tab and not on the current rows, because live updates can add rows.
-    let choose = matches!(query.view, InboxTab::Waiting | InboxTab::Others | InboxTab::Pending);
+    let choose = query.view.is_pending();
     let list = if results.items.is_empty() {
         empty_inbox(&query, &context)
     } else {
-        let needed = query.view == InboxTab::Waiting;
-        let folds = needed && results.items.iter().any(|request| request.superseded_by.is_none());
+        let folds = query.view == InboxTab::Waiting;
         let (replaced, current): (Vec<_>, Vec<_>) =
             results.items.into_iter().partition(|request| folds && request.superseded_by.is_some());
         let mut rows = |requests: Vec<RequestWithContext>| {
@@ -136,7 +135,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
                 let href = query.request_url(request.id);
                 let discussion = discussions.remove(&request.id).unwrap_or_default();
                 let basis = bases.get(&request.id).copied();
-                view! { <RequestRow request me moment discussion basis selectable=choose all_need_user=needed href /> }
+                view! { <RequestRow request me moment discussion basis selectable=choose href /> }
             };
             requests.into_iter().map(row).collect_view()
         };

@@ -71,8 +71,8 @@ impl InboxSidebar {
         }
         let inbox_url = list.page_url(list.after.as_deref());
         let others = (list.view == InboxTab::Waiting).then(|| {
-            let href = list.tab_url(InboxTab::Others);
-            view! { <a class="beside-more" href=href>{InboxTab::Others.title()} <Icon glyph=Glyph::ChevronRight /></a> }
+            let href = list.tab_url(InboxTab::Pending);
+            view! { <a class="beside-more" href=href>{InboxTab::Pending.title()} <Icon glyph=Glyph::ChevronRight /></a> }
         });
         let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
         let reloads_for = if list.view == InboxTab::Waiting { "needed" } else { "" };

@@ -133,6 +133,8 @@ pub struct RequestQuery {
     pub counts_approvers: bool,
     /// Whether the filter's status counts an overtaken request as decided, as the inbox does.
     pub overtaken_is_decided: bool,
+    /// Whether the type `rollback` also finds a Cluster Rollback, whose type is `cluster`.
+    pub finds_cluster_rollbacks: bool,
 }
 
 impl RequestQuery {

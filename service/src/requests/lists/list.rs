@@ -14,6 +14,7 @@ use crate::store::requests::search::{
 };
 use crate::store::requests::{self, narrowed_doubts, payloads, request_history};
 use crate::{Caller, Error, OrInternal, System};
+use governance::action::ActionType;
 use governance::change_summary::ChangeSummary;
 use governance::comparison::{Comparison, Recipient};
 use governance::danger::Doubt;
@@ -216,8 +217,13 @@ pub(crate) async fn find(
     };
     let criteria = match filter.criteria(caller, facts, now) {
         Some(criteria) => {
-            let criteria =
-                RequestCriteria { basis: query.basis, overtaken_is_decided: query.overtaken_is_decided, ..criteria };
+            let adds_cluster_rollbacks = query.finds_cluster_rollbacks && filter.kind == Some(ActionType::Rollback);
+            let criteria = RequestCriteria {
+                adds_cluster_rollbacks,
+                basis: query.basis,
+                overtaken_is_decided: query.overtaken_is_decided,
+                ..criteria
+            };
             apply_period(tx, caller, query, criteria).await?
         }
         None => None,

@@ -5,6 +5,7 @@ use crate::store::database::cache::open_requests::{ApprovablePolicies, Delegated
 use crate::store::entities::{
     claims, co_requesters, pending_policies, request_places, request_policies, requests, reviews,
 };
+use governance::Action;
 use governance::Timestamp;
 use governance::ids::{OrganizationId, TemplateId};
 use governance::insights::OpenedBetween;
@@ -32,7 +33,11 @@ pub(super) fn conditions(
         RequestStateFilter::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.word())),
     }
     if let Some(kind) = criteria.kind {
-        all = all.add(requests::Column::Kind.eq(kind.word()));
+        let mut kinds = Condition::any().add(requests::Column::Kind.eq(kind.word()));
+        if criteria.adds_cluster_rollbacks {
+            kinds = kinds.add(requests::Column::Action.eq(Action::ClusterRollback.key()));
+        }
+        all = all.add(kinds);
     }
     if let Some(number) = criteria.number {
         // A number that is too large for the database matches no request.

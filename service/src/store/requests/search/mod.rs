@@ -46,6 +46,8 @@ pub struct RequestCriteria {
     /// Whether `states` counts an overtaken request as decided, although it's still pending.
     pub overtaken_is_decided: bool,
     pub kind: Option<ActionType>,
+    /// Whether a Cluster Rollback matches, whatever `kind` says.
+    pub adds_cluster_rollbacks: bool,
     pub requester: Option<MemberId>,
     pub number: Option<u64>,
     /// The lowest request number to include. [`select_by_ids`] ignores it.
@@ -249,6 +251,7 @@ async fn find_in_cache(
         states,
         overtaken_is_decided,
         kind,
+        adds_cluster_rollbacks,
         requester,
         number,
         min_number,
@@ -289,7 +292,9 @@ async fn find_in_cache(
                 .as_ref()
                 .is_none_or(|(expected, approvable)| approvable.can_approve(request, now) == *expected)
             && criteria.matches_id(request.id)
-            && kind.is_none_or(|kind| kind.word() == request.kind)
+            && kind.is_none_or(|kind| {
+                kind.word() == request.kind || (*adds_cluster_rollbacks && request.is_cluster_rollback)
+            })
             && requester.is_none_or(|requester| requester == request.requester)
             && stale_before.is_none_or(|before| request.opened_at < before)
             && opened.contains(request.opened_at)

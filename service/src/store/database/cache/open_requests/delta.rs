@@ -286,6 +286,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
         environment: if is_own_action { None } else { row.environment_id },
         is_rollback: row.action == Action::RollbackExecute.key(),
+        is_cluster_rollback: row.action == Action::ClusterRollback.key(),
         is_overtaken: row.overtaken_by_id.is_some(),
         replaced_by: row.newer_id,
         is_replaceable: row.supersede_key.is_some() && row.state == StateName::Pending.word(),

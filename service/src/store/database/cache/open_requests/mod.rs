@@ -61,6 +61,7 @@ pub(crate) struct CachedRequest {
     /// The environment, unless Countersign runs the request itself.
     pub environment: Option<Uuid>,
     pub is_rollback: bool,
+    pub is_cluster_rollback: bool,
     /// Whether a newer release has succeeded, so that the request needs no one.
     pub is_overtaken: bool,
     /// The newer request that replaces this pending one.

@@ -30,6 +30,7 @@ pub fn rejection_modal(click: &Click) -> Value {
         "blocks": [{
             "type": "input",
             "block_id": REASON,
+            "optional": true,
             "label": plain(t!(slack_app.reason_label), 100),
             "hint": plain(t!(slack_app.reason_hint), 200),
             "element": input,

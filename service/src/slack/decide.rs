@@ -89,7 +89,6 @@ async fn review(
     reason: &str,
 ) -> Result<ClickOutcome, Error> {
     let comment = match check_text("reason", reason) {
-        Ok(comment) if verdict == Verdict::Reject && comment.is_empty() => return refused(t!(slack.reason_required)),
         Ok(comment) => comment,
         Err(errors) => {
             return refused(&t!(slack.reason_invalid, problem = errors.message_for("reason").unwrap_or_default()));

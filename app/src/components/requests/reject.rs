@@ -72,7 +72,7 @@ fn reject_fields(subject: RejectionSubject, form: &FormState, cancel: AnyView) -
     view! {
         <div class="form">
             <p class="text-muted">{explanation}</p>
-            <Field name="reason" label=t!(decision.reason_label) required=true hint=markdown::SYNTAX_HINT error>
+            <Field name="reason" label=t!(decision.reason_label) hint=t!(decision.reason_hint, syntax = markdown::SYNTAX_HINT) error>
                 <TextArea placeholder=t!(decision.reason_placeholder) rows=3 value=typed />
             </Field>
             <div class="dialog-footer">

@@ -11,8 +11,7 @@ pub fn join_reason_and_comment(reason: &str, comment: &str) -> String {
     typed.join("\n\n")
 }
 
-/// Returns the text of a rejection or a request for changes, and fails with 422 if it's blank. The API can reject
-/// without a reason, but the pages require one.
+/// Returns the text of a request for changes, and fails with 422 if it's blank.
 pub(super) fn require_reason(reason: &str, comment: &str) -> Result<String, AppError> {
     let typed = join_reason_and_comment(reason, comment);
     if typed.is_empty() { Err(AppError::invalid().field("reason", t!(decision.reason_missing))) } else { Ok(typed) }
@@ -32,7 +31,7 @@ pub(super) fn parse_decision(
 ) -> Result<(Verdict, String), AppError> {
     match choice {
         ReviewChoice::Approve => refuse_hidden_reason(reason).map(|()| (Verdict::Approve, comment)),
-        ReviewChoice::Reject => Ok((Verdict::Reject, require_reason(reason, &comment)?)),
+        ReviewChoice::Reject => Ok((Verdict::Reject, join_reason_and_comment(reason, &comment))),
         ReviewChoice::Changes | ReviewChoice::Comment | ReviewChoice::Back => Err(AppError::new(422, "")),
     }
 }
@@ -42,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rejection_needs_a_reason_and_keeps_the_comment() {
+    fn request_for_changes_needs_a_reason_and_keeps_the_comment() {
         assert_eq!(require_reason("Not today", "Hm\n").unwrap(), "Not today\n\nHm\n");
         assert_eq!(require_reason(" ", "Hm").unwrap(), "Hm");
         assert!(require_reason("", "\n").unwrap_err().errors.contains_key("reason"));

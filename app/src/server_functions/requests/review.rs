@@ -23,7 +23,7 @@ pub enum ReviewChoice {
 /// Records the viewer's review, and redirects to the next request that needs one. Submitting the same review again
 /// changes nothing and gives the same response.
 ///
-/// - `reason` is required to reject or to request changes.
+/// - `reason` explains a rejection, and is required to request changes.
 /// - `superseded_by` must be the newer request's number to approve a superseded request.
 /// - `change_requests` is the number of requests for changes that the page showed.
 /// - `on_behalf_of` is the member for whom a delegate decides.

@@ -45,7 +45,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         return value_or_status(args.server.connection.url(), streams)?
             .map_or_else(Ok, |url| browser::show(&url, streams));
     }
-    let result = Client::for_session_or_token(&args.server).and_then(|client| Ok((fetch(&client)?, client)));
+    let result =
+        Client::for_session_or_token(&args.server).and_then(|client| Ok((fetch(&client, args.output)?, client)));
     match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok((status, _)) if args.output == OutputFormat::Json => write_json(streams.out, &status)?,
@@ -54,7 +55,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::SUCCESS)
 }
 
-fn fetch(client: &Client) -> Result<Status, CliFailure> {
+fn fetch(client: &Client, output: OutputFormat) -> Result<Status, CliFailure> {
     let identity: CurrentIdentity = client.get("/session", &[])?;
     let url = client.url().to_owned();
     let mut status = Status { url, identity, to_approve: Vec::new(), waiting: Vec::new(), break_glass: Vec::new() };
@@ -62,7 +63,9 @@ fn fetch(client: &Client) -> Result<Status, CliFailure> {
         return Ok(status);
     }
     let pending = |filter| list_without_approvers(client, &[("status", "pending"), ("limit", "50"), filter]);
-    status.to_approve = pending(("canApprove", "true"))?.items;
+    // People read "Needs your approval", and programs rely on all that they can approve.
+    let filter = if output == OutputFormat::Json { "canApprove" } else { "needsMe" };
+    status.to_approve = pending((filter, "true"))?.items;
     status.to_approve.retain(|request| request.context.overtaken_by.is_none());
     status.waiting = pending(("requester", "me"))?.items;
     status.break_glass = client.list("/break-glass-sessions", &[("status", "active")])?;

@@ -1,4 +1,4 @@
-//! Asks once more before a review: where the page does, and for a rejection, which can't be undone.
+//! Asks before a review, so that a mistyped number doesn't decide someone else's request.
 
 use crate::output::{YELLOW, is_yes, sanitize};
 use crate::progress::superseded_notice;
@@ -7,39 +7,29 @@ use governance::action::Risk;
 use governance::request::Verdict;
 use std::io::{self, Write};
 
-pub(super) enum Answer {
-    NotAsked,
-    Yes,
-    No,
-}
-
-pub(super) fn ask(verdict: Verdict, reading: &Reading, out: &mut dyn Write) -> io::Result<Answer> {
+/// Returns whether the answer is yes.
+pub(super) fn ask(verdict: Verdict, reading: &Reading, out: &mut dyn Write) -> io::Result<bool> {
     let number = reading.request.number;
+    writeln!(out)?;
     if verdict == Verdict::Reject {
-        writeln!(out)?;
         return read_answer(&t!(requests.confirm_rejection, number), t!(requests.not_rejected), out);
     }
-    let reasons = reasons_to_confirm(reading);
-    if reasons.is_empty() {
-        return Ok(Answer::NotAsked);
-    }
-    writeln!(out)?;
-    for reason in reasons {
+    for reason in reasons_to_confirm(reading) {
         writeln!(out, "{YELLOW}{}{YELLOW:#}", sanitize(&reason))?;
     }
     read_answer(&t!(requests.confirm, number), t!(requests.not_confirmed), out)
 }
 
-fn read_answer(question: &str, if_declined: &str, out: &mut dyn Write) -> io::Result<Answer> {
+fn read_answer(question: &str, if_declined: &str, out: &mut dyn Write) -> io::Result<bool> {
     write!(out, "{question} ")?;
     out.flush()?;
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
     if is_yes(&line) {
-        return Ok(Answer::Yes);
+        return Ok(true);
     }
     writeln!(out, "{if_declined}")?;
-    Ok(Answer::No)
+    Ok(false)
 }
 
 fn reasons_to_confirm(reading: &Reading) -> Vec<String> {

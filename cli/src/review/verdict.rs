@@ -1,6 +1,6 @@
 //! `countersign [review] approve|reject REQUEST`: submits a review. Requires a login, not an API token.
 
-use super::confirm::{Answer, ask};
+use super::confirm::ask;
 use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::login::with_step_up;
 use crate::output::{GREEN, OutputFormat, RED, sanitize, write_json};
@@ -107,14 +107,14 @@ fn prepare_review(
     if args.yes || !io::stdin().is_terminal() || reading.request.state.is_final() {
         return Ok(None);
     }
-    match ask(body.verdict, &reading, streams.out)? {
-        Answer::No => Ok(Some(exit::USAGE_OR_IO)),
-        Answer::Yes if body.verdict == Verdict::Approve => {
-            body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number);
-            stop_for_new_objection(&mut reading, client, streams)
-        }
-        Answer::Yes | Answer::NotAsked => Ok(None),
+    if !ask(body.verdict, &reading, streams.out)? {
+        return Ok(Some(exit::USAGE_OR_IO));
     }
+    if body.verdict == Verdict::Reject {
+        return Ok(None);
+    }
+    body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number);
+    stop_for_new_objection(&mut reading, client, streams)
 }
 
 /// Returns an exit status if someone has requested changes while the question was open.

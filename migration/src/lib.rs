@@ -95,6 +95,7 @@ mod m0075_order_of_runs;
 mod m0076_remembered_rejections;
 mod m0077_gate_passes;
 mod m0078_followed_jobs;
+mod m0079_unasked_requests;
 mod postgres_faults;
 mod postgres_options;
 
@@ -185,6 +186,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0076_remembered_rejections::Migration),
             Box::new(m0077_gate_passes::Migration),
             Box::new(m0078_followed_jobs::Migration),
+            Box::new(m0079_unasked_requests::Migration),
         ]
     }
 }

@@ -6,9 +6,50 @@ use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::people::Roster;
 use crate::policy::{Approval, PolicyMatch};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// The reason why a pending request asks no one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Unasked {
+    TooFewApprovers,
+    /// Everyone who can approve has turned the notification off.
+    Muted,
+    AwaitsBreakGlass,
+}
+
+impl Unasked {
+    /// Returns the notification for the requester.
+    pub const fn sentence(self) -> &'static str {
+        match self {
+            Self::TooFewApprovers => t!(notifications.unasked_too_few),
+            Self::Muted => t!(notifications.unasked_muted),
+            Self::AwaitsBreakGlass => t!(notifications.unasked_break_glass),
+        }
+    }
+}
+
 impl Request {
+    /// Says why the request asks no one, if its requester needs to hear that. `asked` has its [`Self::asked_approvers`].
+    pub fn why_unasked(
+        &self,
+        asked: &BTreeSet<MemberId>,
+        muted: &BTreeSet<MemberId>,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Option<Unasked> {
+        if !self.awaits_decision() || !asked.is_subset(muted) || facts.roster.active(self.requester).is_none() {
+            return None;
+        }
+        if self.awaits_break_glass(facts) {
+            // The session's holder already knows.
+            return (self.awaited_holder(facts, now) != Some(self.requester)).then_some(Unasked::AwaitsBreakGlass);
+        }
+        Some(if asked.is_empty() { Unasked::TooFewApprovers } else { Unasked::Muted })
+    }
+
     /// Returns the [awaited approvers](Self::awaited_approvers) who are asked. See [`Self::retain_asked`].
     pub fn asked_approvers(&self, facts: &Facts, muted: &BTreeSet<MemberId>) -> BTreeSet<MemberId> {
         let mut members = self.awaited_approvers(&facts.roster);

@@ -46,6 +46,7 @@ mod wait;
 
 pub use crate::state::{Basis, ReviewChannel, State, StateName, Verdict};
 pub use access::{ACCESS_MEDIA_TYPE, Access, MAX_ACCESS_MINUTES};
+pub use asking::Unasked;
 pub use bulk_review::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
 pub use bypass::BypassRecord;
 pub use chat::{ChatContext, ChatObstacle, ChatRefusal};

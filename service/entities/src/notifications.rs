@@ -18,6 +18,8 @@ pub struct Model {
     pub handled_at: Option<DateTimeUtc>,
     /// The id of the event that resolved the notification.
     pub handled_by: Option<Uuid>,
+    /// The reason why the request asks no one, as JSON, if this notifies its requester of that.
+    pub unasked: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -14,7 +14,7 @@ use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::audience::{Attention, AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
 use governance::event::NotificationKind;
-use governance::ids::{MemberId, OrganizationId, RequestId};
+use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -131,8 +131,11 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
         if let Some(session) = awaited_sessions.get(&request.id) {
             facts.to_mut().sessions = facts.sessions.clone().awaited_by(request.id, *session);
         }
-        let approvers: BTreeSet<MemberId> =
-            request.asked_approvers(&facts, &muted).difference(&muted).copied().collect();
+        let asked = request.asked_approvers(&facts, &muted);
+        if asked.is_empty() {
+            return open.contains_key(&request.id);
+        }
+        let approvers = &asked - &muted;
         // Notifications created before a member muted this kind stay.
         let open = open.get(&request.id).into_iter().flatten().filter(|member| !muted.contains(member));
         open.copied().collect::<BTreeSet<_>>() != approvers
@@ -171,10 +174,16 @@ async fn sync_approver_notifications(
     }
     let facts = loaded.add_own_facts(facts);
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
-    let approvers = blocking(move || loaded.request.asked_approvers(&facts, &muted)).await?;
+    let approvers = {
+        let request = loaded.request.clone();
+        let facts = facts.clone();
+        blocking(move || request.asked_approvers(&facts, &muted)).await?
+    };
+    let key = RequestKey { organization, request: id };
+    store::notify_if_unasked(&tx, key, &loaded.request, &approvers, &facts, now).await?;
     let waiting = AwaitedApprovers { on: approvers, event: 0, again: false };
     let by = NotificationCause { event: None, at: now };
-    store::sync_waiting(&tx, RequestKey { organization, request: id }, &waiting, &BTreeSet::new(), by, false).await?;
+    store::sync_waiting(&tx, key, &waiting, &BTreeSet::new(), by, false).await?;
     tx.commit().await?;
     Ok(true)
 }

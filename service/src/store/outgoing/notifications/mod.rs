@@ -7,6 +7,7 @@ mod deferred;
 mod maintenance;
 mod read;
 mod settings;
+mod unasked;
 
 pub use deferred::{DeferredNotifications, find_deferred, list_deferred, with_deferred_end, write_deferred_batch};
 pub use maintenance::{
@@ -21,6 +22,7 @@ pub(in crate::store) use settings::load_muted;
 pub use settings::{
     email_opt_outs, load_quiet_hours, members_who_muted, muted_kinds, set_email_opt_outs, set_muted, set_quiet_hours,
 };
+pub(crate) use unasked::notify_if_unasked;
 
 use deferred::MemberRange;
 
@@ -103,6 +105,7 @@ pub async fn notify(
         } else {
             sync_waiting(tx, request_key, &waiting, &already_aware, cause, ended).await?;
         }
+        notify_if_unasked(tx, request_key, &outcome.request, &waiting.on, facts, at).await?;
     }
     let mut all_news = recipients.news;
     if before.is_none()
@@ -245,6 +248,7 @@ pub async fn upsert(
         read_at: Set((attention == Attention::Listed).then_some(cause.at)),
         handled_at: Set(None),
         handled_by: Set(None),
+        unasked: Set(None),
     };
     let recipients = Vec::from_iter(recipients);
     let sent = recipients.iter().filter(|(_, attention)| *attention == Attention::Sent);

@@ -12,7 +12,7 @@ use chrono::DateTime;
 use governance::event::{AttributedEvent, EventKind, Happening, Notice, NotificationKind};
 use governance::ids::{EventId, MemberId, NotificationId, RequestId};
 use governance::pipelines::MAX_CLAIM_DELAY;
-use governance::request::{State, StateName};
+use governance::request::{State, StateName, Unasked};
 use governance::wire::Ref;
 use governance::wire::notifications::{NotificationView, NotifiedRequest};
 use governance::wire::requests::request_url;
@@ -287,7 +287,10 @@ fn build_view(
         superseded_by,
     };
     let (outcome_phrase, quote) = (notice.outcome_phrase(), notice.plain_text());
-    let sentence = notice.sentence();
+    let sentence = match &row.unasked {
+        Some(reason) if row.handled_at.is_none() => json::deserialize::<Unasked>(reason)?.sentence().to_owned(),
+        _ => notice.sentence(),
+    };
     let view = NotificationView {
         id: NotificationId(row.id),
         kind,

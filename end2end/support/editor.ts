@@ -2,8 +2,8 @@
 import type { Page } from "@playwright/test";
 import { choices } from "./locators";
 
-/** The end of the sentence, and the sections under "Conditions", "Approvers" and "More options". */
-type Section = "Require a team" | "Labels" | "Kinds of change" | "Days and hours" | "Who can approve" | "Who must approve" | "How people approve" | "Requirements for requests" | "Reminders";
+/** The end of the sentence, and the sections under the editor's steps. */
+type Section = "Scope" | "Require a team" | "Labels" | "Kinds of change" | "Days and hours" | "Who can approve" | "Who must approve" | "How people approve" | "Requirements for requests" | "Reminders";
 
 /** Expands the given sections, if they're collapsed. */
 export async function expandSections(page: Page, ...sections: Section[]) {
@@ -13,15 +13,14 @@ export async function expandSections(page: Page, ...sections: Section[]) {
   }
 }
 
-const bindingSelect = (page: Page) => page.getByRole("combobox", { name: "Where it applies" });
-
 export const environmentsSelect = (page: Page) => page.getByRole("combobox", { name: "Which environments" });
 
 export const actionsSelect = (page: Page) => page.getByRole("combobox", { name: "What it protects" });
 
 /** Leaves a new policy unbound, and picks its scope. */
 export async function bindLater(page: Page, scope: RegExp) {
-  await bindingSelect(page).selectOption("");
+  await page.getByRole("radio", { name: "Save without a binding" }).check();
+  await expandSections(page, "Scope");
   await choices(page, "Scope").getByRole("radio", { name: scope }).check();
 }
 

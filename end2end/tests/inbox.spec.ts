@@ -73,7 +73,7 @@ test("filters, the order and the search apply as they change, and update the URL
   expect(await requestNumbers(bo)).toEqual([last, first]);
   await expect(combobox(bo, "Type")).toHaveValue("release");
   await expect(chips(bo)).toHaveCount(2);
-  await expect(tab(bo, /^Others/)).toHaveAttribute("href", /view=others.*type=release.*project=api/);
+  await expect(tab(bo, /^All pending/)).toHaveAttribute("href", /view=pending.*type=release.*project=api/);
 
   await chips(bo).filter({ hasText: "Type: Release" }).click();
   await expect(chips(bo)).toHaveCount(1);

@@ -87,7 +87,12 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
   await expect(aside(owner)).not.toContainText("Needed to save");
   await axe(owner);
 
-  await choices(owner, "Day and hours").getByRole("radio", { name: /^Either/ }).check();
+  await expect(card(owner, "Quorum")).toContainText("2 approvals, including 1 from SRE.");
+  const gap = owner.getByText("Tuesday 22:00 and Saturday 12:00 aren't covered");
+  await expect(gap).toBeVisible();
+  await owner.getByRole("button", { name: "Switch to days or hours" }).press("Enter");
+  await expect(choices(owner, "Day and hours").getByRole("radio", { name: /^Either/ })).toBeFocused();
+  await expect(gap).toBeHidden();
   await expandSections(owner, "Who must approve");
   await choices(owner, "Also one from each of these teams").getByRole("checkbox", { name: /^platform/ }).check();
   await field(owner, "Approvals").fill("9");

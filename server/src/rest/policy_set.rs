@@ -4,7 +4,6 @@ use axum::extract::State;
 use axum::response::Response;
 use governance::Digest;
 use governance::action::ActionBody;
-use governance::policy::PolicyBody;
 use governance::policy::{Mode, PolicyBody};
 use governance::policy_file::{Plan, PolicyDocument, PolicyFile};
 use serde::{Deserialize, Serialize};

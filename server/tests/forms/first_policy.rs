@@ -11,7 +11,7 @@ async fn example_protects_production_in_three_clicks_before_there_is_a_team_or_a
     let owner = acme.owner().await;
     owner.open("/approvals").await;
 
-    owner.find("nav").link("Policies").nth(0).click().await;
+    owner.find("nav").link("Approval policies").nth(0).click().await;
     owner.link("Use example").containing("Production Deploy Gate").click().await;
     assert_eq!(owner.field("Which environments").value(), "named:production");
     assert_eq!(owner.field("Where it applies").value(), "organization");
@@ -34,7 +34,7 @@ async fn policy_from_scratch_creates_its_team() {
     let owner = acme.owner().await;
     owner.open("/approvals").await;
 
-    owner.find("nav").link("Policies").nth(0).click().await;
+    owner.find("nav").link("Approval policies").nth(0).click().await;
     owner.follow("Create policy").await;
     // Without any teams, the form offers only a new team.
     owner.field("Required team").assert_absent();
@@ -83,7 +83,7 @@ async fn use_example(acme: &Installation, name: &str) -> Page {
     acme.create("/environments", json!({ "project": "web", "name": "production" })).await;
     let owner = acme.owner().await;
     owner.open("/approvals").await;
-    owner.find("nav").link("Policies").nth(0).click().await;
+    owner.find("nav").link("Approval policies").nth(0).click().await;
     owner.link("Use example").containing(name).click().await;
     owner
 }

@@ -73,8 +73,8 @@ async fn filters_appear_in_the_url_and_as_removable_chips_and_persist_across_tab
 
     // Shared filters persist across tabs. Tab-specific filters don't.
     let tabs = bo.main().find("nav").named("Approvals");
-    tabs.follow("Others").await;
-    assert_eq!(parameters(&bo), ["view=others", "type=release", "project=api", &requester]);
+    tabs.follow("All pending").await;
+    assert_eq!(parameters(&bo), ["view=pending", "type=release", "project=api", &requester]);
     tabs.follow("My requests").await;
     assert_eq!(parameters(&bo), ["view=mine", "type=release", "project=api"]);
     tabs.follow("Needs you").await;
@@ -201,4 +201,28 @@ async fn keyboard_shortcuts_can_be_turned_off() {
     assert_eq!(shortcuts.button("On").attribute("aria-pressed"), "true");
     owner.open("/approvals?view=pending").await;
     owner.main().assert_contains("Keyboard shortcuts");
+}
+
+#[tokio::test]
+async fn the_filter_rollback_finds_both_kinds_and_hides_the_totals() {
+    let acme = acme().await;
+    let bo = acme.join("Bo").await;
+    open_mixed_requests(&acme).await;
+    let policy =
+        json!({ "name": "Back", "scope": "organization", "actions": ["rollback.execute", "cluster.rollback"] });
+    acme.bind(policy, json!({ "organization": true })).await;
+    let release = open_request(&acme.rest, merged(deployment(), json!({ "action": "rollback.execute" }))).await;
+    let cluster =
+        open_request(&acme.rest, json!({ "action": "cluster.rollback", "target": { "cluster": "eu-1" } })).await;
+    let tab = bo.find("#inbox-tabs [aria-current]");
+    for view in ["", "view=pending"] {
+        bo.open(&format!("/approvals?{view}")).await;
+        let rows = bo.find("#inbox > li");
+        tab.assert_contains(&rows.count().to_string());
+        assert_eq!(rows.containing("You can approve").count(), rows.count());
+        bo.open(&format!("/approvals?{view}&type=rollback")).await;
+        assert_eq!(numbers(&bo), [cluster.number, release.number]);
+        assert!(!tab.text().contains(char::is_numeric));
+    }
+    assert_eq!(acme.rest.get("/requests?type=rollback").await["items"].as_array().unwrap().len(), 1);
 }

@@ -24,7 +24,7 @@ async fn pages_and_forms_work_under_a_path_prefix() {
     assert_eq!((bo.status(), bo.path()), (200, path));
     assert_all_links_have_the_prefix();
 
-    bo.find("nav").named("Main").follow("Policies").await;
+    bo.find("nav").named("Main").follow("Approval policies").await;
     bo.main().heading().assert_shown();
     assert_eq!((bo.status(), bo.path().as_str()), (200, "/sign/approval-policies"));
     assert_all_links_have_the_prefix();

@@ -16,7 +16,8 @@ pub fn preview(page: &Page) -> Page {
 
 /// Leaves a new policy unbound, and picks its scope.
 pub fn bind_later(page: &Page, scope: &str) {
-    page.select("Where it applies", "nothing yet");
+    page.check("Save without a binding");
+    page.expand("Scope");
     page.group("Scope").check(scope);
 }
 
@@ -46,7 +47,7 @@ async fn preview_updates_as_the_form_changes() {
     assert_eq!(preview.link("Name").attribute("href"), "#name");
 
     owner.card("Conditions").assert_contains("Days and hours");
-    owner.card("More options").assert_contains("Reminders");
+    owner.card("Approvers").assert_contains("Reminders");
     assert!(!owner.card("Conditions").text().contains("Who can approve"));
 
     owner.fill("Name", "Production nights");
@@ -296,5 +297,97 @@ async fn row_of_a_policy_change_names_the_policy_and_says_that_it_gets_weaker() 
         bo.open("/approvals?view=decided").await;
         assert_eq!(row.find(".row-changes").text(), text);
         assert_eq!(row.text().contains("Weaker"), is_weaker);
+    }
+}
+
+#[tokio::test]
+async fn a_template_of_each_scope_is_saved_without_a_binding() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    let owner = acme.owner().await;
+    for scope in ["Organization", "Project", "Cluster", "Environment"] {
+        owner.open("/approval-policies/new").await;
+        let steps = owner.find("#policy h2").texts();
+        assert_eq!(steps, ["Rule", "Name and scope", "Approvers", "Quorum", "Conditions", "Save and bind"]);
+        owner.fill("Name", scope);
+        bind_later(&owner, scope);
+        owner.press("Create policy").await;
+        let saved = acme.rest.get(&owner.path()).await;
+        assert_eq!(saved["policy"]["scope"], scope.to_lowercase());
+        assert_eq!(saved["bindings"], json!([]));
+    }
+}
+
+#[tokio::test]
+async fn a_scope_that_does_not_fit_the_binding_is_refused() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    owner.open("/approval-policies/new?preset=production-deploy-gate").await;
+    assert_eq!(owner.field("Description").value(), "");
+    owner.card("Quorum").assert_contains("2 approvals, including 1 from SRE.");
+    owner.expand("Scope");
+    owner.group("Scope").check("Project");
+    owner.press("Create policy").await;
+    owner.group("Scope").assert_contains("Choose one project in the rule");
+    assert_eq!(acme.rest.get("/approval-policies").await["items"], json!([]));
+}
+
+#[tokio::test]
+async fn weekend_nights_warn_until_days_or_hours_are_enough() {
+    const GAP: &str = "Tuesday 22:00 and Saturday 12:00 aren't covered.";
+    let acme = acme().await;
+    let conditions = json!({ "weekdays": ["saturday", "sunday"], "startHour": 18, "endHour": 9 });
+    let mut policy = json!({ "name": "Off-hours", "scope": "organization", "conditions": conditions });
+    let created = acme.rest.post("/approval-policies", policy.clone()).await;
+    let warning = &created["warnings"][0];
+    assert!(warning["says"].as_str().unwrap().contains(GAP), "{created}");
+    let path = format!("/approval-policies/{}", created["id"].as_str().unwrap());
+    for expected in [json!([warning]), json!(null)] {
+        let file = json!({ "policies": [policy], "bindings": [] });
+        assert_eq!(acme.rest.post("/policy-set/plan", file.clone()).await["warnings"], expected);
+        assert_eq!(acme.rest.put("/policy-set", file).await["warnings"], expected);
+        assert_eq!(
+            acme.rest.post(&format!("{path}/versions"), json!({ "policy": policy })).await["warnings"],
+            expected
+        );
+        policy["conditions"]["timeMatch"] = json!("all");
+    }
+
+    let owner = acme.owner().await;
+    owner.open(&format!("{path}/edit")).await;
+    owner.card("Conditions").assert_shows(GAP);
+    owner.save_for_axe();
+    owner.press("Switch to days or hours").await;
+    owner.card("Conditions").assert_lacks(GAP);
+    owner.press("Save new version").await;
+    assert_eq!(acme.rest.get(&path).await["policy"]["conditions"]["timeMatch"], "any");
+}
+
+#[tokio::test]
+async fn the_list_says_what_a_policy_needs_and_when() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    let staging = json!({ "environments": ["staging"], "soakMinutes": 60 });
+    for (name, fields, expected) in [
+        (
+            "Usual",
+            json!({ "exceptActions": ["environment.policy_update", "break_glass.initiate"] }),
+            ["1 approval", ""],
+        ),
+        ("Unusual", json!({ "exceptActions": ["token.issue"] }), ["1 approval", "Not for Token Issue"]),
+        (
+            "Soaked",
+            json!({ "quorum": { "minApprovals": 0 }, "requireSuccessIn": staging, "actions": ["promotion.execute"] }),
+            ["Success in staging for 1 hour", "Promotion Execute"],
+        ),
+        (
+            "Whole",
+            json!({ "conditions": { "environments": ["production"], "requireReason": true } }),
+            ["1 approval · a reason", "Every action · in production"],
+        ),
+    ] {
+        acme.create("/approval-policies", merged(json!({ "name": name, "scope": "organization" }), fields)).await;
+        owner.open("/approval-policies").await;
+        assert_eq!(owner.find("tbody tr").containing(name).find("td").texts()[1..3], expected);
     }
 }

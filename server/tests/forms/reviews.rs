@@ -36,7 +36,7 @@ async fn one_rejection_closes_the_request_which_can_be_resubmitted() {
 }
 
 #[tokio::test]
-async fn rejection_needs_a_reason() {
+async fn only_a_request_for_changes_needs_a_reason() {
     let acme = acme().await;
     let OpenedRequest { id, number, page } = request_under(&acme, two_approvals()).await;
     let bo = acme.join("Bo").await;
@@ -44,11 +44,10 @@ async fn rejection_needs_a_reason() {
     let dialog = bo.open_dialog("Reject…", &format!("Reject #{number}?"));
     bo.save_for_axe();
     dialog.fill("Reason", " ");
-    dialog.press(&format!("Reject #{number}")).await;
-    bo.field("Reason").assert_described("Add a reason");
+    dialog.press("Request changes").await;
+    bo.field("Reason").assert_described("Say what should change");
     assert_eq!(acme.rest.get(&format!("/requests/{id}")).await["state"], "pending");
 
-    bo.fill("Reason", "Not on a Friday.");
     bo.press(&format!("Reject #{number}")).await;
     bo.assert_notice(&format!("You rejected #{number}. It is closed."));
 }

@@ -277,3 +277,33 @@ async fn plain_webhook_gets_every_step_of_a_routine_release() {
     run(team.system(), &team.cast.el, request.id, "succeeded").await;
     assert_eq!(team.posts().await.len(), 4);
 }
+
+#[tokio::test]
+async fn a_requester_hears_once_why_no_one_is_asked() {
+    for (case, reason) in
+        [("own", "too few people can"), ("left", "too few people can"), ("muted", "notifications off")]
+    {
+        let team = Team::new(json!({ "approvers": { "users": [if case == "own" { "El" } else { "Ana" }] } })).await;
+        let SampleOrganization { ana, cy, di, el, .. } = &team.cast;
+        if case == "muted" {
+            let mut preferences = notifications::preferences(team.system(), ana).await.unwrap();
+            preferences.kinds.retain(|kind| *kind != NotificationKind::Waiting);
+            notifications::set_preferences(team.system(), ana, &preferences).await.unwrap();
+        }
+        let request = team.release(&team.pipeline(el).await, "production").await;
+        if case == "left" {
+            assert_eq!(team.emails().await, asked(&["Ana"], &request));
+            team.world.deactivate(di, ana.member).await;
+        }
+        assert_eq!(team.emails().await, [format!("El: #{} is still not approved", request.number)], "{case}");
+        let bell = team.bell(el).await;
+        assert!(
+            matches!(&bell[..], [only] if only.starts_with("* No one was asked") && only.contains(reason)),
+            "{bell:?}"
+        );
+
+        team.world.deactivate(di, if case == "muted" { ana.member } else { cy.member }).await;
+        assert_eq!(team.emails().await, [""; 0], "{case}");
+        assert_eq!(team.bell(el).await, bell);
+    }
+}

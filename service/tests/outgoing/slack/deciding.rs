@@ -74,11 +74,18 @@ async fn only_the_linked_active_recipient_decides_and_only_for_that_payload() {
 }
 
 #[tokio::test]
-async fn rejection_needs_a_reason_however_long_it_takes() {
+async fn rejection_needs_no_reason() {
+    let mut slack = workspace(json!({})).await;
+    let id = slack.request(Value::Null).await;
+    slack.decide("ana", &slack.click("ana"), Verdict::Reject, " \n").await;
+    assert_eq!(slack.progress(id).await, (StateName::Rejected, 1));
+}
+
+#[tokio::test]
+async fn rejection_keeps_its_reason_however_long_it_takes() {
     let mut slack = workspace(json!({})).await;
     let id = slack.request(Value::Null).await;
     let click = slack.click("ana");
-    assert_refused(slack.decide("ana", &click, Verdict::Reject, " \n").await, "Enter a reason");
     slack.world.clock.advance(TimeDelta::minutes(20));
     assert_eq!(
         slack.decide("ana", &click, Verdict::Reject, "Not today").await,

@@ -30,7 +30,7 @@ pub(crate) async fn notify_if_unasked(
         return Ok(());
     }
     // An approver can have turned notifications off after getting this one.
-    let notified = notified_approvers(tx, [request.id].into_iter()).await?;
+    let notified = notified_approvers(tx, [request.id]).await?;
     if notified.values().flatten().any(|member| asked.contains(member)) {
         return Ok(());
     }

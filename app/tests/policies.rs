@@ -266,7 +266,7 @@ fn new_policy_shows_where_it_applies_and_offers_to_create_a_missing_team() {
 #[test]
 fn editor_expands_only_the_sections_that_are_in_use() {
     let open = |body: PolicyBody| render_editor(FormState::default(), body).matches("<details open").count();
-    let plain = PolicyBody { quorum: Default::default(), ..production_gate_body() };
+    let plain = PolicyBody { quorum: Default::default(), scope: String::new(), ..production_gate_body() };
     assert_eq!(open(plain.clone()), 0);
     assert_eq!(open(PolicyBody { requester_can_approve: true, ..plain.clone() }), 1);
     assert_eq!(open(PolicyBody { require_step_up: true, ..plain }), 1);

@@ -3,7 +3,6 @@
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use governance::FieldErrors;
-use governance::changes::PolicyWarning;
 use governance::payload::Digest;
 use governance::wire::Page;
 use governance::wire::policies::Gated;
@@ -11,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use service::page::{MAX_PAGE_SIZE, PageRequest};
 use std::str::FromStr;
 use utoipa::IntoParams;
-use utoipa::ToSchema;
 
 use super::extract::Json;
 use super::problem::Problem;
@@ -27,23 +25,11 @@ pub fn created(path: &str, body: impl Serialize) -> Response {
 /// Builds the response to a change that can require approval: 200 if it took effect, or 202 with the `Location` of the
 /// pending request.
 pub fn gated_response(gated: Gated) -> Response {
-    gated_with_warnings(gated, Vec::new())
+    gated_response_with(&gated, &gated)
 }
 
-/// The result of a change of policies.
-#[derive(Serialize, ToSchema)]
-pub(super) struct GatedWithWarnings {
-    #[serde(flatten)]
-    gated: Gated,
-    /// Likely mistakes in the policies that you sent.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
-    warnings: Vec<PolicyWarning>,
-}
-
-pub(super) fn gated_with_warnings(gated: Gated, warnings: Vec<PolicyWarning>) -> Response {
-    let body = GatedWithWarnings { gated, warnings };
-    match &body.gated {
+pub(super) fn gated_response_with(gated: &Gated, body: impl Serialize) -> Response {
+    match gated {
         Gated::Done { .. } => Json(body).into_response(),
         Gated::Pending { request, .. } => {
             let location = format!("{BASE_PATH}/requests/{request}");

@@ -2,19 +2,19 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use governance::changes::PolicyWarning;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::wire::Page;
 use governance::wire::policies::{Gated, PolicyView, VersionBody, VersionView};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use service::{System, policies};
-use utoipa::{IntoParams, ToSchema};
+use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{GatedWithWarnings, created, gated_response, gated_with_warnings, parse_pagination};
+use super::common::{created, gated_response, parse_pagination};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
+use super::policy_warnings::PolicyWarnings;
 use super::problem::Problem;
 use super::reason::ReasonQuery;
 use crate::state::AppState;
@@ -56,22 +56,11 @@ async fn list(
     Ok(Json(policies::list(&system, &caller, filter.archived, &seek).await?))
 }
 
-/// A policy that was just saved.
-#[derive(Serialize, ToSchema)]
-struct PolicyWithWarnings {
-    #[serde(flatten)]
-    policy: PolicyView,
-    /// Likely mistakes in the policy that you sent.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
-    warnings: Vec<PolicyWarning>,
-}
-
 /// Create a policy
 ///
 /// Inactive until you bind it. Refer to members, teams and org roles by id or name. Needs `policies.manage`.
 #[utoipa::path(post, path = "/approval-policies", tag = "Approval policies", params(IdempotencyHeader),
-    responses((status = 201, description = "The policy", body = PolicyWithWarnings)))]
+    responses((status = 201, description = "The policy", body = PolicyView)))]
 async fn create(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -80,8 +69,7 @@ async fn create(
 ) -> Result<Response, Problem> {
     let key = key.for_body("approval-policies", &body)?;
     let policy = policies::create(&system, &caller, &body, key.as_ref()).await?;
-    let warnings = Vec::from_iter(body.off_hours_warning());
-    Ok(created(&format!("/approval-policies/{}", policy.id), PolicyWithWarnings { policy, warnings }))
+    Ok(created(&format!("/approval-policies/{}", policy.id), PolicyWarnings::new([&body]).add_to(policy)))
 }
 
 /// Show a policy
@@ -128,8 +116,8 @@ struct Versions {
 /// overwriting a version that someone else saved in the meantime. Needs `policies.manage`, and `requests.open` if the
 /// policy is bound. If a policy requires approval for this change, the change takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions", tag = "Approval policies", responses(
-    (status = 201, description = "The policy in its new version", body = PolicyWithWarnings),
-    (status = 202, description = "A request for this is waiting for approval", body = GatedWithWarnings)))]
+    (status = 201, description = "The policy in its new version", body = PolicyView),
+    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
 async fn save(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -137,10 +125,10 @@ async fn save(
     Json(body): Json<VersionBody>,
 ) -> Result<Response, Problem> {
     let saved = policies::save(&system, &caller, id, &body).await?;
-    let warnings = Vec::from_iter(body.policy.off_hours_warning());
+    let warnings = PolicyWarnings::new([&body.policy]);
     match saved.outcome {
-        Some(pending @ Gated::Pending { .. }) => Ok(gated_with_warnings(pending, warnings)),
-        _ => Ok(created(&format!("/approval-policies/{id}"), PolicyWithWarnings { policy: saved.policy, warnings })),
+        Some(pending @ Gated::Pending { .. }) => Ok(warnings.gated_response(&pending)),
+        _ => Ok(created(&format!("/approval-policies/{id}"), warnings.add_to(saved.policy))),
     }
 }
 

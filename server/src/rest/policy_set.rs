@@ -6,6 +6,7 @@ use governance::Digest;
 use governance::action::ActionBody;
 use governance::policy::{Mode, PolicyBody};
 use governance::policy_file::{Plan, PolicyDocument, PolicyFile};
+use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use service::System;
 use service::policies::files::{self, ApplyOptions};
@@ -13,8 +14,8 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{GatedWithWarnings, gated_with_warnings};
 use super::extract::{Authenticated, IdempotencyHeader, IdempotencyKey, Json, Query};
+use super::policy_warnings::PolicyWarnings;
 use super::problem::Problem;
 use crate::state::AppState;
 
@@ -131,8 +132,8 @@ async fn plan(
 /// and replaces all bindings. The update is atomic. Needs `policies.manage`, and `requests.open` if bindings or bound
 /// policies change. If any change requires approval, all changes wait for approval in one request.
 #[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(ApplyQuery, IdempotencyHeader), responses(
-    (status = 200, description = "Policies and bindings match the file", body = GatedWithWarnings),
-    (status = 202, description = "A request for this is waiting for approval", body = GatedWithWarnings)))]
+    (status = 200, description = "Policies and bindings match the file", body = Gated),
+    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
 async fn apply(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -144,6 +145,5 @@ async fn apply(
     let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
     let options = ApplyOptions { prune, base, reason, confirmed };
     let gated = files::apply_document(&system, &caller, &file, &options, key.as_ref()).await?;
-    let warnings = file.policies.iter().filter_map(PolicyBody::off_hours_warning).collect();
-    Ok(gated_with_warnings(gated, warnings))
+    Ok(PolicyWarnings::new(&file.policies).gated_response(&gated))
 }

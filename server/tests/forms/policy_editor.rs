@@ -378,7 +378,7 @@ async fn the_list_says_what_a_policy_needs_and_when() {
         (
             "Soaked",
             json!({ "quorum": { "minApprovals": 0 }, "requireSuccessIn": staging, "actions": ["promotion.execute"] }),
-            ["Success in staging for 1 hour", "Promotion Execute"],
+            ["1 hour in staging first", "Promotion Execute"],
         ),
         (
             "Whole",

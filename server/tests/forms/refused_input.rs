@@ -76,8 +76,7 @@ async fn policy_editor_keeps_every_field_after_a_validation_error() {
         assert!(owner.group(legend).field(choice).is_checked(), "{legend}");
     }
     assert!(owner.group("Scope").field("Cluster").is_checked());
-    // The styles show the scopes and the actions only with these two values.
-    assert_eq!(owner.field("Where it applies").value(), "");
+    assert!(owner.field("Save without a binding").is_checked());
     assert_eq!(owner.field("Which environments").value(), "chosen");
     assert_eq!(owner.field("What it protects").value(), "chosen");
     assert_eq!(owner.group("Actions").find("[checked]").count(), 2);

@@ -177,13 +177,14 @@ async fn sync_approver_notifications(
     let approvers = {
         let request = loaded.request.clone();
         let facts = facts.clone();
+        let muted = muted.clone();
         blocking(move || request.asked_approvers(&facts, &muted)).await?
     };
     let key = RequestKey { organization, request: id };
-    store::notify_if_unasked(&tx, key, &loaded.request, &approvers, &facts, now).await?;
+    store::notify_if_unasked(&tx, key, &loaded.request, &approvers, &muted, &facts, now).await?;
     let waiting = AwaitedApprovers { on: approvers, event: 0, again: false };
     let by = NotificationCause { event: None, at: now };
-    store::sync_waiting(&tx, key, &waiting, &BTreeSet::new(), by, false).await?;
+    store::sync_waiting(&tx, key, &waiting, &muted, &BTreeSet::new(), by, false).await?;
     tx.commit().await?;
     Ok(true)
 }

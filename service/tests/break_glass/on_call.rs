@@ -160,7 +160,9 @@ async fn request_that_only_break_glass_can_run_asks_no_one() {
     scene.world.clock.advance(TimeDelta::hours(3));
     requests::upkeep::run(system).await.unwrap();
     assert!(requests::ask(system, &cast.el, request.id, cast.ana.member).await.is_err());
-    assert_eq!([scene.unread(&cast.ana).await, scene.unread(&cast.el).await].concat(), [""; 0]);
+    assert_eq!(scene.unread(&cast.ana).await, [""; 0]);
+    let told = scene.unread(&cast.el).await;
+    assert!(matches!(&told[..], [only] if only.contains("because it opened in a freeze")), "{told:?}");
     assert_eq!(requests::counts(system, &cast.ana).await.unwrap().waiting_for_me, 0);
     let shown = requests::show_with_context(system, &cast.ana, request.id).await.unwrap();
     assert!(!shown.can_approve.last && shown.context.progress.unwrap().you_cannot_help);

@@ -99,7 +99,13 @@ fn describe_needs(policy: &PolicyView) -> String {
         }
     }
     if let Some(rule) = &body.require_success_in {
-        needs.push(t!(policies.needs_success, environments = rule.describe()));
+        let environments = rule.environments.join(", ");
+        needs.push(match rule.soak_minutes {
+            Some(minutes) => {
+                t!(policies.needs_soak, length = length_in_words(TimeDelta::minutes(minutes)), environments)
+            }
+            None => t!(policies.needs_success, environments),
+        });
     }
     if let Some(minutes) = body.wait_minutes {
         needs.push(t!(policies.needs_cool_off, length = length_in_words(TimeDelta::minutes(minutes))));

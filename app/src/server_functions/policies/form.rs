@@ -344,8 +344,9 @@ mod tests {
         for (choice, names) in
             [("all", vec![]), ("named:live,production", vec!["live", "production"]), ("chosen", vec!["qa"])]
         {
-            for (applies_to, scope) in [("organization", "organization"), ("cluster:7", "cluster"), ("", "project")] {
+            for (applies_to, scope) in [("organization", "organization"), ("cluster:7", "cluster"), ("", "")] {
                 let form = PolicyForm {
+                    scope: String::new(),
                     environment_choice: choice.into(),
                     applies_to: applies_to.into(),
                     environments: picked.clone(),

@@ -9,6 +9,7 @@ use governance::wire::break_glass::{SessionView, SessionWithContext};
 use governance::wire::cluster_gates::{ClusterGateDetails, ClusterGateView};
 use governance::wire::directory::EnvironmentView;
 use governance::wire::environments::EnvironmentDetails;
+use governance::wire::policies::{Gated, PolicyView};
 use governance::wire::requests::{RequestContext, RequestView};
 use governance::wire::schedule_limits::ScheduleDetails;
 use governance::wire::schedules::ScheduleView;
@@ -19,6 +20,7 @@ use utoipa::openapi::{ComponentsBuilder, InfoBuilder, OpenApi, OpenApiBuilder, R
 use utoipa::{PartialSchema, ToSchema};
 
 use super::common::BASE_PATH;
+use super::policy_warnings::PolicyWarnings;
 use super::problem::Details;
 
 const BEARER_SCHEME: &str = "bearer";
@@ -95,6 +97,8 @@ pub fn document() -> OpenApi {
     add_flattened::<EnvironmentView, EnvironmentDetails>(&mut document);
     add_flattened::<SessionView, SessionWithContext>(&mut document);
     add_flattened::<ClusterGateView, ClusterGateDetails>(&mut document);
+    add_flattened::<PolicyView, PolicyWarnings>(&mut document);
+    add_flattened::<Gated, PolicyWarnings>(&mut document);
     add_flattened::<ScheduleView, ScheduleDetails>(&mut document);
     document
 }
@@ -112,10 +116,15 @@ fn add_flattened<Released: ToSchema, Added: ToSchema>(document: &mut OpenApi) {
         RefOr::T(Schema::AllOf(mut parts)) => parts.items.pop(),
         whole => Some(whole),
     };
-    if let (Some(RefOr::T(Schema::Object(released))), Some(RefOr::T(Schema::Object(added)))) =
-        (schemas.get_mut(&*Released::name()), own)
-    {
-        released.properties.extend(added.properties);
+    let Some(RefOr::T(Schema::Object(added))) = own else { return };
+    let variants = match schemas.get_mut(&*Released::name()) {
+        Some(RefOr::T(Schema::OneOf(released))) => released.items.iter_mut().collect(),
+        released => Vec::from_iter(released),
+    };
+    for variant in variants {
+        if let RefOr::T(Schema::Object(released)) = variant {
+            released.properties.extend(added.properties.clone());
+        }
     }
 }
 

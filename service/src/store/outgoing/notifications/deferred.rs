@@ -1,11 +1,15 @@
 //! Defers the notifications of a request that has too many approvers to notify in its own transaction. That transaction
 //! writes one row instead, and a worker notifies the approvers shortly afterwards.
 
-use super::{MAX_INLINE_RECIPIENTS, NotificationCause, RequestKey, first_with_open_notification, sync_waiting_now};
+use super::{
+    MAX_INLINE_RECIPIENTS, NotificationCause, RequestKey, first_with_open_notification, members_who_muted,
+    sync_waiting_now,
+};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::late_notifications as rows;
+use governance::event::NotificationKind;
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
@@ -128,7 +132,8 @@ pub async fn write_deferred_batch(
             }
         }
     }
-    sync_waiting_now(tx, request_key, &on, open, deferred, batch).await?;
+    let muted = members_who_muted(tx, request_key.organization, NotificationKind::Waiting).await?;
+    sync_waiting_now(tx, request_key, &on, &muted, open, deferred, batch).await?;
     if last.is_none() {
         tx.mark_changed(request_key.organization);
         tx.write_later(rows::Entity::delete_by_id(request.0)).await?;

@@ -97,15 +97,16 @@ pub async fn notify(
         waiting.and_then(|waiting| event_at(waiting.event).map(|event_at| (waiting, event_at)))
     {
         let cause = NotificationCause { event: Some(event), at };
+        let muted = members_who_muted(tx, organization, NotificationKind::Waiting).await?;
         let ended = was_pending && !is_pending;
         let already_aware = if ended { actors.members.clone() } else { actors.in_person.clone() };
         if before.is_none() && waiting.on.len() <= MAX_INLINE_RECIPIENTS {
             let update = DeferredNotifications { cause, already_aware, notify_again: waiting.again, ended };
-            sync_waiting_now(tx, request_key, &waiting.on, BTreeSet::new(), &update, MemberRange::ALL).await?;
+            sync_waiting_now(tx, request_key, &waiting.on, &muted, BTreeSet::new(), &update, MemberRange::ALL).await?;
         } else {
-            sync_waiting(tx, request_key, &waiting, &already_aware, cause, ended).await?;
+            sync_waiting(tx, request_key, &waiting, &muted, &already_aware, cause, ended).await?;
         }
-        notify_if_unasked(tx, request_key, &outcome.request, &waiting.on, facts, at).await?;
+        notify_if_unasked(tx, request_key, &outcome.request, &waiting.on, &muted, facts, at).await?;
     }
     let mut all_news = recipients.news;
     if before.is_none()
@@ -173,6 +174,7 @@ pub async fn sync_waiting(
     tx: &Tx,
     request_key: RequestKey,
     waiting: &AwaitedApprovers,
+    muted: &BTreeSet<MemberId>,
     already_aware: &BTreeSet<MemberId>,
     cause: NotificationCause,
     ended: bool,
@@ -196,7 +198,7 @@ pub async fn sync_waiting(
         mark_handled_for(tx, request_key.request, kinds, already_aware - &waiting.on, cause).await?;
         return deferred::defer(tx, request_key, update).await;
     }
-    sync_waiting_now(tx, request_key, &waiting.on, open, &update, MemberRange::ALL).await
+    sync_waiting_now(tx, request_key, &waiting.on, muted, open, &update, MemberRange::ALL).await
 }
 
 /// Does the work of [`sync_waiting`] for a range of members, without deferring it. `waiting` holds only members in that
@@ -205,13 +207,13 @@ async fn sync_waiting_now(
     tx: &Tx,
     request_key: RequestKey,
     waiting: &BTreeSet<MemberId>,
+    muted: &BTreeSet<MemberId>,
     open: BTreeSet<MemberId>,
     update: &DeferredNotifications,
     members: MemberRange,
 ) -> Result<(), Error> {
     let &DeferredNotifications { cause, ref already_aware, notify_again, ended } = update;
-    let muted = members_who_muted(tx, request_key.organization, NotificationKind::Waiting).await?;
-    let to_notify = waiting.difference(&muted).filter(|member| notify_again || !open.contains(member));
+    let to_notify = waiting.difference(muted).filter(|member| notify_again || !open.contains(member));
     let attention = |member| if already_aware.contains(member) { Attention::Listed } else { Attention::Sent };
     let fresh = Vec::from_iter(to_notify.map(|member| (*member, attention(member))));
     upsert(tx, request_key, NotificationKind::Waiting, fresh, cause).await?;

@@ -21,11 +21,11 @@ pub(crate) async fn notify_if_unasked(
     key: RequestKey,
     request: &Request,
     asked: &BTreeSet<MemberId>,
+    muted: &BTreeSet<MemberId>,
     facts: &Facts,
     at: Timestamp,
 ) -> Result<(), Error> {
-    let muted = members_who_muted(tx, key.organization, NotificationKind::Waiting).await?;
-    let Some(reason) = request.why_unasked(asked, &muted, facts, at) else { return Ok(()) };
+    let Some(reason) = request.why_unasked(asked, muted, facts, at) else { return Ok(()) };
     if members_who_muted(tx, key.organization, KIND).await?.contains(&request.requester) {
         return Ok(());
     }

@@ -32,7 +32,7 @@ fn read_answer(question: &str, if_declined: &str, out: &mut dyn Write) -> io::Re
     Ok(false)
 }
 
-fn reasons_to_confirm(reading: &Reading) -> Vec<String> {
+pub(super) fn reasons_to_confirm(reading: &Reading) -> Vec<String> {
     let request = &reading.request;
     let mut reasons = request.context.reasons_to_confirm();
     reasons.extend(reading.change_request());

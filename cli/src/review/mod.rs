@@ -27,8 +27,8 @@ enum Command {
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
-        Command::Approve(args) => verdict::run(Verdict::Approve, args, streams),
-        // Scripts for earlier releases can run this on a terminal, and expect no question.
+        // Scripts for earlier releases can run these on a terminal, and expect no new question.
+        Command::Approve(args) => verdict::run(Verdict::Approve, &args.asking_only_with_reason(), streams),
         Command::Reject(args) => verdict::run(Verdict::Reject, &args.without_question(), streams),
     }
 }

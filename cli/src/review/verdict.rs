@@ -1,6 +1,6 @@
 //! `countersign [review] approve|reject REQUEST`: submits a review. Requires a login, not an API token.
 
-use super::confirm::ask;
+use super::confirm::{ask, reasons_to_confirm};
 use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::login::with_step_up;
 use crate::output::{GREEN, OutputFormat, RED, sanitize, write_json};
@@ -32,6 +32,9 @@ pub struct Args {
     #[arg(help = t!(help.review_yes))]
     #[arg(long, short)]
     yes: bool,
+    /// Whether to ask only if the request is critical or has a warning.
+    #[arg(skip)]
+    asks_only_with_reason: bool,
     #[arg(help = t!(help.output))]
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
@@ -42,6 +45,10 @@ pub struct Args {
 impl Args {
     pub(super) fn without_question(&self) -> Self {
         Self { yes: true, ..self.clone() }
+    }
+
+    pub(super) fn asking_only_with_reason(&self) -> Self {
+        Self { asks_only_with_reason: true, ..self.clone() }
     }
 }
 
@@ -105,6 +112,9 @@ fn prepare_review(
     }
     reading.print(client, streams.out)?;
     if args.yes || !io::stdin().is_terminal() || reading.request.state.is_final() {
+        return Ok(None);
+    }
+    if args.asks_only_with_reason && reasons_to_confirm(&reading).is_empty() {
         return Ok(None);
     }
     if !ask(body.verdict, &reading, streams.out)? {

@@ -102,6 +102,18 @@ fn critical_approval_is_shown_and_confirmed_only_on_a_terminal() {
 }
 
 #[test]
+fn approve_always_asks_and_review_approve_only_with_a_reason() {
+    let stub = server(|_| {});
+    let sandbox = logged_in(&stub);
+    on_terminal(&sandbox, &stub, "approve 42", "\n").expect(2, &["Approve #42? [y/N]", "Not approved."]);
+    assert!(stub.calls_to("POST", "/reviews").is_empty());
+    on_terminal(&sandbox, &stub, "review approve 42", "").expect(0, &["Approved #42"]);
+
+    let stub = server(|request| request["risk"] = "critical".into());
+    on_terminal(&logged_in(&stub), &stub, "review approve 42", "\n").expect(2, &["is critical", "Not approved."]);
+}
+
+#[test]
 fn rejection_is_shown_and_confirmed() {
     let stub = server(|_| {});
     let sandbox = logged_in(&stub);

@@ -328,7 +328,7 @@ async fn a_scope_that_does_not_fit_the_binding_is_refused() {
     owner.expand("Scope");
     owner.group("Scope").check("Project");
     owner.press("Create policy").await;
-    owner.group("Scope").assert_contains("Choose one project in the rule");
+    owner.group("Scope").assert_contains("To keep the scope project, choose “Save without a binding”");
     assert_eq!(acme.rest.get("/approval-policies").await["items"], json!([]));
 }
 

@@ -225,4 +225,8 @@ async fn the_filter_rollback_finds_both_kinds_and_hides_the_totals() {
         assert!(!tab.text().contains(char::is_numeric));
     }
     assert_eq!(acme.rest.get("/requests?type=rollback").await["items"].as_array().unwrap().len(), 1);
+
+    bo.rest().post(&format!("/requests/{}/reviews", cluster.id), json!({ "verdict": "reject" })).await;
+    bo.open("/approvals?view=decided&type=rollback").await;
+    assert!(bo.download("Export").await.text().contains(&cluster.id));
 }

@@ -214,6 +214,9 @@ impl InboxQuery {
                 .map(|(name, value)| (*name, Some(value.as_str()))),
         );
         query.extend([(FROM, from.as_deref()), (UNTIL, until.as_deref())]);
+        if self.kind == Some(ActionType::Rollback) {
+            query.push(("clusterRollbacks", Some("true")));
+        }
         link("/api/v1/requests/export", &query)
     }
 

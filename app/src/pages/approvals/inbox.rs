@@ -115,7 +115,8 @@ fn render_page(data: InboxPageData) -> impl IntoView {
             <LinkButton href="/requests/new" icon=Glyph::Plus class="inbox-new">{t!(inbox.new_request)}</LinkButton>
         })}
     };
-    let count = results.items.len();
+    let is_folded = |request: &RequestWithContext| query.view == InboxTab::Waiting && request.superseded_by.is_some();
+    let count = results.items.iter().filter(|request| !is_folded(request)).count();
     let paged = query.after.is_some() || results.next.is_some();
     let summary = t!(inbox.requests, count);
     let refresh_url = query.page_url(query.after.as_deref());
@@ -127,9 +128,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     let list = if results.items.is_empty() {
         empty_inbox(&query, &context)
     } else {
-        let folds = query.view == InboxTab::Waiting;
-        let (replaced, current): (Vec<_>, Vec<_>) =
-            results.items.into_iter().partition(|request| folds && request.superseded_by.is_some());
+        let (replaced, current): (Vec<_>, Vec<_>) = results.items.into_iter().partition(is_folded);
         let mut rows = |requests: Vec<RequestWithContext>| {
             let row = |request: RequestWithContext| {
                 let href = query.request_url(request.id);

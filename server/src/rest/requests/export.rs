@@ -37,6 +37,10 @@ struct RequestExportQuery {
     #[serde(rename = "type")]
     #[param(pattern = "^(cluster|project|release|promotion|rollback|security)$")]
     kind: Option<String>,
+    /// With the type `rollback`, also export `cluster.rollback`, as the inbox lists it.
+    #[serde(default, rename = "clusterRollbacks")]
+    #[param(required = false)]
+    cluster_rollbacks: bool,
     /// A member by id, email address or name, or a service account by id or name. `me` is you.
     requester: Option<String>,
     /// A project's slug or id.
@@ -90,7 +94,8 @@ async fn export_requests(
         ..RequestListFilter::default()
     };
     let period = OpenedIn { from: query.from, until: query.until };
-    let selected = parse_query(filter, period, query.date.as_deref(), query.basis.as_deref())?;
+    let mut selected = parse_query(filter, period, query.date.as_deref(), query.basis.as_deref())?;
+    selected.finds_cluster_rollbacks = query.cluster_rollbacks;
     let export = export::begin_matching(&system, &caller, selected).await?;
     let file_name = export.file_name.clone();
     let chunks = stream::try_unfold(export, async |mut export: RequestExport| {

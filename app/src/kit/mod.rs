@@ -89,7 +89,7 @@ pub use select::Select;
 pub use stat::Stat;
 pub use table::{Cell, Column, Row, Table};
 pub use tabs::{Tab, Tabs};
-pub use time::{Time, format_absolute, format_relative};
+pub use time::{Time, format_absolute, format_offset, format_relative};
 pub use timeline::{Timeline, TimelineItem};
 pub use tone::Tone;
 pub use visually_hidden::VisuallyHidden;

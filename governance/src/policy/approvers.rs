@@ -226,7 +226,7 @@ impl Template {
 
     /// Returns the names of the approvers: teams, roles with their articles, and people. Empty if the policy names no
     /// one, or is open to everyone who can review requests.
-    pub(super) fn approver_names(&self, roster: &Roster) -> Vec<String> {
+    pub(crate) fn approver_names(&self, roster: &Roster) -> Vec<String> {
         let insiders = roster.insider_teams().map(|teams| Approvers { teams: teams.clone(), ..Approvers::default() });
         let Some(named) = self.approvers.as_ref().or(insiders.as_ref()) else { return Vec::new() };
         let quorum = &self.quorum;

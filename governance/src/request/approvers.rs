@@ -94,8 +94,16 @@ impl Request {
     /// Returns whether the request is pending and the member's approval, their own or as a delegate, would bring it
     /// closer to being approved ([`ApprovalNeedCheck`]). A member's inbox and its count are based on this check.
     pub fn needs_member(&self, member: MemberId, roster: &Roster) -> bool {
+        self.needed_approval(member, roster).is_some()
+    }
+
+    /// Returns the first of the member's approvals that [`Self::needs_member`] finds.
+    pub(crate) fn needed_approval(&self, member: MemberId, roster: &Roster) -> Option<Approval> {
+        if !self.awaits_decision() {
+            return None;
+        }
         let mut names = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
-        self.awaits_decision() && names.any(|name| self.needs_approval(name, roster))
+        names.find(|name| self.needs_approval(*name, roster))
     }
 
     fn needs_approval(&self, approval: Approval, roster: &Roster) -> bool {

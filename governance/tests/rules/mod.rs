@@ -48,6 +48,7 @@ mod resubmission;
 mod result;
 mod review;
 mod schedules;
+mod seats;
 mod sentences;
 mod simulation;
 mod single_sign_on;

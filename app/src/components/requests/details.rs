@@ -91,6 +91,8 @@ pub fn RequestFacts(
             </Fact>
             {source}
             {request.artifact.map(|text| view! { <Fact term=t!(timing.artifact_label)><Code>{reveal_hidden(&text).0}</Code></Fact> })}
+            {request.not_before.map(|at| view! { <Fact term=t!(timing.planned_start)>{moment.full_date(at)}</Fact> })}
+            {request.not_after.map(|at| view! { <Fact term=t!(timing.latest_start)>{moment.full_date(at)}</Fact> })}
             {ends.map(|(term, at)| view! { <Fact term>{moment.relative_time(at)}</Fact> })}
             {gate.map(|gate| view! { <Fact term=t!(request.policies_term)>{gate}</Fact> })}
             <Fact term=t!(request.execution_term)>{execution}</Fact>

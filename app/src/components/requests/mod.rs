@@ -28,11 +28,13 @@ pub mod reject;
 pub mod review;
 pub mod row;
 pub mod run;
+pub(crate) mod seats;
 pub mod shortcuts;
 pub mod source;
 pub mod suggested_approvers;
 pub mod superseded;
 pub mod timing;
+pub(crate) mod title;
 pub mod upcoming;
 
 /// Returns whether the new-request form offers this action. Binding changes and break-glass sessions have their own

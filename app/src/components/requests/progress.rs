@@ -1,14 +1,16 @@
 //! A one-line summary of a request's approval progress.
 
-use governance::wire::requests::{PolicyProgress, RequestWithContext};
+use governance::wire::requests::{PolicyProgress, RequestWithContext, Seats};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
 use words::view;
 
 use super::hidden_chars::reveal_hidden;
-use crate::kit::{Glyph, Icon, Progress, VisuallyHidden};
+use super::seats::{open_seat_label, your_seat_label};
+use crate::kit::{Glyph, Icon, Progress, VisuallyHidden, non_empty};
 
-/// A request's progress across all of its policies. Every page words it alike: "1 of 2 · SRE ✓ · security: waiting".
+/// A request's progress across all of its policies. Every page words it alike: with seats, or else with a phrase such as
+/// "SRE ✓ · security: waiting".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApprovalProgress {
     /// The approvals that brought the request closer to being approved.
@@ -19,6 +21,7 @@ pub struct ApprovalProgress {
     pub met: Vec<String>,
     /// The teams, roles and people that must still approve.
     pub waiting: Vec<String>,
+    pub seats: Seats,
 }
 
 impl ApprovalProgress {
@@ -33,6 +36,7 @@ impl ApprovalProgress {
             total: count(progress.required),
             met: progress.met_names(),
             waiting,
+            seats: if is_overtaken { Seats::default() } else { progress.seats.clone() },
         })
     }
 
@@ -75,16 +79,26 @@ pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
     (given, policy.required.max(given.saturating_add(1)))
 }
 
-/// A progress bar with text, such as "1 of 2 · SRE: waiting".
+/// A progress bar with text, such as "1 of 2" and "You, for SRE · security".
 #[component]
 pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
     let done = progress.done;
     let total = progress.total;
+    let yours = progress.seats.yours.as_ref().map(your_seat_label);
+    let missing = match &progress.seats.open {
+        Some(open) => {
+            let named = open.iter().filter(|seat| !seat.names.is_empty()).map(open_seat_label);
+            let labels = Vec::from_iter(yours.into_iter().chain(named));
+            let text = non_empty(labels.join(" · "));
+            text.map(|text| view! { <span class="slots"><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> }).into_any()
+        }
+        None => progress.slot_list(Vec::new()),
+    };
     view! {
         <span class="row-progress">
             <Progress done total label=progress.describe_count() />
             <span aria-hidden="true">{t!(request.progress, done, total)}</span>
         </span>
-        {progress.slot_list(Vec::new())}
+        {missing}
     }
 }

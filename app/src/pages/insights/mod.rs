@@ -6,5 +6,4 @@ mod overview;
 mod signals;
 
 pub use decided::DecidedPage;
-pub(super) use filters::{InsightsQuery, requests_url};
 pub use overview::InsightsPage;

@@ -193,6 +193,9 @@ pub struct RunView {
     /// Only in `laterRuns`: whether it's no pipeline's release, but another change that a cluster's gate has passed.
     #[serde(default, rename = "atGate", skip_serializing_if = "std::ops::Not::not")]
     pub at_gate: bool,
+    /// Only for web pages.
+    #[serde(skip)]
+    pub reason: String,
 }
 
 impl RunView {
@@ -206,6 +209,7 @@ impl RunView {
             state: run.state.name(),
             since,
             at_gate: false,
+            reason: run.reason.clone(),
         }
     }
 

@@ -10,6 +10,7 @@ mod history;
 mod policy_change;
 mod progress;
 mod reading;
+mod seats;
 mod views;
 
 pub use bodies::*;
@@ -22,6 +23,7 @@ pub use gate::{GateAnswer, GateData};
 pub use policy_change::PolicyChangeSummary;
 pub use progress::{ProgressSlot, RequestProgress};
 pub use reading::{CommentView, DiscussionView, PayloadText, find_change_request, requests_changes};
+pub use seats::{Seat, Seats};
 pub use views::*;
 
 pub use crate::deprecated::wire_requests::*;

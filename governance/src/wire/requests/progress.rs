@@ -1,13 +1,13 @@
 //! Counts the approvals of a pending request across all its policies, by the people that it really takes.
 
-use super::PolicyProgress;
 use super::conversions::{count_outstanding_approvers, outstanding_approvers};
+use super::{PolicyProgress, Seats};
 use crate::evaluation::{ApprovalNeedCheck, ApproverPool, MissingRequirement, PolicyVerdict};
 use crate::ids::MemberId;
 use crate::list::join_with_conjunction;
 use crate::people::Roster;
-use crate::policy::Policy;
 use crate::policy::approvals::NeededApprovals;
+use crate::policy::{Approval, Policy};
 use crate::request::Request;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -33,6 +33,9 @@ pub struct RequestProgress {
     /// Whether you can approve, but that wouldn't bring the request closer to being approved.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub you_cannot_help: bool,
+    /// Only for web pages.
+    #[serde(skip)]
+    pub seats: Seats,
 }
 
 /// A team, a role or a person whose approval a policy requires.
@@ -55,22 +58,26 @@ impl RequestProgress {
         let all = || policies.iter().copied().zip(&verdicts);
         let open: Vec<(&Policy, &PolicyVerdict)> = all().filter(|(_, verdict)| !verdict.satisfied).collect();
         let slots = merge_slots(all().flat_map(|(policy, verdict)| slots(policy, verdict, roster)));
+        let yours = reviewer.and_then(|member| request.needed_approval(member, roster));
 
         let is_feasible = open.iter().all(|(policy, _)| request.obstacles_to(policy, roster).is_empty());
         let Some(rest) = is_feasible.then(|| Rest::find(request, &open, &pool)).flatten() else {
             // No approval helps a request that can't be completed, so count all that some policy accepts.
             let received = verdicts.iter().flat_map(|verdict| &verdict.counted).collect::<BTreeSet<_>>().len();
             let missing = open.iter().map(|(_, verdict)| fewest_people(verdict)).max().unwrap_or_default();
-            return Some(Self { received, required: received + missing, slots, ..Self::default() });
+            let seats = Seats::new(request, &open, &[], None, yours, &pool);
+            return Some(Self { received, required: received + missing, slots, seats, ..Self::default() });
         };
-        let received = count_helpful_approvals(request, &policies, &pool);
+        let helpful = helpful_approvals(request, &policies, &pool);
+        let received = helpful.len();
         let is_anyone_enough = rest.people == 1 && slots.iter().all(|slot| slot.met);
-        let is_unneeded = |member| request.overtaken_by().is_none() && !request.needs_member(member, roster);
+        let is_unneeded = reviewer.is_some() && yours.is_none() && request.overtaken_by().is_none();
         Some(Self {
             received,
             required: received + rest.people,
             slots,
-            you_cannot_help: rest.people > 0 && reviewer.is_some_and(is_unneeded),
+            you_cannot_help: rest.people > 0 && is_unneeded,
+            seats: Seats::new(request, &open, &helpful, Some(rest.people), yours, &pool),
             waiting_for: is_anyone_enough.then(|| rest.describe_candidates()),
         })
     }
@@ -149,7 +156,7 @@ fn is_simple(verdict: &PolicyVerdict) -> bool {
 }
 
 /// Returns a lower bound on the people that one policy still needs.
-fn fewest_people(verdict: &PolicyVerdict) -> usize {
+pub(super) fn fewest_people(verdict: &PolicyVerdict) -> usize {
     let people = verdict.missing.iter().filter(|missing| matches!(missing, MissingRequirement::User(_))).count();
     let count = |missing: &MissingRequirement| match *missing {
         MissingRequirement::Approvals(count) | MissingRequirement::DistinctTeams(count, _) => count,
@@ -158,20 +165,18 @@ fn fewest_people(verdict: &PolicyVerdict) -> usize {
     verdict.missing.iter().map(count).fold(people, usize::max)
 }
 
-/// Counts the approvals that were needed when they were given. Say that one policy asks for anyone, and another for
+/// Returns the approvals that were needed when they were given. Say that one policy asks for anyone, and another for
 /// Search. An approval from outside Search satisfies the first, but saves no one the work, so it isn't counted.
-fn count_helpful_approvals(request: &Request, policies: &[&Policy], pool: &ApproverPool) -> usize {
+fn helpful_approvals(request: &Request, policies: &[&Policy], pool: &ApproverPool) -> Vec<Approval> {
     let mut earlier = BTreeSet::new();
-    let mut count = 0;
+    let mut helpful = Vec::new();
     for approval in request.approvals() {
-        count += usize::from(ApprovalNeedCheck::new(approval, pool.roster()).is_needed_by(
-            policies,
-            &earlier,
-            pool.requesters(),
-        ));
+        if ApprovalNeedCheck::new(approval, pool.roster()).is_needed_by(policies, &earlier, pool.requesters()) {
+            helpful.push(approval);
+        }
         earlier.insert(approval);
     }
-    count
+    helpful
 }
 
 fn slots(policy: &Policy, verdict: &PolicyVerdict, roster: &Roster) -> Vec<ProgressSlot> {

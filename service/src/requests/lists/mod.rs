@@ -6,7 +6,7 @@ pub(super) mod discussions;
 pub mod export;
 pub(crate) mod filter;
 pub(super) mod lines;
-pub(super) mod list;
+pub(crate) mod list;
 pub(super) mod older_versions;
 mod policy_changes;
 pub(super) mod summaries;

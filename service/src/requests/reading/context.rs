@@ -147,7 +147,13 @@ pub(in crate::requests) fn progress(
     if view.state != StateName::Pending {
         return None;
     }
-    let mut progress = RequestProgress::new(request, view.can_approve.eligible.then_some(viewer), &facts.roster)?;
-    progress.you_cannot_help |= view.can_approve.eligible && request.awaits_break_glass(facts);
+    review_progress(request, view.can_approve.eligible.then_some(viewer), facts)
+}
+
+/// `reviewer` is the viewer, if they can approve the pending request.
+pub(crate) fn review_progress(request: &Request, reviewer: Option<MemberId>, facts: &Facts) -> Option<RequestProgress> {
+    let is_in_vain = reviewer.is_some() && request.awaits_break_glass(facts);
+    let mut progress = RequestProgress::new(request, if is_in_vain { None } else { reviewer }, &facts.roster)?;
+    progress.you_cannot_help |= is_in_vain;
     Some(progress)
 }

@@ -1,7 +1,7 @@
-//! The check that says what an approval does to the request's job.
+//! Says what an approval does to the request's job.
 
 use governance::StateName;
-use governance::request::RELEASE_ACTIONS;
+use governance::wire::requests::JobView;
 use leptos::prelude::*;
 use words::view;
 
@@ -9,53 +9,53 @@ use super::{Check, CheckFacts, CheckState};
 use crate::app_error::to_sentence;
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
-    Vec::from_iter(job(facts))
+    Vec::from_iter(find_job(facts).and_then(|job| job_check(job, facts)))
 }
 
-fn job(facts: &CheckFacts) -> Option<Check> {
+/// Returns the strip's words about a job that needs no check.
+pub(super) fn job_remark(facts: &CheckFacts) -> Option<AnyView> {
+    let job = find_job(facts).filter(|job| job_check(job, facts).is_none())?;
+    if job.automatic_rerun {
+        return Some(view! { {rich!(checks.rerun_remark, job = link(job, t!(checks.the_job)))} }.into_any());
+    }
+    job.waiting.then(|| view! { {rich!(checks.job_waits, job = link(job, t!(checks.the_job_as_subject)))} }.into_any())
+}
+
+fn find_job(facts: &CheckFacts) -> Option<&JobView> {
     let request = &facts.request;
-    let job = request.context.job.as_ref()?;
     if request.executor.is_some() || request.context.overtaken_by.is_some() {
         return None;
     }
-    let link = |label: &'static str| match job.url.clone() {
-        Some(url) => view! { <a class="link" href=url rel="noreferrer">{label}</a> }.into_any(),
-        None => label.into_any(),
-    };
+    request.context.job.as_ref()
+}
+
+fn job_check(job: &JobView, facts: &CheckFacts) -> Option<Check> {
     let check = |state, title: &'static str| Check::new("job", state, title);
-    let can_run = request.state == StateName::Approved && request.blocked_by.is_empty();
+    let open_job = || link(job, t!(checks.open_job));
     if let Some(failure) = &job.rerun_failure {
         let title = if job.rerun_started { t!(checks.rerun_ended) } else { t!(checks.rerun_failed) };
-        let remark = view! { {to_sentence(failure)} " " {link(t!(checks.open_job))} };
+        let remark = view! { {to_sentence(failure)} " " {open_job()} };
         return Some(check(CheckState::Warning, title).with_remark(remark));
     }
     if let Some(delay) = &job.rerun_delay {
-        let remark = view! { {to_sentence(delay)} " " {link(t!(checks.open_job))} };
+        let remark = view! { {to_sentence(delay)} " " {open_job()} };
         return Some(check(CheckState::Waiting, t!(checks.rerun_waits)).with_remark(remark));
     }
     if job.rerun_started {
-        return Some(check(CheckState::Waiting, t!(checks.rerun_started)).with_remark(link(t!(checks.open_job))));
+        return Some(check(CheckState::Waiting, t!(checks.rerun_started)).with_remark(open_job()));
     }
-    if job.automatic_rerun {
-        let starts_at_approval = facts.is_pending() && request.start.is_none();
-        let title = match (starts_at_approval, RELEASE_ACTIONS.contains(&request.action)) {
-            (true, true) => t!(checks.approval_deploys),
-            (true, false) => t!(checks.approval_runs),
-            (false, _) if can_run => t!(checks.starts_now),
-            (false, _) => t!(checks.starts_later),
-        };
-        let remark = view! { {rich!(checks.rerun_remark, job = link(t!(checks.the_job)))} };
-        return Some(check(CheckState::Note, title).with_remark(remark));
-    }
-    // The request's result says this.
-    if can_run {
+    // If the request can run, its result says that the job is missing.
+    let can_run = facts.request.state == StateName::Approved && facts.request.blocked_by.is_empty();
+    if job.automatic_rerun || job.waiting || can_run {
         return None;
     }
-    Some(if job.waiting {
-        let remark = view! { {rich!(checks.job_waits_remark, job = link(t!(checks.the_job)))} };
-        check(CheckState::Note, t!(checks.job_waits)).with_remark(remark)
-    } else {
-        let remark = view! { {rich!(checks.job_ended_remark, job = link(t!(checks.the_job)))} };
-        check(CheckState::Warning, t!(checks.job_ended)).with_remark(remark)
-    })
+    let remark = view! { {rich!(checks.job_ended_remark, job = link(job, t!(checks.the_job)))} };
+    Some(check(CheckState::Warning, t!(checks.job_ended)).with_remark(remark))
+}
+
+fn link(job: &JobView, label: &'static str) -> AnyView {
+    match job.url.clone() {
+        Some(url) => view! { <a class="link" href=url rel="noreferrer">{label}</a> }.into_any(),
+        None => label.into_any(),
+    }
 }

@@ -1,11 +1,15 @@
 //! The checks of a request: all that it waits for, has passed, or that its approvers should know.
 //!
-//! A check is one line with a state, which can open to its details. To say something new on a request's page, add a
-//! check to one of these modules, and no block to the page.
+//! They start with a strip of three steps: where the release ran before, its approvals, and its start. Below that, a
+//! check is one line with a state, which can open to its details. To say something new on a request's page, add a check
+//! to one of these modules, and no block to the page.
 
 mod approvals;
 mod job;
 mod others;
+mod policies;
+mod promotion;
+mod start;
 mod timing;
 mod warnings;
 
@@ -20,9 +24,6 @@ use words::view;
 use crate::kit::{Glyph, Icon, Tone, VisuallyHidden};
 use crate::moment::Moment;
 
-/// With more passed checks than this, they share one line.
-const MAX_PASSED_CHECKS: usize = 4;
-
 /// In the order of the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum CheckState {
@@ -32,6 +33,7 @@ enum CheckState {
     Warning,
     Passed,
     Note,
+    Policies,
 }
 
 impl CheckState {
@@ -42,6 +44,7 @@ impl CheckState {
             Self::Warning => (Tone::Warn, Glyph::TriangleAlert, t!(checks.warning)),
             Self::Passed => (Tone::Ok, Glyph::CircleCheck, t!(checks.passed)),
             Self::Note => (Tone::Neutral, Glyph::Info, t!(checks.note)),
+            Self::Policies => (Tone::Neutral, Glyph::ShieldCheck, ""),
         }
     }
 }
@@ -101,6 +104,33 @@ impl Check {
     }
 }
 
+/// One part of the strip.
+struct Step {
+    id: &'static str,
+    tone: Tone,
+    glyph: Glyph,
+    title: String,
+    body: AnyView,
+}
+
+impl Step {
+    fn new(id: &'static str, state: CheckState, title: impl Into<String>, body: impl IntoAny) -> Self {
+        let (tone, glyph, _) = state.appearance();
+        Self { id, tone, glyph, title: title.into(), body: body.into_any() }
+    }
+
+    fn render(self) -> AnyView {
+        let Self { id, tone, glyph, title, body } = self;
+        view! {
+            <li id=format!("check-{id}") class=format!("strip-step {}", tone.class())>
+                <h3><Icon glyph /> <bdi>{title}</bdi></h3>
+                {body}
+            </li>
+        }
+        .into_any()
+    }
+}
+
 /// The request, and what its page knows besides.
 #[derive(Clone)]
 pub struct CheckFacts {
@@ -154,49 +184,31 @@ impl CheckFacts {
 
 #[component]
 pub fn Checks(facts: CheckFacts) -> impl IntoView {
-    let sources = [approvals::checks, timing::checks, job::checks, warnings::checks, others::checks];
+    let steps = [promotion::step, approvals::step, start::step];
+    let steps = Vec::from_iter(steps.iter().filter_map(|step| step(&facts)).map(Step::render));
+    let strip = (!steps.is_empty()).then(|| view! { <ol class="strip">{steps}</ol> });
+    let sources = [
+        approvals::checks,
+        timing::checks,
+        promotion::checks,
+        job::checks,
+        warnings::checks,
+        others::checks,
+        policies::checks,
+    ];
     let mut checks: Vec<Check> = sources.iter().flat_map(|source| source(&facts)).collect();
-    fold_passed(&mut checks);
     checks.sort_by_key(|check| check.state);
+    let lines = Vec::from_iter(checks.into_iter().map(Check::render));
+    let lines = (!lines.is_empty()).then(|| view! { <ul class="checks">{lines}</ul> });
     view! {
         <section class="card zone">
             <h2 class="sr-only">{t!(checks.title)}</h2>
-            {render_list(checks)}
+            {strip}
+            {lines}
         </section>
     }
 }
 
-fn fold_passed(checks: &mut Vec<Check>) {
-    let is_passed = |check: &Check| check.state == CheckState::Passed;
-    let count = checks.iter().filter(|check| is_passed(check)).count();
-    if count > MAX_PASSED_CHECKS {
-        let passed = checks.extract_if(.., |check| is_passed(check)).collect();
-        checks.push(
-            Check::new("passed", CheckState::Passed, t!(checks.many_passed, count)).with_details(render_list(passed)),
-        );
-    }
-}
-
-fn render_list(checks: Vec<Check>) -> AnyView {
-    view! { <ul class="checks">{checks.into_iter().map(Check::render).collect_view()}</ul> }.into_any()
-}
-
 fn request_link(id: governance::ids::RequestId, text: String) -> AnyView {
     view! { <a class="link" href=format!("/approvals/{id}")>{text}</a> }.into_any()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn more_than_four_passed_checks_share_a_line() {
-        for (passed, lines) in [(4, 5), (5, 2)] {
-            let mut checks = Vec::from_iter((0..passed).map(|id| Check::new(id.to_string(), CheckState::Passed, ())));
-            checks.push(Check::new("silent", CheckState::Warning, ()));
-            fold_passed(&mut checks);
-            assert_eq!(checks.len(), lines);
-            assert!(checks.iter().any(|check| check.state == CheckState::Warning));
-        }
-    }
 }

@@ -8,7 +8,10 @@ use words::view;
 use super::super::badges::StateBadge;
 use super::super::hidden_chars::reveal_hidden;
 use super::super::superseded::replaced_by;
+use super::super::title::title_from_reason;
 use super::{Check, CheckFacts, CheckState, request_link};
+use crate::actions;
+use crate::components::plain_text::one_line;
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let request = &facts.request;
@@ -17,7 +20,8 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
 
     let could_undo_rollback = Request::OVERTAKING_ACTIONS.contains(&request.action);
     let is_waiting_rollback = |other: &&RunView| {
-        could_undo_rollback && other.action == Action::RollbackExecute && other.state != StateName::Executing
+        let is_rollback = matches!(other.action, Action::RollbackExecute | Action::ClusterRollback);
+        could_undo_rollback && is_rollback && other.state != StateName::Executing
     };
     let (rollbacks, unfinished): (Vec<_>, Vec<_>) = context.unfinished.iter().partition(is_waiting_rollback);
     checks.extend(rollbacks.into_iter().map(waiting_rollback));
@@ -50,10 +54,11 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
 }
 
 fn waiting_rollback(rollback: &RunView) -> Check {
-    let link = request_link(rollback.id, format!("#{}", rollback.number));
-    let title = view! { {rich!(release.rollback_waits, link)} };
-    Check::new(format!("rollback-{}", rollback.number), CheckState::Warning, title)
-        .with_remark(t!(release.rollback_advice))
+    let link = request_link(rollback.id, t!(release.open_request, number = rollback.number));
+    let title = view! { <bdi class="check-excerpt">{format!("#{} {}", rollback.number, one_line(&rollback.reason))}</bdi> };
+    Check::new(format!("rollback-{}", rollback.number), CheckState::Warning, t!(release.rollback_waits))
+        .with_remark(title)
+        .with_details(view! { <p>{t!(release.rollback_advice)} " " {link}</p> })
 }
 
 fn later_run(run: &RunView) -> Check {
@@ -61,11 +66,25 @@ fn later_run(run: &RunView) -> Check {
     Check::new(format!("later-{}", run.number), state, request_link(run.id, run.describe_as_later()))
 }
 
+/// One request has its line. Several are folded.
 fn request_list(id: &'static str, title: &'static str, others: Vec<&RunView>) -> Option<Check> {
-    let item = |(index, other): (usize, &RunView)| {
-        let link = request_link(other.id, format!("#{}", other.number));
-        view! { {(index > 0).then_some(", ")} <span class="whitespace-nowrap">{link} " " <StateBadge state=other.state plain=true /></span> }
+    let check = Check::new(id, CheckState::Note, title);
+    match others[..] {
+        [] => None,
+        [only] => Some(check.with_remark(other_request(only))),
+        _ => {
+            let lines = others.iter().map(|other| view! { <p>{other_request(other)}</p> }).collect_view();
+            Some(check.with_remark(t!(inbox.requests, count = others.len())).with_details(lines))
+        }
+    }
+}
+
+/// Renders "#51 Cluster Restart: Pick up the new password", with the state.
+fn other_request(other: &RunView) -> AnyView {
+    let link = request_link(other.id, format!("#{}", other.number));
+    let title = match title_from_reason(&other.reason) {
+        Some((title, _)) => t!(release.other_request, action = actions::name(other.action), title),
+        None => actions::name(other.action),
     };
-    let links = Vec::from_iter(others.into_iter().enumerate().map(item));
-    (!links.is_empty()).then(|| Check::new(id, CheckState::Note, title).with_remark(links))
+    view! { {link} " " <bdi>{title}</bdi> " " <StateBadge state=other.state plain=true /> }.into_any()
 }

@@ -71,7 +71,7 @@ fn rejections(facts: &CheckFacts) -> Vec<Check> {
 
 fn rejection(request: &RequestRef, review: ReviewView, title: String, moment: Moment) -> Check {
     let excerpt = view! { <bdi class="check-excerpt">{one_line(&strip_markdown(&review.comment))}</bdi> };
-    let link = request_link(request.id, t!(release.open_rejected, number = request.number));
+    let link = request_link(request.id, t!(release.open_request, number = request.number));
     let details = view! {
         {(!review.comment.is_empty()).then(|| view! { <div class="quote"><Markdown text=review.comment /></div> })}
         <p>{link} " · " {moment.ago(review.at)}</p>

@@ -1,10 +1,12 @@
 //! The last zone of a request's page: its events and comments, and the details that approvers rarely need.
 
+use governance::wire::events::EventView;
 use leptos::prelude::*;
 use words::view;
 
 use super::data::RequestPageData;
 use crate::components::events::EventItem;
+use crate::components::requests::changes_requested::latest_comment;
 use crate::components::requests::details::RequestFacts;
 use crate::components::requests::executor;
 use crate::kit::{Disclosure, Timeline};
@@ -13,7 +15,12 @@ pub(super) fn render(data: &RequestPageData) -> AnyView {
     let timeline = &data.overview.detail.timeline;
     let context = &data.overview.context;
     let moment = data.moment;
-    let events = timeline.iter().cloned().map(|event| view! { <EventItem event moment /> }).collect_view();
+    let latest = latest_comment(timeline, data.me).map(|comment| comment.sequence);
+    let item = |event: EventView| {
+        let is_latest_comment = latest == Some(event.sequence);
+        view! { <EventItem event moment attr:data-latest-comment=is_latest_comment /> }
+    };
+    let events = timeline.iter().cloned().map(item).collect_view();
     let facts = view! {
         <RequestFacts
             request=data.request().clone()

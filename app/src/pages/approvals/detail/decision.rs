@@ -7,7 +7,7 @@ use words::view;
 
 use super::data::RequestPageData;
 use crate::components::requests::approve::{ApprovalContext, reasons_to_confirm};
-use crate::components::requests::changes_requested::{find_change_request, is_comment, requests_changes};
+use crate::components::requests::changes_requested::{find_change_request, latest_comment, requests_changes};
 use crate::components::requests::decision::DecisionCard;
 use crate::components::requests::dialogs::CommentForm;
 use crate::components::requests::draft::carried_draft;
@@ -59,7 +59,7 @@ fn approval_context(data: &RequestPageData) -> ApprovalContext {
         follows_decision: form::notice_link().is_some(),
         changes_requested_by: change_request.map(|comment| reveal_hidden(&comment.actor_name()).0),
         change_requests: timeline.iter().filter(|event| requests_changes(event)).count(),
-        latest_comment: timeline.iter().rfind(|event| is_comment(event)).cloned(),
+        latest_comment: latest_comment(timeline, data.me).cloned(),
         warnings: reasons_to_confirm(context),
         compared: context.comparison.as_ref().map(Comparison::shown_summary),
         cannot_help: context.progress.as_ref().is_some_and(|progress| progress.you_cannot_help),

@@ -10,7 +10,7 @@ use words::view;
 use super::data::RequestPageData;
 use super::decision::refusal_notices;
 use crate::components::break_glass::{BypassBadge, BypassNotice, requested_session_title};
-use crate::components::plain_text::{PlainText, one_line};
+use crate::components::plain_text::PlainText;
 use crate::components::requests::access::{PassedChangesCard, is_access};
 use crate::components::requests::badges::{RiskBadge, StaleBadge, StateBadge, basis_badge, headline};
 use crate::components::requests::byline::Byline;
@@ -18,10 +18,9 @@ use crate::components::requests::dialogs::CANCEL_DIALOG_ID;
 use crate::components::requests::executor;
 use crate::components::requests::outcome::{MissingJob, OutcomeCard};
 use crate::components::requests::superseded::superseded_badge;
+use crate::components::requests::title::title_from_reason;
 use crate::kit::{Crumb, Glyph, Icon, Menu, MenuItem, PageHeader};
 
-/// A longer first line of a reason is cut in the title.
-const MAX_TITLE_CHARS: usize = 100;
 /// A change that passes under access writes no event, so the page asks for new ones this often.
 const PASSED_POLL_INTERVAL_MS: u32 = 5_000;
 /// Nor does a job that fails to claim its request.
@@ -68,18 +67,6 @@ pub(super) fn render(data: &RequestPageData) -> AnyView {
         <div id="passed" data-live="" data-live-again=passed_again>{passed}</div>
     }
     .into_any()
-}
-
-/// Returns the first line of a reason, and whether the reason has nothing else, not even a link.
-fn title_from_reason(reason: &str) -> Option<(String, bool)> {
-    let line = one_line(reason.trim().lines().next()?);
-    if line.is_empty() {
-        return None;
-    }
-    match line.char_indices().nth(MAX_TITLE_CHARS) {
-        Some((end, _)) => Some((format!("{}…", line[..end].trim_end()), false)),
-        None => Some((line.clone(), line == reason.trim() && !line.contains("://"))),
-    }
 }
 
 fn whole_reason(data: &RequestPageData) -> AnyView {
@@ -173,18 +160,4 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
         />
     };
     Some(card.into_any())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_title_is_the_whole_reason_only_if_it_loses_nothing() {
-        assert_eq!(title_from_reason(" Fix checkout\n"), Some(("Fix checkout".to_owned(), true)));
-        assert_eq!(title_from_reason("Fix checkout\n\nIt hangs."), Some(("Fix checkout".to_owned(), false)));
-        assert_eq!(title_from_reason("See https://example.com/1").map(|(_, is_whole)| is_whole), Some(false));
-        assert_eq!(title_from_reason(&"é".repeat(101)), Some((format!("{}…", "é".repeat(100)), false)));
-        assert_eq!(title_from_reason(" \n"), None);
-    }
 }

@@ -1,0 +1,32 @@
+//! Makes a request's title from its reason.
+
+use crate::components::plain_text::one_line;
+
+/// A longer first line of a reason is cut in the title.
+const MAX_TITLE_CHARS: usize = 100;
+
+/// Returns the first line of a reason, and whether the reason has nothing else, not even a link.
+pub(crate) fn title_from_reason(reason: &str) -> Option<(String, bool)> {
+    let line = one_line(reason.trim().lines().next()?);
+    if line.is_empty() {
+        return None;
+    }
+    match line.char_indices().nth(MAX_TITLE_CHARS) {
+        Some((end, _)) => Some((format!("{}…", line[..end].trim_end()), false)),
+        None => Some((line.clone(), line == reason.trim() && !line.contains("://"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_title_is_the_whole_reason_only_if_it_loses_nothing() {
+        assert_eq!(title_from_reason(" Fix checkout\n"), Some(("Fix checkout".to_owned(), true)));
+        assert_eq!(title_from_reason("Fix checkout\n\nIt hangs."), Some(("Fix checkout".to_owned(), false)));
+        assert_eq!(title_from_reason("See https://example.com/1").map(|(_, is_whole)| is_whole), Some(false));
+        assert_eq!(title_from_reason(&"é".repeat(101)), Some((format!("{}…", "é".repeat(100)), false)));
+        assert_eq!(title_from_reason(" \n"), None);
+    }
+}

@@ -2,9 +2,11 @@
 //! holds only names and values that are known to be harmless. `difference::read_changes` builds it.
 
 pub(crate) mod advice;
+mod heading;
 pub(crate) mod outline;
 
 pub use advice::without_advice;
+pub use heading::Heading;
 pub use outline::{LEG_HEADER, MAX_LEG_BYTES, ReleaseOutline};
 
 use crate::danger::{Assessment, Danger, Dangers, Doubt};

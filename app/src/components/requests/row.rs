@@ -1,12 +1,12 @@
 //! One row of a request list, with the reason, action, target, requester, progress and the user's eligibility.
 
 use chrono::TimeDelta;
-use governance::danger::Danger;
+use governance::change_summary::PayloadFormat;
 use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
 use governance::request::Verdict;
 use governance::wire::requests::{RequestView, RequestWithContext, TargetView};
-use governance::{Action, Risk, StateName, Violation};
+use governance::{Action, Executor, Risk, StateName, Violation};
 use leptos::prelude::*;
 use service::requests::Discussion;
 use words::view;
@@ -128,28 +128,32 @@ pub fn RequestRow(
     }
 }
 
-/// Renders "Since #35: image queue:1.0 → queue:1.1", or "Save version 3 of Production Deploy Gate".
+/// Renders "1.0 → 1.1, replicas 2 → 3", or "Save version 3 of Production Deploy Gate".
 pub fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<>> {
     let text = match (&request.context.policy_change, &request.context.comparison) {
         (Some(change), _) => reveal_hidden(&change.text).0,
-        (None, Some(comparison)) => t!(release.row, number = comparison.base.number, changes = comparison.gist()),
-        (None, None) => removal_by_sync(request)?,
+        (None, Some(comparison)) if comparison.summary.dangers.is_empty() => comparison.summary.heading().text,
+        (None, Some(comparison)) => comparison.gist(),
+        (None, None) => describe_payload(request)?,
     };
     Some(view! { <p class="row-changes">{text}</p> })
 }
 
-/// Names the first object that a sync prunes. Without a pipeline, a sync has no comparison that would.
-fn removal_by_sync(request: &RequestView) -> Option<String> {
-    // At an older gate, the return of a commit counts as a rollback.
-    if !matches!(request.action, Action::ClusterSync | Action::ClusterRollback) {
+fn describe_payload(request: &RequestView) -> Option<String> {
+    let summary = request.payload.summary.as_ref()?;
+    let first = summary.lines.first()?;
+    // The request's page doesn't show these payloads as changes either.
+    if request.action.executor() == Executor::Countersign || summary.format == PayloadFormat::Text {
         return None;
     }
-    let summary = request.payload.summary.as_ref()?.truncated(1);
-    let line = summary.lines.first().filter(|line| line.dangers.contains(Danger::Destroy))?;
-    match summary.more {
-        0 => Some(line.text.clone()),
-        count => Some(t!(release.row_and_more, first = line.text, count)),
+    if first.dangers.is_empty() {
+        return Some(summary.heading().text);
     }
+    // A row has no list of dangers below it, so it names the first.
+    Some(match summary.truncated(1).more {
+        0 => first.text.clone(),
+        count => t!(release.row_and_more, first = first.text, count),
+    })
 }
 
 /// Shows a request's target, with the environment emphasized.

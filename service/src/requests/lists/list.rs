@@ -22,7 +22,7 @@ use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestContext, RequestView, RequestWithContext, Viewer};
-use governance::{Action, Facts, Request, Roster, Timestamp};
+use governance::{Facts, Request, Roster, Timestamp, payload};
 use std::collections::BTreeMap;
 
 /// The short form of [`list_matching`].
@@ -59,8 +59,8 @@ pub async fn list_matching(
 }
 
 /// Like [`list_matching`], with the part of each context that needs no query, and the comparisons of open requests. A
-/// web page also gets what its rows show: the progress, all comparisons, and the summary of a dangerous payload or a
-/// policy change.
+/// web page also gets what its rows show: the progress, all comparisons, and the summary of a payload or a policy
+/// change.
 #[operation]
 pub async fn list_with_context(
     system: &System,
@@ -176,6 +176,7 @@ impl RowChanges {
         facts: &Facts,
         now: Timestamp,
     ) -> Result<Self, Error> {
+        let no_payload = payload::digest(None);
         let is_shown = |request: &&Request| {
             let can_lack_before = matches!(request.assessment.doubt, Some(Doubt::NoBefore | Doubt::Unreadable));
             let has_dangers = !request.assessment.dangers.is_empty();
@@ -183,7 +184,7 @@ impl RowChanges {
             match extras {
                 Extras::None => false,
                 Extras::OpenComparisons => can_be_compared && request.state_at(now).is_open(),
-                Extras::ForRows => can_be_compared || has_dangers || request.action == Action::ClusterRollback,
+                Extras::ForRows => request.digest != no_payload && !request.is_access(),
             }
         };
         let ids: Vec<RequestId> = requests.iter().filter(is_shown).map(|request| request.id).collect();

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::super::rendered::RenderedPayload;
-use super::summary::{VersionFollowers, card_class, change_list, folded_lines, link_lines, link_summary, note_list};
+use super::summary::{VersionFollowers, card_class, change_list, folded_lines, heading_object, link_lines, link_summary, note_list};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::VisuallyHidden;
 use crate::moment::Moment;
@@ -38,7 +38,11 @@ pub fn ComparisonCard(
     moment: Moment,
 ) -> impl IntoView {
     let LinkedComparison { comparison, followers } = comparison;
-    let (summary, base) = (comparison.shown_summary(), &comparison.base);
+    let heading = comparison.summary.heading();
+    let object = heading_object(&heading);
+    let mut summary = comparison.shown_summary();
+    summary.lines.retain(|line| !heading.lines.contains(line));
+    let base = &comparison.base;
     let link = view! { <a class="link" href=format!("/approvals/{}", base.id)>{format!("#{}", base.number)}</a> };
     let since = view! { <span>{rich!(release.since, base = link, when = moment.ago(base.deployed_at))}</span> };
     let leg = comparison
@@ -51,8 +55,8 @@ pub fn ComparisonCard(
         .then(|| folded_lines(t!(release.unchanged_dangers, count = unchanged.len()), &unchanged, summary.format));
     view! {
         <section id="summary" class=card_class(&summary)>
-            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()}</h2>
-            <p class="row-meta changes-source">{since} {leg} {source}</p>
+            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {heading.text}</h2>
+            <p class="row-meta changes-source">{object} {since} {leg} {source}</p>
             {change_list(&summary, MIN_LINES)}
             {same}
             {note_list(&summary, is_own)}

@@ -1,6 +1,6 @@
 //! The summary of a payload's changes, with its dangers first.
 
-use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine, without_advice};
+use governance::change_summary::{ChangeSummary, Heading, PayloadFormat, SummaryLine, without_advice};
 use governance::comparison::Comparison;
 use governance::danger::{Danger, Doubt};
 use governance::difference::LineKind;
@@ -108,7 +108,13 @@ pub fn ChangeSummaryCard(
         summary.remove_no_before_note();
     }
     let not_compared = not_compared.map(|reason| t!(payload.not_compared, reason));
-    let source = source.map(|links| view! { <p class="row-meta changes-source">{links}</p> });
+    // Among several summaries, the headline also says what each is compared with.
+    let heading = if requests.is_none() { summary.heading() } else { Heading::default() };
+    let title = if requests.is_none() { heading.text.clone() } else { summary.headline.clone() };
+    let object = heading_object(&heading);
+    let source = (object.is_some() || source.is_some())
+        .then(|| view! { <p class="row-meta changes-source">{object} {source}</p> });
+    summary.lines.retain(|line| !heading.lines.contains(line));
     let id = requests.is_none().then_some("summary");
     let requests = requests.map(|numbers| view! { " " <span class="font-normal text-muted">{numbers}</span> });
     let notes = note_list(&summary, is_own);
@@ -117,7 +123,7 @@ pub fn ChangeSummaryCard(
     }
     view! {
         <section id=id class=card_class(&summary)>
-            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()} {requests}</h2>
+            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {title} {requests}</h2>
             {source}
             {change_list(&summary, MIN_LINES)}
             {not_compared.map(|text| note(text.into_any(), true))}
@@ -126,6 +132,12 @@ pub fn ChangeSummaryCard(
         </section>
     }
     .into_any()
+}
+
+/// Renders the object whose changes the heading names.
+pub(super) fn heading_object(heading: &Heading) -> Option<AnyView> {
+    let object = heading.object.clone()?;
+    Some(view! { <span><bdi>{object}</bdi></span> }.into_any())
 }
 
 pub(super) const fn card_class(summary: &ChangeSummary) -> &'static str {

@@ -96,6 +96,7 @@ mod m0076_remembered_rejections;
 mod m0077_gate_passes;
 mod m0078_followed_jobs;
 mod m0079_unasked_requests;
+mod m0080_failed_runs;
 mod postgres_faults;
 mod postgres_options;
 
@@ -187,6 +188,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0077_gate_passes::Migration),
             Box::new(m0078_followed_jobs::Migration),
             Box::new(m0079_unasked_requests::Migration),
+            Box::new(m0080_failed_runs::Migration),
         ]
     }
 }

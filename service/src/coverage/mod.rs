@@ -1,21 +1,25 @@
 //! Says which targets need someone else's approval, and where the gaps are (docs/rules.md, section 19). Every member can
 //! see it.
 
+mod board;
 mod cache;
 mod history;
 mod list;
 mod options;
 mod production_gaps;
+mod releases;
 mod show;
 mod table;
 
 pub(crate) use cache::CoverageCache;
 
+pub use board::{Board, BoardCell, BoardRow, board};
 pub use history::history;
 pub use list::{CoverageFilter, list};
 pub use options::{BindingOptions, binding_options};
 pub(crate) use production_gaps::protects_policies;
 pub use production_gaps::{ProductionGaps, production_gaps, production_gaps_by_kind};
+pub use releases::{Release, releases};
 pub use show::{PlaceBinding, PlaceCoverage, show};
 pub use table::{CoverageTable, TableQuery, filtered_table, table};
 

@@ -5,7 +5,7 @@ use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions,
 use crate::store::organization::unused_targets;
 use crate::{Caller, Error, System};
 use governance::grants::Resource;
-use governance::ids::TeamId;
+use governance::ids::{ProjectId, TeamId};
 use governance::names::{search_key, sort_key};
 use governance::resources::Project;
 use governance::wire::coverage::CoverageItem;
@@ -49,6 +49,8 @@ pub struct TableQuery {
     pub search: String,
     /// Keeps the targets that are restricted to this team, or whose policies name it.
     pub team: Option<TeamId>,
+    /// Keeps only this project.
+    pub project: Option<ProjectId>,
     /// Counts from 0.
     pub page: usize,
 }
@@ -62,38 +64,25 @@ pub async fn table(
     search: &str,
     page: usize,
 ) -> Result<CoverageTable, Error> {
-    let query = TableQuery { action: action.map(str::to_owned), search: search.to_owned(), team: None, page };
+    let query = TableQuery { action: action.map(str::to_owned), search: search.to_owned(), page, ..TableQuery::default() };
     filtered_table(system, caller, &query).await
 }
 
 #[operation]
 pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery) -> Result<CoverageTable, Error> {
     let (tx, facts) = begin_read(system, caller).await?;
-    let (action, search) = (find_action(query.action.as_deref(), &facts)?, search_key(&query.search));
+    let action = find_action(query.action.as_deref(), &facts)?;
     let cluster_actions = actions_for_clusters(action, &facts);
     let all = cache::items(system, caller, &facts, &shown_actions(action)).await?;
     let for_clusters = cache::clusters(system, caller, &facts, &cluster_actions).await?;
 
-    let is_searched = |name: &str| search.is_empty() || search_key(name).contains(&search);
-    let is_found = |(target, item): &&(Target, CoverageItem)| {
-        let project = target.project.and_then(|id| facts.directory.project(id));
-        (is_searched(&item.target.name) || project.is_some_and(|project| is_searched(&project.name)))
-            && query.team.is_none_or(|team| involves(team, target, item, &facts))
-    };
-    let found: Vec<_> = all.iter().filter(|(target, _)| target.environment.is_some()).filter(is_found).collect();
-    let rows = found.chunk_by(|(one, _), (next, _)| one.project == next.project);
-    let mut projects = Vec::from_iter(rows.filter_map(|row| Some((facts.directory.project(row[0].0.project?)?, row))));
-    for project in without_environments(&facts.directory) {
-        let has_team = |team| facts.roster.access(project.id.into()).own_teams().contains(&team);
-        if (is_searched(&project.slug) || is_searched(&project.name)) && query.team.is_none_or(has_team) {
-            projects.push((project, &[]));
-        }
-    }
+    let projects = matching_projects(&all, query, &facts);
     let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(query.page);
     let page = pages.next().unwrap_or_default();
     let shown = Vec::from_iter(page.iter().flat_map(|(_, row)| row.iter().copied()));
     let has_next_page = pages.next().is_some();
     let clusters = for_clusters.iter();
+    let search = Search::new(query, &facts);
     let target_ids =
         all.iter().chain(clusters.clone()).filter_map(|(_, item)| Some(item.target.resource?.id)).collect();
     let visible = Vec::from_iter(shown.iter().copied().chain(clusters.clone()).map(|(target, _)| *target));
@@ -104,13 +93,58 @@ pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery
         cluster_action: cluster_actions[0],
         never_requested: unused_targets::among(&tx, caller.reader(), &visible).await?,
         target_ids,
-        clusters: clusters.filter(is_found).map(|(_, item)| item.clone()).collect(),
+        clusters: clusters.filter(|(target, item)| search.finds(target, item)).map(|(_, item)| item.clone()).collect(),
         projects: projects.len(),
         has_next_page,
         production_gaps: gaps.environments,
         gaps_by_kind: (action == Action::ReleaseDeploy).then_some(gaps),
         environments: with_deployments(&tx, system, caller, &shown).await?,
     })
+}
+
+/// Returns the projects that the query finds, each with its matching environments. Those without any come last.
+pub(super) fn matching_projects<'a>(
+    all: &'a [(Target, CoverageItem)],
+    query: &TableQuery,
+    facts: &'a Facts,
+) -> Vec<(&'a Project, Vec<&'a (Target, CoverageItem)>)> {
+    let search = Search::new(query, facts);
+    let is_found = |(target, item): &&(Target, CoverageItem)| target.environment.is_some() && search.finds(target, item);
+    let found = Vec::from_iter(all.iter().filter(is_found));
+    let rows = found.chunk_by(|(one, _), (next, _)| one.project == next.project);
+    let rows = rows.filter_map(|row| Some((facts.directory.project(row[0].0.project?)?, row.to_vec())));
+    let empty = without_environments(&facts.directory).into_iter().filter(|project| search.finds_project(project));
+    rows.chain(empty.map(|project| (project, Vec::new()))).collect()
+}
+
+struct Search<'a> {
+    text: String,
+    query: &'a TableQuery,
+    facts: &'a Facts,
+}
+
+impl<'a> Search<'a> {
+    fn new(query: &'a TableQuery, facts: &'a Facts) -> Self {
+        Self { text: search_key(&query.search), query, facts }
+    }
+
+    fn is_in(&self, name: &str) -> bool {
+        self.text.is_empty() || search_key(name).contains(&self.text)
+    }
+
+    fn finds(&self, target: &Target, item: &CoverageItem) -> bool {
+        let project = || target.project.and_then(|id| self.facts.directory.project(id));
+        self.query.project.is_none_or(|id| target.project == Some(id))
+            && (self.is_in(&item.target.name) || project().is_some_and(|project| self.is_in(&project.name)))
+            && self.query.team.is_none_or(|team| involves(team, target, item, self.facts))
+    }
+
+    fn finds_project(&self, project: &Project) -> bool {
+        let has_team = |team| self.facts.roster.access(project.id.into()).own_teams().contains(&team);
+        self.query.project.is_none_or(|id| project.id == id)
+            && (self.is_in(&project.slug) || self.is_in(&project.name))
+            && self.query.team.is_none_or(has_team)
+    }
 }
 
 fn without_environments(directory: &Directory) -> Vec<&Project> {

@@ -6,6 +6,7 @@ mod facts;
 mod frame;
 mod names;
 mod protection;
+pub(crate) mod releases;
 
 pub use actions::ActionsCard;
 pub use bindings::BindingsCard;

@@ -9,15 +9,51 @@ use governance::wire::coverage::CoverageItem;
 /// Besides these, there is one column for production and one for all other names.
 const MAX_NAMED_COLUMNS: usize = 2;
 
+/// In the order of a release.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    OtherNames,
+    Development,
+    Unknown,
+    Staging,
+    Production,
+}
+
+impl Stage {
+    fn from_key(name: &str) -> Self {
+        if ["stag", "stg", "pre", "uat"].iter().any(|start| name.starts_with(start)) {
+            Self::Staging
+        } else if ["dev", "local", "sandbox"].iter().any(|start| name.starts_with(start)) {
+            Self::Development
+        } else {
+            Self::Unknown
+        }
+    }
+}
+
 pub(super) struct Columns {
     pub(super) titles: Vec<String>,
+    stages: Vec<Stage>,
     /// The index of each item's column.
     pub(super) of_items: Vec<usize>,
 }
 
 impl Columns {
-    pub(super) fn new(items: &[CoverageItem]) -> Self {
-        Self::from_names(items.iter().map(|item| (environment_name(item), item.production)).collect())
+    /// Puts production first.
+    pub(super) fn new<'a>(items: impl Iterator<Item = &'a CoverageItem>) -> Self {
+        Self::from_names(items.map(|item| (environment_name(item), item.production)).collect())
+    }
+
+    /// Orders the columns as a release passes them, with production last.
+    pub(super) fn in_release_order(self) -> Self {
+        let mut order = Vec::from_iter(0..self.titles.len());
+        order.sort_by_key(|index| self.stages[*index]);
+        let position = |index: &usize| order.iter().position(|old| old == index).unwrap_or_default();
+        Self {
+            titles: order.iter().map(|index| self.titles[*index].clone()).collect(),
+            stages: order.iter().map(|index| self.stages[*index]).collect(),
+            of_items: self.of_items.iter().map(position).collect(),
+        }
     }
 
     fn from_names(names: Vec<(&str, bool)>) -> Self {
@@ -41,8 +77,11 @@ impl Columns {
             (false, name) => first_named + common.iter().position(|(known, _)| *known == name).unwrap_or(common.len()),
         };
         let named = common.iter().map(|(_, (_, name))| governance::letters::capital(name));
+        let stages = production.iter().map(|_| Stage::Production);
+        let stages = stages.chain(common.iter().map(|(name, _)| Stage::from_key(name)));
+        let stages = stages.chain(has_others.then_some(Stage::OtherNames)).collect();
         let titles = production.into_iter().chain(named).chain(has_others.then(|| t!(coverage.other).to_owned()));
-        Self { titles: titles.collect(), of_items: names.iter().map(column).collect() }
+        Self { titles: titles.collect(), stages, of_items: names.iter().map(column).collect() }
     }
 }
 
@@ -60,5 +99,8 @@ mod tests {
         let columns = Columns::from_names(names.iter().enumerate().map(|(index, name)| (*name, index < 2)).collect());
         assert_eq!(columns.titles, ["Production", "Staging", "Dev", "Other"]);
         assert_eq!(columns.of_items, [0, 0, 1, 1, 2, 2, 3, 3]);
+        let columns = columns.in_release_order();
+        assert_eq!(columns.titles, ["Other", "Dev", "Staging", "Production"]);
+        assert_eq!(columns.of_items, [3, 3, 2, 2, 1, 1, 0, 0]);
     }
 }

@@ -1,75 +1,55 @@
-//! `/environments?action=release.deploy`: all projects, and whether each environment and cluster needs someone else's approval.
+//! `/environments?action=release.deploy`: the tab Protection, which says where an action needs someone else's approval.
 
 use governance::resources::{GateMode, Project};
-use governance::wire::Ref;
 use governance::wire::coverage::CoverageItem;
-use governance::wire::requests::RequestView;
-use governance::{Action, Permission, Scope};
+use governance::{Action, Scope};
 use leptos::prelude::*;
-use leptos_meta::Title;
-use service::coverage::{self, CoverageTable, ProductionGaps, TableQuery};
+use service::coverage::{self, CoverageTable};
 use service::directory;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 use words::view;
 
 use super::columns::{Columns, environment_name};
-use crate::components::policies::ChangeRequestNotice;
+use super::frame::{FORM_ID, Frame, gap_notice};
 use crate::components::policies::scope::resource_path;
 use crate::components::resources::{cluster_label, frozen_label, protection_badge, unused_protection_badge};
-use crate::kit::{
-    Card, Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, Notice, PageHeader, Select, Size, Tone, Variant,
-};
+use crate::kit::{Card, Choice, EmptyState, Glyph, LinkButton, Select, Variant};
 use crate::moment::Moment;
-use crate::pages::pending_change::load_pending_change;
 use crate::session::{system, viewer};
 use crate::{AppError, actions, page};
 
-/// The cells' checkboxes belong to the search form, so that a search or another page keeps the selection.
-const FORM_ID: &str = "targets";
-
 struct PageData {
+    frame: Frame,
     table: CoverageTable,
     /// The clusters' full names, by ID.
     cluster_labels: BTreeMap<Uuid, String>,
-    query: TableQuery,
-    teams: Vec<Ref>,
     /// The IDs of the selected targets. `None` if the viewer can't bind policies.
     selected: Option<BTreeSet<Uuid>>,
-    can_add_projects: bool,
-    /// The approval request for the change that the viewer just submitted.
-    waiting: Option<RequestView>,
     moment: Moment,
 }
 
 #[component]
-pub fn EnvironmentsPage() -> impl IntoView {
+pub(super) fn ProtectionPage() -> impl IntoView {
     page::load_in_frame(load(), render)
 }
 
 async fn load() -> Result<PageData, AppError> {
     let (system, viewer) = (system()?, viewer().await?);
-    let mut query = TableQuery::default();
-    query.action = page::query("action");
-    query.search = page::query("q").unwrap_or_default();
-    query.team = page::query("team").and_then(|id| id.parse().ok());
-    query.page = page::query("page").and_then(|number| number.parse().ok()).unwrap_or(1_usize).saturating_sub(1);
+    let frame = Frame::load(&system, &viewer).await?;
     let selected = page::query_all("target").iter().filter_map(|id| id.parse().ok()).collect();
     let clusters = directory::clusters::list(&system, &viewer.caller).await?;
     Ok(PageData {
         cluster_labels: clusters.iter().map(|cluster| (cluster.id, cluster_label(cluster))).collect(),
-        table: coverage::filtered_table(&system, &viewer.caller, &query).await?,
-        waiting: load_pending_change(&system, &viewer.caller).await?,
-        selected: viewer.can(Permission::PoliciesManage).then_some(selected),
-        can_add_projects: viewer.can(Permission::ResourcesManage),
+        table: coverage::filtered_table(&system, &viewer.caller, &frame.query).await?,
+        selected: frame.can_bind.then_some(selected),
         moment: viewer.moment,
-        teams: directory::teams::choices(&system, &viewer.caller).await?,
-        query,
+        frame,
     })
 }
 
 fn render(data: PageData) -> impl IntoView {
-    let PageData { table, cluster_labels, query, teams, selected, can_add_projects, waiting, moment } = data;
+    let PageData { frame, table, cluster_labels, selected, moment } = data;
     let CoverageTable {
         action,
         environments,
@@ -84,53 +64,26 @@ fn render(data: PageData) -> impl IntoView {
         never_requested,
         ..
     } = table;
-    let page = query.page + 1;
-    let TableQuery { search, team, .. } = query;
-    let team_filter = (!teams.is_empty()).then(|| {
-let choices = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
-let selected = team.map(|id| id.to_string()).unwrap_or_default();
-view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_team) choices selected attr:autocomplete="off" /> }
-});
     let known = actions::known();
     let choices =
         known.all().filter(|own| own.targets.iter().any(|kind| matches!(kind, Scope::Environment | Scope::Cluster)));
     let choices = choices
         .map(|own| Choice::new(own.action.key(), action_label(own.action)).group(actions::group_heading(own)))
         .collect();
-    let (selected, is_searching) = (selected.as_ref(), !search.is_empty() || team.is_some());
+    let selected = selected.as_ref();
     let context = CellContext { selected, never_requested: &never_requested, moment };
-    let page_button = |number: usize, label: &'static str| {
-        view! { <button class="btn btn-secondary btn-sm" form=FORM_ID formaction="/environments" name="page" value=number.to_string()>{label}</button> }
-    };
-    let pages = (page > 1 || has_next_page).then(|| {
-        let previous = (page > 1).then(|| page_button(page - 1, t!(coverage.previous)));
-        let next = has_next_page.then(|| page_button(page + 1, t!(coverage.next)));
-        view! {
-            <nav class="pagination" aria-label=t!(controls.pagination_label)>
-                <p>{t!(coverage.projects, count = projects)}</p>
-                <div class="actions">{previous} {next}</div>
-            </nav>
-        }
-    });
+    let pages = frame.pagination(projects, has_next_page);
     let shown = environments.iter().chain(&clusters).filter_map(|item| Some(item.target.resource?.id)).collect();
     let bar = selected.map(|selected| selection_bar(action, selected - &shown, &target_ids));
-    let gaps = if is_searching { None } else { gap_notice(action, production_gaps, gaps_by_kind, selected.is_some()) };
+    let gaps = gap_notice(action, production_gaps, gaps_by_kind, frame.can_bind);
     let projects = if !page_projects.is_empty() {
         project_rows(&page_projects, &environments, context)
-    } else if is_searching {
-        view! { <EmptyState icon=Glyph::Search title=t!(coverage.no_match) /> }.into_any()
-    } else if action == Action::ReleaseDeploy {
-        view! { <EmptyState icon=Glyph::Box title=t!(projects.empty_title) text=t!(projects.empty_text) /> }.into_any()
+    } else if frame.is_searching() || action == Action::ReleaseDeploy {
+        frame.empty_state()
     } else {
         view! { <EmptyState icon=Glyph::Layers title=t!(coverage.empty_title) text=t!(coverage.empty_text) /> }
             .into_any()
     };
-    let add_projects = can_add_projects.then(|| {
-        view! {
-            <LinkButton href="/settings/projects/import">{t!(projects.import_link)}</LinkButton>
-            <LinkButton href="/settings/projects/new" icon=Glyph::Plus>{t!(projects.new)}</LinkButton>
-        }
-    });
     let clusters = (!clusters.is_empty()).then(|| {
         let label = |item: &CoverageItem| cluster_labels.get(&item.target.resource?.id);
         let cells = clusters.iter().map(|item| cell(item, label(item).unwrap_or(&item.target.name), false, context)).collect_view();
@@ -140,42 +93,10 @@ view! { <Select name="team" label=t!(members.team_filter) blank=t!(members.any_t
         };
         view! { <Card title=t!(coverage.clusters) description flush=true><div class="coverage-clusters">{cells}</div></Card> }
     });
-    view! {
-        <Title text=t!(coverage.title) />
-        <div class="page">
-            <PageHeader title=t!(coverage.title) description=t!(coverage.description) actions=add_projects.into_any() />
-            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
-            <FilterForm parts="coverage">
-                <Filters label=t!(coverage.filters_label) search=t!(coverage.search) searched=search id=FORM_ID>
-                    <Select name="action" label=t!(coverage.action) choices selected=action.key() attr:autocomplete="off" />
-                    {team_filter}
-                </Filters>
-            </FilterForm>
-            <div id="coverage" class="stack">{gaps} <Card flush=true>{projects}</Card> {pages} {clusters} {bar}</div>
-        </div>
-    }
-}
-
-/// Says what can be changed in production without approval. The home page says the same.
-pub(crate) fn gaps_title(gaps: &ProductionGaps) -> String {
-    match (gaps.environments, gaps.clusters) {
-        (count, 0) => t!(coverage.home_gaps, count),
-        (0, count) => t!(coverage.home_cluster_gaps, count),
-        _ => t!(coverage.home_all_gaps, total = gaps.total()),
-    }
-}
-
-fn gap_notice(action: Action, count: usize, by_kind: Option<ProductionGaps>, can_bind: bool) -> Option<impl IntoView> {
-    let count = by_kind.as_ref().map_or(count, ProductionGaps::total);
-    let href = format!("/environments/bind?action={action}&gaps=true");
-    let close = can_bind.then(|| {
-        view! { <LinkButton href variant=Variant::Primary size=Size::Small>{t!(coverage.close_gaps, count)}</LinkButton> }
-    });
-    let title = match &by_kind {
-        Some(gaps) => gaps_title(gaps),
-        None => t!(coverage.gaps, count, action = actions::name(action)),
-    };
-    (count > 0).then(|| view! { <Notice tone=Tone::Warn title>{close}</Notice> })
+    let action_filter =
+        view! { <Select name="action" label=t!(coverage.action) choices selected=action.key() attr:autocomplete="off" /> };
+    let content = view! { <div id="coverage" class="stack"><Card flush=true>{projects}</Card> {pages} {clusters} {bar}</div> };
+    frame.render(gaps, Some(action_filter.into_any()), content.into_any())
 }
 
 /// Renders the bar that CSS shows while any target is selected. `elsewhere` are those that this page doesn't list. Those
@@ -208,7 +129,7 @@ struct CellContext<'a> {
 }
 
 fn project_rows(projects: &[Project], items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
-    let Columns { titles, of_items } = Columns::new(items);
+    let Columns { titles, of_items } = Columns::new(items.iter());
     let placed: Vec<(&CoverageItem, usize)> = items.iter().zip(of_items).collect();
     let row = |project: &Project| {
         let own = Vec::from_iter(placed.iter().filter(|(item, _)| item.target.project.as_ref() == Some(&project.slug)));
@@ -258,10 +179,10 @@ fn cell(item: &CoverageItem, name: &str, is_in_heading: bool, context: CellConte
     // An enforcing gate asks by itself.
     let badge =
         if is_unused && item.gate != Some(GateMode::Enforce) { unused_protection_badge } else { protection_badge };
-    let approvers = match &item.protection.approvers {
+    let approvers = match &item.protection.seats[..] {
         _ if item.protection.approvals == 0 => None,
-        Some(approvers) => Some(t!(coverage.approvers, approvers)),
-        None => (!item.has_gap()).then(|| t!(coverage.any_approver).to_owned()),
+        [] => (!item.has_gap()).then(|| t!(coverage.any_approver).to_owned()),
+        seats => Some(t!(coverage.approvers, approvers = seats.join(" · "))),
     };
     let notes = [
         item.weaker_action.map(|action| t!(coverage.weakest, action = actions::name(action))),
@@ -270,10 +191,6 @@ fn cell(item: &CoverageItem, name: &str, is_in_heading: bool, context: CellConte
         is_unused.then(|| t!(coverage.no_requests).to_owned()),
     ];
     let notes = notes.into_iter().flatten().map(|text| view! { <span class="text-sm text-muted">{text}</span> });
-    let deployed = item.last_deployed.as_ref().map(|last| {
-        let text = last.artifact.clone().unwrap_or_else(|| t!(coverage.deployed_request, number = last.request.number));
-        view! { <span class="coverage-artifact"><span class="sr-only">{t!(coverage.last_deployed)} " "</span>{text}</span> }
-    });
     view! {
         <div class="coverage-cell">
             {checkbox}
@@ -282,7 +199,6 @@ fn cell(item: &CoverageItem, name: &str, is_in_heading: bool, context: CellConte
                 {badge(&item.protection, item.production)}
                 {notes.collect_view()}
                 {frozen}
-                {deployed}
             </a>
         </div>
     }

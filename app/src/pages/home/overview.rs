@@ -23,7 +23,7 @@ use crate::components::requests::row::RequestRow;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, Notice, PageHeader, Size, Tone};
 use crate::moment::Moment;
 use crate::onboarding::{self, SetupStep};
-use crate::pages::environments::gaps_title;
+use crate::pages::environments::{PROTECTION_URL, gaps_title};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
@@ -156,7 +156,7 @@ fn render_page(data: HomePageData) -> impl IntoView {
     let gaps = (gaps.total() > 0).then(|| {
         view! {
             <Notice tone=Tone::Warn title=gaps_title(&gaps)>
-                <a class="link" href="/environments">{t!(coverage.home_link)}</a>
+                <a class="link" href=PROTECTION_URL>{t!(coverage.home_link)}</a>
             </Notice>
         }
     });

@@ -46,11 +46,20 @@ impl ProtectionAnalysis<'_> {
         };
         let mut policies: Vec<BoundPolicy> = profile.policies.iter().map(bound).collect();
         policies.sort_by_cached_key(|policy| sort_key(&policy.name));
+        let asking = self.asking(&Vec::from_iter(profile.enforced()));
+        let mut seats = approver_names(&asking, approvals, roster);
+        let approvers = (!seats.is_empty()).then(|| join_with_conjunction(&seats, t!(policy.and)));
+        // "Payments or SRE" adds nothing to a seat for each of the two.
+        let choices = Vec::from_iter(asking.iter().filter_map(|policy| choice_of_approvers(policy, roster)));
+        if seats.iter().filter(|name| !choices.contains(name)).count() >= approvals {
+            seats.retain(|name| !choices.contains(name));
+        }
         Protection {
             needs_approval: need,
             label,
             approvals,
-            approvers: name_approvers(&self.asking(&Vec::from_iter(profile.enforced())), approvals, roster),
+            approvers,
+            seats,
             requires: requires
                 .map(|approvals| if can_count_own { t!(coverage.own_can_count, approvals) } else { approvals }),
             gap: first.map(|(at, _)| Gap { says, example_at: to_instant(at), self_approver }),
@@ -178,7 +187,7 @@ fn combined_need(policies: &[&Policy], count: usize, roster: &Roster) -> NeededA
 }
 
 /// `count` is the number of people that the policies need together.
-fn name_approvers(policies: &[&Policy], count: usize, roster: &Roster) -> Option<String> {
+fn approver_names(policies: &[&Policy], count: usize, roster: &Roster) -> Vec<String> {
     let mut is_open = false;
     let mut names = BTreeSet::new();
     for Policy { template, .. } in policies {
@@ -196,7 +205,12 @@ fn name_approvers(policies: &[&Policy], count: usize, roster: &Roster) -> Option
     if is_open && names.len() < count {
         names.push(t!(coverage.any_reviewer).to_owned());
     }
-    (!names.is_empty()).then(|| join_with_conjunction(&names, t!(policy.and)))
+    names
+}
+
+/// Describes a policy's approvers if there are several to choose from.
+fn choice_of_approvers(Policy { template, .. }: &Policy, roster: &Roster) -> Option<String> {
+    if template.approver_names(roster).len() > 1 { template.describe_approvers(roster) } else { None }
 }
 
 /// Keeps only what both need, because a request can meet either.

@@ -35,6 +35,9 @@ pub struct Protection {
     /// Who approves, in words: "Payments", "SRE and any reviewer". Absent if anyone who can review does, or no one has to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvers: Option<String>,
+    /// The parts of `approvers`, as the seats of a request name them. Only for web pages.
+    #[serde(skip)]
+    pub seats: Vec<String>,
     /// Present unless `needsApproval` is `always`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap: Option<Gap>,

@@ -14,12 +14,12 @@ use uuid::Uuid;
 
 /// Runs can end in another order than their requests were opened in, so the log decides. SQLite uses the partial index
 /// `events_succeeded` only if the query repeats its condition without parameters.
-const LATEST_EVENT_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
+pub(super) const LATEST_EVENT_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
      WHERE latest.environment_id = environments.id AND latest.kind = 'request.succeeded' \
      AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') ORDER BY latest.sequence DESC LIMIT 1)";
 
 /// Stays below each database's limit on parameters.
-const MAX_IDS_PER_QUERY: usize = 2_000;
+pub(super) const MAX_IDS_PER_QUERY: usize = 2_000;
 
 /// Leaves out the environments whose last deployment the reader can't read.
 pub(crate) async fn latest(

@@ -27,6 +27,7 @@ pub(super) mod reader;
 pub(crate) mod refused_attempts;
 pub(crate) mod rejections;
 pub(super) mod related;
+pub(crate) mod releases;
 pub mod reminders;
 pub(crate) mod request_history;
 pub(crate) mod request_with_facts;

@@ -14,6 +14,7 @@ use crate::kit::{
     Select, Tone,
 };
 use crate::recipes::{Trust, Verifier};
+use crate::pages::environments::PROTECTION_URL;
 use crate::session::{Viewer, system};
 use crate::{AppError, actions, page};
 
@@ -109,7 +110,7 @@ pub(super) fn gap_notice(trust: &CredentialTrust) -> Option<AnyView> {
             <div class="grid gap-2">
                 <p>{text}</p>
                 <ul class="list-disc pl-5">{items}</ul>
-                <p><a class="link" href="/environments">{t!(credentials.gap_link)}</a></p>
+                <p><a class="link" href=PROTECTION_URL>{t!(credentials.gap_link)}</a></p>
             </div>
         </Notice>
     };

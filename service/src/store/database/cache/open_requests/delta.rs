@@ -10,6 +10,7 @@ use crate::store::requests::search::likely;
 use crate::store::requests::{overtaking, superseding};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
+use governance::request::RELEASE_ACTIONS;
 use governance::event::EventKind;
 use governance::gate::access_scope;
 use governance::grants::AccessScope;
@@ -285,6 +286,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         is_emergency: row.action == Action::BreakGlassInitiate.key(),
         changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
         environment: if is_own_action { None } else { row.environment_id },
+        is_release: RELEASE_ACTIONS.iter().any(|action| row.action == action.key()),
         is_rollback: row.action == Action::RollbackExecute.key(),
         is_cluster_rollback: row.action == Action::ClusterRollback.key(),
         is_overtaken: row.overtaken_by_id.is_some(),

@@ -60,6 +60,8 @@ pub(crate) struct CachedRequest {
     pub changes_policies: bool,
     /// The environment, unless Countersign runs the request itself.
     pub environment: Option<Uuid>,
+    /// Whether it deploys, promotes or rolls back a release.
+    pub is_release: bool,
     pub is_rollback: bool,
     pub is_cluster_rollback: bool,
     /// Whether a newer release has succeeded, so that the request needs no one.

@@ -1,0 +1,195 @@
+//! Finds the releases of environments: those that have ended, and those that wait or run.
+
+use super::comparisons::{parse_outline, summary_of_request};
+use super::deployments::{LATEST_EVENT_SQL, MAX_IDS_PER_QUERY};
+use crate::Error;
+use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
+use crate::store::database::json;
+use crate::store::entities::{change_summaries, environments, events, requests};
+use crate::store::{Reader, Tx};
+use governance::change_summary::ChangeSummary;
+use governance::comparison::Comparison;
+use governance::event::EventKind;
+use governance::ids::{EnvironmentId, RequestId};
+use governance::request::RELEASE_ACTIONS;
+use governance::{Action, StateName, Timestamp};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
+
+/// Like [`LATEST_EVENT_SQL`], with the partial index `events_failed`.
+const LATEST_FAILURE_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
+     WHERE latest.environment_id = environments.id AND latest.kind = 'request.failed' \
+     AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') ORDER BY latest.sequence DESC LIMIT 1)";
+
+/// Matches a success, and a failure that none has followed. A success in another leg doesn't mend a failure.
+const STILL_HOLDS_SQL: &str = "(events.kind = 'request.succeeded' OR (SELECT 1 FROM events AS later \
+     JOIN requests AS run ON run.id = later.request_id \
+     WHERE later.environment_id = events.environment_id AND later.kind = 'request.succeeded' AND later.sequence > events.sequence \
+     AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
+     AND (run.leg IS NULL OR requests.leg IS NULL OR run.leg = requests.leg) ORDER BY later.sequence LIMIT 1) IS NULL)";
+
+/// The end of a release's run.
+pub(crate) struct Ending {
+    pub request: RequestId,
+    pub environment: EnvironmentId,
+    pub state: StateName,
+    pub at: Timestamp,
+    sequence: i64,
+}
+
+/// The parts of a release that say what it deploys.
+pub(crate) struct Label {
+    pub number: u64,
+    pub is_rollback: bool,
+    pub reason: String,
+    /// The version that the request's heading names.
+    pub version: Option<String>,
+    pub artifact: Option<String>,
+    pub leg: Option<String>,
+}
+
+#[derive(FromQueryResult)]
+struct LabelRow {
+    id: Uuid,
+    number: i64,
+    action: String,
+    reason: String,
+    artifact: Option<String>,
+    leg: Option<String>,
+    summary: Option<String>,
+    comparison: Option<String>,
+    outline: Option<String>,
+}
+
+/// Returns the last success of each environment, and its last failure if that still holds.
+pub(crate) async fn last_endings(
+    tx: &Tx,
+    reader: Reader,
+    ids: &[EnvironmentId],
+    now: Timestamp,
+) -> Result<Vec<Ending>, Error> {
+    let mut found = Vec::new();
+    for ids in ids.chunks(MAX_IDS_PER_QUERY) {
+        let is_latest = |sql: &'static str| {
+            let latest = environments::Entity::find().select_only().expr(Expr::cust(sql));
+            let latest = latest.filter(environments::Column::Id.is_in(ids.iter().map(|id| id.0)));
+            events::Column::Id.in_subquery(latest.into_query())
+        };
+        let latest = Condition::any().add(is_latest(LATEST_EVENT_SQL)).add(is_latest(LATEST_FAILURE_SQL));
+        found.extend(fetch(tx, select_endings().filter(latest).filter(Expr::cust(STILL_HOLDS_SQL))).await?);
+    }
+    reader.retain(tx, &mut found, |ending| Some(ending.request), now).await?;
+    Ok(found)
+}
+
+/// Returns up to `limit` successes and as many failures of an environment, the newest first.
+pub(crate) async fn recent_endings(
+    tx: &Tx,
+    reader: Reader,
+    id: EnvironmentId,
+    limit: u64,
+    now: Timestamp,
+) -> Result<Vec<Ending>, Error> {
+    let mut found = Vec::new();
+    // SQLite uses a partial index only if the query repeats its condition without parameters.
+    for kind in ["events.kind = 'request.succeeded'", "events.kind = 'request.failed'"] {
+        let is_release = requests::Column::Action.is_in(RELEASE_ACTIONS.iter().map(Action::key));
+        let query = select_endings()
+            .filter(events::Column::EnvironmentId.eq(id.0))
+            .filter(Expr::cust(kind))
+            .filter(super::search::likely(is_release));
+        found.extend(fetch(tx, query.order_by_desc(events::Column::Sequence).limit(limit)).await?);
+    }
+    found.sort_by_key(|ending| -ending.sequence);
+    reader.retain(tx, &mut found, |ending| Some(ending.request), now).await?;
+    Ok(found)
+}
+
+fn select_endings() -> Select<events::Entity> {
+    use events::Column as E;
+    let request = events::Entity::belongs_to(requests::Entity).from(E::RequestId).to(requests::Column::Id);
+    let columns = [E::RequestId, E::EnvironmentId, E::Kind, E::At, E::Sequence];
+    events::Entity::find().select_only().columns(columns).join(JoinType::InnerJoin, request.into())
+}
+
+async fn fetch(tx: &Tx, query: Select<events::Entity>) -> Result<Vec<Ending>, Error> {
+    let rows: Vec<(Uuid, Uuid, String, Timestamp, i64)> = query.into_tuple().all(&**tx).await?;
+    let ending = |(request, environment, kind, at, sequence): (Uuid, Uuid, String, Timestamp, i64)| Ending {
+        request: RequestId(request),
+        environment: EnvironmentId(environment),
+        state: if kind == EventKind::RequestFailed.key() { StateName::Failed } else { StateName::Succeeded },
+        at,
+        sequence,
+    };
+    Ok(rows.into_iter().map(ending).collect())
+}
+
+/// Returns the releases and rollbacks that wait or run in each environment, except superseded ones. Those that run
+/// come first, and then the newest.
+pub(crate) async fn unfinished(
+    tx: &Tx,
+    reader: Reader,
+    ids: &[EnvironmentId],
+    now: Timestamp,
+) -> Result<BTreeMap<EnvironmentId, Vec<RequestId>>, Error> {
+    let ids = BTreeSet::from_iter(ids.iter().map(|id| id.0));
+    let rank = |open: &CachedRequest| {
+        let environment = open.environment.filter(|id| ids.contains(id))?;
+        let is_current = open.is_in_state(open.state, now) && !open.is_overtaken && open.replaced_by.is_none();
+        let is_shown = is_current && (open.is_release || open.is_cluster_rollback);
+        is_shown.then_some((open.state != StateName::Executing, -open.number, environment, open.id))
+    };
+    let mut ranked =
+        with_open_requests(tx, reader.organization, |all| Vec::from_iter(all.iter().filter_map(rank))).await?;
+    ranked.sort_unstable();
+    reader.retain(tx, &mut ranked, |(.., id)| Some(RequestId(*id)), now).await?;
+    let mut found = BTreeMap::<_, Vec<_>>::new();
+    for (.., environment, id) in ranked {
+        found.entry(EnvironmentId(environment)).or_default().push(RequestId(id));
+    }
+    Ok(found)
+}
+
+/// Loads the labels of requests that the caller can read.
+pub(crate) async fn labels(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<RequestId, Label>, Error> {
+    use change_summaries::Column as S;
+    use requests::Column as R;
+    let mut found = BTreeMap::new();
+    for ids in ids.chunks(MAX_IDS_PER_QUERY) {
+        let query = requests::Entity::find()
+            .select_only()
+            .columns([R::Id, R::Number, R::Action, R::Reason, R::Artifact, R::Leg])
+            .columns([S::Summary, S::Comparison, S::Outline])
+            .join(JoinType::LeftJoin, summary_of_request())
+            .filter(R::Id.is_in(ids.iter().map(|id| id.0)));
+        for row in query.into_model::<LabelRow>().all(&**tx).await? {
+            found.insert(RequestId(row.id), parse_label(row)?);
+        }
+    }
+    Ok(found)
+}
+
+fn parse_label(row: LabelRow) -> Result<Label, Error> {
+    let new_version = |summary: &ChangeSummary| summary.version().map(|(_, new)| new.to_owned());
+    let version = match (&row.comparison, &row.summary) {
+        (Some(stored), _) => {
+            let comparison: Comparison = json::deserialize(stored)?;
+            comparison.version.map(|version| version.to).or_else(|| new_version(&comparison.summary))
+        }
+        (None, Some(stored)) => new_version(&json::deserialize(stored)?),
+        (None, None) => None,
+    };
+    let named_leg = parse_outline(row.outline)?.and_then(|outline| outline.leg().map(str::to_owned));
+    Ok(Label {
+        number: row.number.unsigned_abs(),
+        is_rollback: [Action::RollbackExecute, Action::ClusterRollback].iter().any(|action| action.key() == row.action),
+        reason: row.reason,
+        version,
+        artifact: row.artifact,
+        leg: row.leg.or(named_leg),
+    })
+}

@@ -6,7 +6,6 @@ use governance::letters::capital;
 use governance::wire::requests::ResourceRef;
 use governance::{Action, Mode, Scope};
 use leptos::prelude::*;
-use std::collections::BTreeMap;
 use words::view;
 
 use super::protection_badge;
@@ -22,13 +21,22 @@ pub fn ActionsCard(
     /// Whether the viewer can use the simulator.
     can_simulate: bool,
 ) -> impl IntoView {
-    let (known, mut first_with) = (actions::known(), BTreeMap::<String, String>::new());
-    let row = |(action, mut protection): (Action, Protection)| {
+    let known = actions::known();
+    let mut groups: Vec<(Vec<Action>, Protection)> = Vec::new();
+    for (action, protection) in actions {
+        match groups.iter_mut().find(|(_, other)| *other == protection) {
+            Some((equal, _)) => equal.push(action),
+            None => groups.push((vec![action], protection)),
+        }
+    }
+    let row = |(equal, mut protection): (Vec<Action>, Protection)| {
         if let (Some(requires), None) = (&protection.requires, &protection.gap) {
             protection.label = capital(requires);
         }
-        let definition = known.definition_or_placeholder(action);
-        let badge = protection_badge(&protection, is_production && definition.blocked_by_freeze);
+        let action = equal[0];
+        let definitions = Vec::from_iter(equal.into_iter().map(|action| known.definition_or_placeholder(action)));
+        let is_urgent = is_production && definitions.iter().any(|definition| definition.blocked_by_freeze);
+        let badge = protection_badge(&protection, is_urgent);
         let Protection { requires, gap, unsatisfiable, policies, frozen, .. } = protection;
         let frozen = frozen
             .map(|_| view! { <Badge plain=true tone=Tone::Info icon=Glyph::Snowflake>{t!(coverage.frozen)}</Badge> });
@@ -39,12 +47,9 @@ pub fn ActionsCard(
             view! { <a class="link" href=simulator_url(action, resource, gap)>{t!(coverage.simulate)}</a> }
         });
         let sentences: Vec<String> = gap.map(|gap| gap.says).into_iter().chain(requires).chain(unsatisfiable).collect();
-        let (name, text) = (capital(&definition.noun()), sentences.join(" "));
-        let details = (!text.is_empty()).then(|| {
-            let first = first_with.entry(text.clone()).or_insert_with(|| name.clone());
-            let text = if *first == name { text } else { t!(coverage.same_as, action = first) };
-            view! { <p class="text-sm text-muted">{text} " " {example}</p> }
-        });
+        let name = capital(&Vec::from_iter(definitions.iter().map(|definition| definition.noun())).join(", "));
+        let text = sentences.join(" ");
+        let details = (!text.is_empty()).then(|| view! { <p class="text-sm text-muted">{text} " " {example}</p> });
         let policies = policies.into_iter().map(policy_link).collect_view();
         view! {
             <Row>
@@ -54,7 +59,7 @@ pub fn ActionsCard(
             </Row>
         }
     };
-    let rows = actions.into_iter().map(row).collect_view();
+    let rows = groups.into_iter().map(row).collect_view();
     let columns =
         [t!(coverage.action), t!(coverage.needs_column), t!(coverage.policies_column)].map(Column::text).to_vec();
     view! {

@@ -4,7 +4,7 @@ use governance::policy::Scope;
 use governance::wire::Page;
 use governance::wire::events::EventView;
 use governance::wire::requests::{RequestView, RequestWithContext};
-use service::coverage::{self, PlaceCoverage};
+use service::coverage::{self, BoardRow, PlaceCoverage, Release, TableQuery};
 use service::page::PageRequest;
 use service::requests::RequestListFilter;
 use service::{directory, requests};
@@ -19,6 +19,10 @@ use crate::{AppError, page};
 pub(super) struct ResourcePageData {
     pub(super) resource: ResourceDetails,
     pub(super) coverage: PlaceCoverage,
+    /// A project's row of the board.
+    pub(super) board: Vec<BoardRow>,
+    /// An environment's releases.
+    pub(super) releases: Vec<Release>,
     /// The name of the member who froze the environment.
     pub(super) frozen_by: Option<String>,
     pub(super) can_change_freeze: bool,
@@ -42,7 +46,19 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
     };
     let recent = PageRequest { after: None, limit: Some(MAX_RECENT_REQUESTS) };
     let changes = PageRequest { after: page::query("after"), limit: Some(HISTORY_PAGE_SIZE) };
+    let mut board = Vec::new();
+    let mut releases = Vec::new();
+    if kind == Scope::Project {
+        let mut query = TableQuery::default();
+        query.project = Some(id.into());
+        board = coverage::board(&system, caller, &query).await?.rows;
+        board.retain(|row| !row.cells.is_empty());
+    } else if kind == Scope::Environment {
+        releases = coverage::releases(&system, caller, id.into()).await?;
+    }
     Ok(ResourcePageData {
+        board,
+        releases,
         coverage: coverage::show(&system, caller, resource.place).await?,
         history: coverage::history(&system, caller, resource.place, &changes).await?,
         recent_requests: requests::list_with_context(&system, caller, &(&request_filter(kind, id)).into(), &recent)

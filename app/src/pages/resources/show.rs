@@ -5,12 +5,11 @@ use governance::resources::Freeze;
 use governance::start::EarliestStart;
 use governance::time::instant_in_words;
 use governance::wire::Ref;
-use governance::wire::coverage::Deployment;
 use governance::wire::requests::{RequestWithContext, ResourceRef};
 use governance::{Mode, Permission, Scope, Timestamp};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::coverage::PlaceCoverage;
+use service::coverage::{PlaceCoverage, Release};
 use uuid::Uuid;
 use words::view;
 
@@ -19,16 +18,19 @@ use super::lookup::ResourceDetails;
 use crate::components::policies::scope::{resource_path, scope_icon, scope_title};
 use crate::components::policies::{BindForm, BindFormChoice, BindingChangeErrors, ChangeHistory, ChangeRequestNotice};
 use crate::components::requests::row::RequestRow;
+use crate::components::resources::releases::release_list;
 use crate::components::resources::{
     ActionsCard, BindingsCard, EnvironmentFrame, ProjectFrame, RelatedResource, ResourceFacts, ResourceTab,
     frozen_label,
 };
 use crate::form::{self, FormHandle};
 use crate::kit::{
-    Badge, Card, Choice, Code, Crumb, Disclosure, EmptyState, Fact, Facts, Glyph, LinkButton, PageHeader, Size,
+    Badge, Card, Choice, Crumb, Disclosure, EmptyState, Fact, Facts, Glyph, LinkButton, PageHeader, Size,
 };
 use crate::moment::Moment;
 use crate::page;
+use crate::pages::environments::board_table;
+use crate::pages::link::link;
 use crate::server_functions::bindings::bind::Bind;
 
 #[component]
@@ -40,6 +42,8 @@ fn render(data: ResourcePageData) -> AnyView {
     let ResourcePageData {
         resource,
         coverage,
+        board,
+        releases,
         frozen_by,
         can_change_freeze,
         history,
@@ -63,7 +67,6 @@ fn render(data: ResourcePageData) -> AnyView {
         actions,
         frozen,
         next_freeze,
-        last_deployed,
         never_requested,
         hides_requests,
         bindings,
@@ -76,14 +79,17 @@ fn render(data: ResourcePageData) -> AnyView {
     let has_tabs = is_environment || kind == Scope::Project;
     let can_simulate = can_manage || viewer.can(Permission::RequestsOpen);
 
-    let deployed = (is_environment && (last_deployed.is_some() || !hides_requests))
-        .then(|| last_deployment(last_deployed, moment));
+    let row = (!board.is_empty()).then(|| {
+        let table = board_table(&board, false, moment);
+        view! { <div id="board" data-live="" data-live-requests=""><Card flush=true>{table}</Card></div> }
+    });
+    let releases = (is_environment && (!releases.is_empty() || !hides_requests)).then(|| releases_card(&releases, moment));
     let unused =
         never_requested.then(|| view! { <Fact term=t!(resources.use_term)>{t!(resources.never_requested)}</Fact> });
     let freeze_form = can_change_freeze.then(|| format!("{settings_path}#freeze"));
     let freeze = freeze_state(frozen, freeze.zip(frozen_by), next_freeze, freeze_form, moment);
     let state = (is_environment || kind == Scope::Cluster)
-        .then(|| view! { <Card><Facts>{unused} {deployed} {freeze}</Facts></Card> });
+        .then(|| view! { <Card><Facts>{unused} {freeze}</Facts></Card> });
     if !schedules.is_empty() {
         related.push((t!(schedules.title), schedules.into_iter().map(schedule_link).collect()));
     }
@@ -94,15 +100,20 @@ fn render(data: ResourcePageData) -> AnyView {
         .then(|| view! { <ChangeHistory path events=history is_first_page has_subjects=true moment /> });
     let me = viewer.caller.member;
     let private_note = if hides_requests && !recent_requests.is_empty() { t!(resources.private_text) } else { "" };
+    let filter = (kind != Scope::Organization).then(|| id.to_string());
+    let decided = link("/approvals", &[("view", Some("decided")), (kind.word(), filter.as_deref())]);
+    let all_requests = view! { <LinkButton href=decided size=Size::Small>{t!(resources.view_decided)}</LinkButton> }.into_any();
     let content = view! {
         {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
         <BindingChangeErrors />
+        {row}
         <div class="split">
             <div class="stack">
+                {releases}
                 {state}
                 <ActionsCard resource=ResourceRef { kind, id } actions is_production can_simulate />
                 <BindingsCard bindings next />
-                <Card title=t!(resources.requests_title) description=private_note flush=true>{recent_request_list(recent_requests, hides_requests, me, moment)}</Card>
+                <Card title=t!(resources.requests_title) description=private_note actions=all_requests flush=true>{recent_request_list(recent_requests, hides_requests, me, moment)}</Card>
                 {history}
             </div>
             <aside class="stack">
@@ -131,18 +142,13 @@ fn render(data: ResourcePageData) -> AnyView {
     .into_any()
 }
 
-fn last_deployment(last: Option<Deployment>, moment: Moment) -> impl IntoView {
-    let value = match last {
-        Some(Deployment { request, artifact, at, .. }) => view! {
-            {artifact.map(|artifact| view! { <Code>{artifact}</Code> ", " })}
-            <a class="link" href=format!("/approvals/{}", request.id)>{format!("#{}", request.number)}</a>
-            ", "
-            {moment.ago(at)}
-        }
-        .into_any(),
-        None => t!(resources.never_deployed).into_any(),
+fn releases_card(releases: &[Release], moment: Moment) -> AnyView {
+    let list = match releases.is_empty() {
+        true => view! { <p class="card-body text-muted">{t!(board.no_releases)}</p> }.into_any(),
+        false => release_list(releases, moment),
     };
-    view! { <Fact term=t!(coverage.last_deployed)>{value}</Fact> }
+    view! { <div id="releases" data-live="" data-live-requests=""><Card title=t!(board.releases_title) flush=true>{list}</Card></div> }
+        .into_any()
 }
 
 /// `by_hand` is a freeze with the name of its author.

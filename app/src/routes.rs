@@ -30,7 +30,7 @@ use crate::pages::settings::{
     DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, MemberPage, MembersPage,
     NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage,
     NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, PeopleTrustPage, ProjectPage, RecipePage, RerunsPage,
-    ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
+    ServiceAccountPage, ServiceAccountsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
     TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
@@ -93,7 +93,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/account/slack/:secret") view=SlackLinkPage/>
                 <Route path=path!("/account/authenticator") view=AuthenticatorPage/>
                 <Route path=path!("/account/recovery-codes") view=RecoveryCodesPage/>
-                <Route path=path!("/settings") view=SettingsPage/>
+                <Route path=path!("/settings") view=MembersPage/>
                 <Route path=path!("/settings/members") view=MembersPage/>
                 <Route path=path!("/settings/members/:id") view=MemberPage/>
                 <Route path=path!("/settings/members/:id/deactivate") view=DeactivateMemberPage/>

@@ -31,7 +31,7 @@ const HELP_PAGES: &[(&str, &str)] = &[
     ("/settings/email", "/docs/email"),
     ("/settings/single-sign-on", "/docs/single-sign-on"),
     ("/settings/organization", "/docs/configuration"),
-    ("/settings", "/docs/concepts"),
+    ("/settings", "/docs/people"),
 ];
 
 /// Returns the manual page for the application page at `path`, or the manual's index if there is none.

@@ -1,12 +1,14 @@
-//! Data for the home page: a new organization's setup progress, recent failures, and the caller's follow-ups from
+//! Data for the home page: a new organization's setup progress, recent runs, and the caller's follow-ups from
 //! break-glass reviews.
 
 mod follow_ups;
+mod production;
 mod recent_failures;
 mod safety;
 mod setup_progress;
 
 pub use follow_ups::{OwnFollowUp, follow_ups};
+pub use production::recent_in_production;
 pub use recent_failures::recent_failures;
 pub use safety::{Safety, safety};
 pub use setup_progress::{ApproverShortage, SetupProgress, SetupStatus, setup_progress, setup_status};

@@ -193,6 +193,7 @@ impl InboxQuery {
         (query.date, query.basis) = (self.date, self.basis);
         query.overtaken_is_decided = self.view != InboxTab::Mine;
         query.finds_cluster_rollbacks = true;
+        query.hides_free_session_starts = self.view == InboxTab::Decided;
         query
     }
 

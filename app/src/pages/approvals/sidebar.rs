@@ -1,7 +1,7 @@
 //! The sidebar list on the request page, which lets reviewers move on without returning to the inbox.
 
 use governance::ids::RequestId;
-use governance::wire::requests::RequestWithContext;
+use governance::wire::requests::{RequestView, RequestWithContext};
 use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
 use service::page::PageRequest;
@@ -21,7 +21,7 @@ use crate::components::requests::superseded::superseded_badge;
 use crate::components::shell::Shortcuts;
 use crate::islands::BESIDE_LIST_ID;
 use crate::islands::list_keys::NeighbourKeys;
-use crate::kit::{Glyph, Icon, Script, classes};
+use crate::kit::{Disclosure, Glyph, Icon, Script, classes};
 use crate::moment::Moment;
 
 /// The number of rows that stay visible above the current one if no script scrolls the list to it.
@@ -63,10 +63,13 @@ impl InboxSidebar {
         next.filter(|_| self.list.view == InboxTab::Waiting).map(|line| line.number)
     }
 
-    /// Renders the list with the current request highlighted. Returns `None` if it has no other request.
-    pub fn view(self, current: RequestId, moment: Moment) -> Option<AnyView> {
+    /// Renders the list with the current request highlighted. Returns `None` if it has no other request, or if the
+    /// current one is finished and doesn't belong to it.
+    pub fn view(self, request: &RequestView, moment: Moment) -> Option<AnyView> {
         let Self { list, lines } = self;
-        if lines.iter().all(|line| line.id == current) {
+        let current = request.id;
+        let is_unrelated = request.state.is_final() && lines.iter().all(|line| line.id != current);
+        if is_unrelated || lines.iter().all(|line| line.id == current) {
             return None;
         }
         let inbox_url = list.page_url(list.after.as_deref());
@@ -77,17 +80,25 @@ impl InboxSidebar {
         let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
         let reloads_for = if list.view == InboxTab::Waiting { "needed" } else { "" };
         let current_index = lines.iter().position(|line| line.id == current).unwrap_or_default();
+        let is_folded = |line: &&RequestWithContext| list.view == InboxTab::Waiting && line.superseded_by.is_some();
+        let unfolded = lines.len() - lines.iter().filter(is_folded).count();
         let rows = lines
             .into_iter()
             .enumerate()
             .map(|(at, line)| row(line, &list, current, at + ROWS_BEFORE_CURRENT < current_index, moment));
-        let rows: Vec<_> = rows.collect();
+        let mut rows: Vec<_> = rows.collect();
+        let folded = rows.split_off(unfolded);
+        let folded = (!folded.is_empty()).then(|| {
+            let summary = t!(inbox.replaced_requests, count = folded.len());
+            let open = current_index >= unfolded;
+            view! { <Disclosure summary open class="px-2"><ul class="rows -mx-2">{folded}</ul></Disclosure> }
+        });
         Some(
             view! {
                 <current-line>
                     <nav class="beside" aria-label=t!(inbox.beside_label)>
                         <a class="beside-title" href=inbox_url><Icon glyph=Glyph::ChevronLeft /> {list.view.title()}</a>
-                        <div id=BESIDE_LIST_ID data-live-list=reloads_for><ul class="rows">{rows}</ul></div>
+                        <div id=BESIDE_LIST_ID data-live-list=reloads_for><ul class="rows">{rows}</ul> {folded}</div>
                         {others}
                     </nav>
                 </current-line>

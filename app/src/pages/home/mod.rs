@@ -1,7 +1,6 @@
 //! `/`: the home page. On a server without an organization, it explains the setup.
 
 mod checklist;
-mod figures;
 mod overview;
 mod safety_steps;
 mod task;

@@ -1,22 +1,22 @@
-//! A member's home page: their tasks and requests, active break-glass sessions, today's failures and recent metrics.
+//! A member's home page: their tasks and requests, active break-glass sessions, and the last day in production.
 
-use governance::ids::MemberId;
-use governance::time::start_of_day;
+use chrono::TimeDelta;
+use governance::evidence::ApprovalBasis;
+use governance::ids::{MemberId, RequestId};
 use governance::wire::break_glass::SessionView;
-use governance::wire::requests::{RequestView, RequestWithContext};
+use governance::wire::requests::RequestWithContext;
 use governance::{Permission, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, OtherActiveSession, SessionFilter, VisibleActiveSessions};
 use service::home::{self, OwnFollowUp};
-use service::insights::{self, RecentFigures};
 use service::page::PageRequest;
 use service::requests::{self, InboxCounts, RequestListFilter, RequestQuery, StatusFilter};
 use service::{Caller, System, coverage};
+use std::collections::BTreeMap;
 use words::view;
 
 use super::checklist::Checklist;
-use super::figures::RecentMetrics;
 use super::safety_steps::safety_steps;
 use super::task::{ActiveSessions, FollowUpTask, ReviewTask};
 use crate::components::requests::row::RequestRow;
@@ -43,10 +43,10 @@ struct HomePageData {
     /// The user's unfinished requests, except those already in `approvals`.
     own_requests: Vec<RequestWithContext>,
     active_sessions: VisibleActiveSessions,
-    /// Requests that failed or expired today.
-    failed_or_expired: Vec<RequestView>,
-    /// Metrics for the last 7 days, if the user can see Insights.
-    recent: Option<RecentFigures>,
+    /// The requests that ran, failed or skipped approval in production in the last 24 hours.
+    in_production: Vec<RequestWithContext>,
+    /// The basis of each of them.
+    bases: BTreeMap<RequestId, ApprovalBasis>,
     /// The production environments that can deploy without approval. 0 if the user neither manages nor audits policies.
     gaps: coverage::ProductionGaps,
 }
@@ -84,14 +84,14 @@ async fn load() -> Result<HomePageData, AppError> {
         reviews.retain(|session| session.can_review);
         reviews.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     }
-    let today = start_of_day(viewer.moment.today(), viewer.moment.zone);
+    let in_production = home::recent_in_production(&system, caller, viewer.moment.now - TimeDelta::hours(24)).await?;
+    let ids = Vec::from_iter(in_production.iter().map(|request| request.id));
+    let bases = if ids.is_empty() { BTreeMap::new() } else { requests::bases(&system, caller, &ids).await? };
     let set_up = onboarding::load_steps(&viewer).await?;
     let counts = viewer.counts;
     let mut own = if counts.mine > 0 { load_own_open_requests(&system, caller).await? } else { Vec::new() };
     own.retain(|request| approvals.iter().all(|other| other.id != request.id));
     own.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
-    // There are no metrics to show before the first approval.
-    let has_figures = set_up.is_none() && viewer.can(Permission::AuditRead);
     let set_up = home::safety(&system, caller).await?.and_then(|safety| {
         let last = safety_steps(&safety, &viewer);
         match set_up {
@@ -109,8 +109,8 @@ async fn load() -> Result<HomePageData, AppError> {
         follow_ups: home::follow_ups(&system, caller).await?,
         own_requests: own,
         active_sessions,
-        failed_or_expired: home::recent_failures(&system, caller, today).await?,
-        recent: if has_figures { Some(insights::recent_figures(&system, caller).await?) } else { None },
+        in_production,
+        bases,
         viewer,
     })
 }
@@ -145,8 +145,8 @@ fn render_page(data: HomePageData) -> impl IntoView {
         follow_ups,
         own_requests: own,
         active_sessions,
-        failed_or_expired: troubles,
-        recent,
+        in_production,
+        bases,
         gaps,
     } = data;
     let (me, moment) = (viewer.caller.member, viewer.moment);
@@ -162,7 +162,9 @@ fn render_page(data: HomePageData) -> impl IntoView {
     });
     let VisibleActiveSessions { mine, others } = active_sessions;
     let active = mine.is_some() || !others.is_empty();
-    let (pending, open) = (counts.pending, counts.mine);
+    let open = counts.mine;
+    // An empty list would only distract from the checklist.
+    let shows_production = !in_production.is_empty() || set_up.is_none();
     view! {
         <Title text=t!(home.title) />
         <div class="page">
@@ -173,8 +175,7 @@ fn render_page(data: HomePageData) -> impl IntoView {
                 <TaskList counts approvals reviews follow_ups me moment />
                 <OwnRequests requests=own open me moment />
                 {active.then(|| view! { <ActiveSessions mine others moment /> })}
-                <FailedRequests requests=troubles me moment />
-                {recent.map(|recent| view! { <RecentMetrics recent pending moment /> })}
+                {shows_production.then(|| view! { <RecentInProduction requests=in_production bases me moment /> })}
             </div>
         </div>
     }
@@ -244,11 +245,21 @@ fn OwnRequests(
     })
 }
 
-/// Lists the requests that failed or expired today. Renders nothing if there are none.
 #[component]
-fn FailedRequests(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
-    (!requests.is_empty()).then(|| {
-        let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment /> });
-        view! { <Card title=t!(home.failed_today) flush=true><ul class="rows">{rows.collect_view()}</ul></Card> }
-    })
+fn RecentInProduction(
+    requests: Vec<RequestWithContext>,
+    bases: BTreeMap<RequestId, ApprovalBasis>,
+    me: MemberId,
+    moment: Moment,
+) -> impl IntoView {
+    let row = |request: RequestWithContext| {
+        let basis = bases.get(&request.id).copied();
+        view! { <RequestRow request me moment basis /> }
+    };
+    let list = match requests.is_empty() {
+        true => view! { <p class="card-body text-muted">{t!(home.nothing_ran)}</p> }.into_any(),
+        false => view! { <ul class="rows">{requests.into_iter().map(row).collect_view()}</ul> }.into_any(),
+    };
+    let all = view! { <LinkButton href="/approvals?view=decided" size=Size::Small>{t!(resources.view_decided)}</LinkButton> };
+    view! { <Card title=t!(home.production_title) flush=true actions=all.into_any()>{list}</Card> }
 }

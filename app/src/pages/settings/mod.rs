@@ -9,7 +9,6 @@ mod executor;
 mod members;
 mod org_roles;
 mod organization;
-mod overview;
 mod projects;
 mod scim;
 mod service_accounts;
@@ -27,7 +26,6 @@ pub use environment::EnvironmentPage;
 pub use members::{DeactivateMemberPage, MemberPage, MembersPage};
 pub use org_roles::{NewOrgRolePage, OrgRolePage, OrgRolesPage};
 pub use organization::OrganizationPage;
-pub use overview::SettingsPage;
 pub use projects::{ImportProjectsPage, NewProjectPage, ProjectPage};
 pub use service_accounts::{
     CodeHostIdsPage, CredentialsPage, NewServiceAccountPage, PeopleTrustPage, RecipePage, RerunsPage,

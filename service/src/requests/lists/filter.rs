@@ -135,6 +135,8 @@ pub struct RequestQuery {
     pub overtaken_is_decided: bool,
     /// Whether the type `rollback` also finds a Cluster Rollback, whose type is `cluster`.
     pub finds_cluster_rollbacks: bool,
+    /// Whether to leave out the starts of break-glass that needed no approval.
+    pub hides_free_session_starts: bool,
 }
 
 impl RequestQuery {

@@ -128,9 +128,37 @@ async fn load_page(
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
-    let Page { items: found, next } = find(&tx, caller, query, seek, &facts, now).await?;
-    let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
+    let found = find(&tx, caller, query, seek, &facts, now).await?;
     let view_of = if query.counts_approvers { RequestView::with_counts } else { view_of };
+    build_page(tx, system, caller, found, extras, view_of, facts, now).await
+}
+
+/// Builds the rows that a web page shows for requests that the caller has loaded.
+pub(crate) async fn build_rows(
+    tx: Tx,
+    system: &System,
+    caller: &Caller,
+    items: Vec<Request>,
+    facts: Facts,
+) -> Result<Vec<RequestWithContext>, Error> {
+    let found = Page { items, next: None };
+    let built = build_page(tx, system, caller, found, Extras::ForRows, view_builder_for(caller), facts, system.now());
+    Ok(built.await?.page.items)
+}
+
+#[boxed]
+async fn build_page(
+    tx: Tx,
+    system: &System,
+    caller: &Caller,
+    page: Page<Request>,
+    extras: Extras,
+    view_of: RequestViewBuilder,
+    facts: Facts,
+    now: Timestamp,
+) -> Result<LoadedPage, Error> {
+    let Page { items: found, next } = page;
+    let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
     // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);
     let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
@@ -221,6 +249,7 @@ pub(crate) async fn find(
             let adds_cluster_rollbacks = query.finds_cluster_rollbacks && filter.kind == Some(ActionType::Rollback);
             let criteria = RequestCriteria {
                 adds_cluster_rollbacks,
+                hides_free_session_starts: query.hides_free_session_starts,
                 basis: query.basis,
                 overtaken_is_decided: query.overtaken_is_decided,
                 ..criteria

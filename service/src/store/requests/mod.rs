@@ -24,6 +24,7 @@ pub(crate) mod overtaking;
 pub mod payloads;
 pub(crate) mod queue;
 pub(super) mod reader;
+pub(crate) mod recent_events;
 pub(crate) mod refused_attempts;
 pub(crate) mod rejections;
 pub(super) mod related;

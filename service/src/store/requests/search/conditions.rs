@@ -5,8 +5,7 @@ use crate::store::database::cache::open_requests::{ApprovablePolicies, Delegated
 use crate::store::entities::{
     claims, co_requesters, pending_policies, request_places, request_policies, requests, reviews,
 };
-use governance::Action;
-use governance::Timestamp;
+use governance::{Action, Gate, Timestamp};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::insights::OpenedBetween;
 use governance::request::StateName;
@@ -38,6 +37,11 @@ pub(super) fn conditions(
             kinds = kinds.add(requests::Column::Action.eq(Action::ClusterRollback.key()));
         }
         all = all.add(kinds);
+    }
+    if criteria.hides_free_session_starts {
+        let is_start = requests::Column::Action.eq(Action::BreakGlassInitiate.key());
+        let is_free = requests::Column::Gate.eq(Gate::Allowed.word());
+        all = all.add(likely(Condition::all().add(is_start).add(is_free).not()));
     }
     if let Some(number) = criteria.number {
         // A number that is too large for the database matches no request.

@@ -48,6 +48,8 @@ pub struct RequestCriteria {
     pub kind: Option<ActionType>,
     /// Whether a Cluster Rollback matches, whatever `kind` says.
     pub adds_cluster_rollbacks: bool,
+    /// Whether to leave out the starts of break-glass that needed no approval. None of them is ever pending.
+    pub hides_free_session_starts: bool,
     pub requester: Option<MemberId>,
     pub number: Option<u64>,
     /// The lowest request number to include. [`select_by_ids`] ignores it.
@@ -252,6 +254,7 @@ async fn find_in_cache(
         overtaken_is_decided,
         kind,
         adds_cluster_rollbacks,
+        hides_free_session_starts: _,
         requester,
         number,
         min_number,

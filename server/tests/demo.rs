@@ -51,11 +51,18 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     assert!(requests.iter().any(|request| !request.observed.is_empty()));
     assert!(requests.iter().any(|request| request.resubmission_of.is_some()));
 
-    let first = requests::show_with_context(system, &owner, requests[0].id).await.unwrap().context;
+    let first = requests.iter().find(|request| request.state == StateName::Pending).unwrap();
+    let first = requests::show_with_context(system, &owner, first.id).await.unwrap().context;
     let comparison = first.comparison.unwrap();
     assert_eq!((comparison.gist().as_str(), comparison.unchanged_dangers.len()), ("image api:1.4.1 → api:1.5.0", 1));
     assert!(comparison.compare_url.is_some() && first.origin.unwrap().run_url.is_some());
     assert_eq!(first.runs_elsewhere[0].environment, "staging");
+
+    let board = service::coverage::board(system, &owner, &Default::default()).await.unwrap();
+    let cells = || board.rows.iter().flat_map(|row| &row.cells);
+    assert!(cells().filter_map(|cell| cell.deployed.as_ref()).all(|release| release.version.is_some()));
+    let on_their_way = BTreeSet::from_iter(cells().flat_map(|cell| &cell.lines).map(|release| release.state));
+    assert_eq!(on_their_way, [StateName::Pending, StateName::Executing, StateName::Failed].into());
 
     assert_eq!(directory::members::list(system, &owner, None, &all).await.unwrap().items.len(), 12);
     assert_eq!(directory::teams::list(system, &owner).await.unwrap().len(), 4);
@@ -137,7 +144,7 @@ async fn job_of_the_first_request_waits_and_deploys_after_the_approval() {
     };
     let priya = log_in("priya@northwind.example").await;
     let all = requests::list(system, &priya, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
-    let id = all.items[0].id;
+    let id = all.items.iter().find(|request| request.state == StateName::Pending).unwrap().id;
     let read = async || requests::show_with_context(system, &priya, id).await.unwrap();
     let polls = async {
         while !read().await.context.job.unwrap().waiting {

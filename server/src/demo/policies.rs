@@ -20,6 +20,8 @@ const CHANGE_REASON: &str = "Roll-out of the new change policy";
 pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let olivia = world.person("olivia")?.clone();
     let mut policies: Vec<PolicyBody> = presets().into_iter().take(3).map(|preset| preset.body).collect();
+    // As in the editor, an example comes without a description.
+    policies.iter_mut().for_each(|policy| policy.description.clear());
     policies.extend([cluster_command_policy(), dangerous_change_policy(), staging_first_policy(), trial_policy()]);
     let terraform = ready_made().into_iter().filter(|definition| definition.action.key() == "terraform.apply");
     let actions = Some(terraform.map(|definition| ActionBody::from(&definition)).collect());

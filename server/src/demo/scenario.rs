@@ -7,7 +7,7 @@ use governance::Timestamp;
 use governance::ids::{BreakGlassSessionId, ClaimId, EnvironmentId, RequestId};
 use governance::options::OptionsBody;
 use governance::payload::Digest;
-use governance::request::Verdict;
+use governance::request::{StateName, Verdict};
 use governance::wire::break_glass::{
     FollowUpBody, ReviewBody as SessionReview, RevokeBody, ScopeBody, StartBody, Started,
 };
@@ -91,6 +91,8 @@ pub struct Emergency {
 #[derive(Clone, Debug)]
 pub enum ScenarioStep {
     Review(&'static str, Verdict, &'static str),
+    /// Approves if the request is pending, which can depend on the time of day.
+    ApproveIfPending(&'static str),
     Retract(&'static str),
     Comment(&'static str, &'static str),
     Cancel(&'static str, &'static str),
@@ -313,6 +315,13 @@ async fn run_step(world: &SeedContext, request: &mut ScenarioRequest, step: &Sce
             let superseded_by = requests::show(system, actor, id).await?.superseded_by.map(|newer| newer.number);
             let body = ReviewBody { superseded_by, ..ReviewBody::new(*verdict, *comment) };
             requests::review(system, actor, id, body).await.map(drop)
+        }
+        ScenarioStep::ApproveIfPending(actor) => {
+            let actor = &world.caller_for(actor).await?;
+            if requests::show(system, actor, id).await?.state == StateName::Pending {
+                requests::review(system, actor, id, ReviewBody::new(Verdict::Approve, "")).await?;
+            }
+            Ok(())
         }
         ScenarioStep::Retract(actor) => requests::retract(system, &world.caller_for(actor).await?, id).await.map(drop),
         ScenarioStep::Comment(actor, text) => {

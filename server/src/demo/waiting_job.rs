@@ -7,7 +7,7 @@ use governance::StateName;
 use governance::ids::RequestId;
 use governance::wire::requests::{ClaimBody, ResultBody, ResultStatus};
 use service::page::PageRequest;
-use service::requests::{self, KnownState, RequestListFilter};
+use service::requests::{self, KnownState, RequestListFilter, StatusFilter};
 use service::{Caller, Error, System};
 
 use super::pipeline::JOB;
@@ -23,9 +23,10 @@ pub struct WaitingJob {
 }
 
 impl WaitingJob {
-    pub(super) async fn for_newest_request(world: &SeedContext) -> Result<Self, Error> {
+    pub(super) async fn for_newest_pending_request(world: &SeedContext) -> Result<Self, Error> {
         let caller = world.caller_for(JOB).await?;
-        let all = requests::list(&world.system, &caller, &RequestListFilter::default(), &PageRequest::first()).await?;
+        let pending = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
+        let all = requests::list(&world.system, &caller, &pending, &PageRequest::first()).await?;
         let request = all.items.first().ok_or(Error::NotFound("request"))?.id;
         Ok(Self { caller, request })
     }

@@ -4,7 +4,7 @@ use governance::wire::requests::ResultStatus::{Failed, Succeeded};
 use serde_json::json;
 
 use super::{DemoCalendar, DemoScenario, cluster_target, environment_target, production};
-use crate::demo::payloads::{command, image, manifest, promotion, replicas, settings};
+use crate::demo::payloads::{command, image, manifest, replicas, settings};
 use crate::demo::scenario::ScenarioStep::{Claim, ClaimWithWrongPayload, Comment, Report, Retract};
 use crate::demo::scenario::approve;
 
@@ -55,14 +55,13 @@ fn release_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
         .then(9, approve("jonas", ""))
         .then(10, Claim("grace"))
         .then(14, Report("grace", Succeeded, "Back on 5.11.3, error rate normal")),
-        DemoScenario::request(
+        deploy(
             calendar.workday(16, 10, 40),
             "daniel",
-            "promotion.execute",
-            environment_target("api", "staging"),
-            "Promote the rate limiter from development",
+            environment_target("checkout", "development"),
+            "Try the receipt layout",
         )
-        .with_payload(promotion("api", "1.4.0-rc.2", "development", "staging"))
+        .with_payload(image("checkout", "5.12.0", "5.13.0"))
         .then(1, Claim("daniel"))
         .then(4, Report("daniel", Succeeded, "")),
         deploy(calendar.workday(14, 10, 15), "pipeline", production("api"), "Release 1.4.0: rate limiter, build 1902")
@@ -75,6 +74,15 @@ fn release_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             .then(36, Comment("marcus", "The job had rebuilt the image. It now deploys the digest that was approved."))
             .then(44, Claim("pipeline"))
             .then(52, Report("pipeline", Succeeded, "4/4 pods ready")),
+        deploy(
+            calendar.workday(10, 11, 10),
+            "grace",
+            environment_target("checkout", "staging"),
+            "Candidate for the card data review",
+        )
+        .with_payload(image("checkout", "5.12.0", "5.13.0"))
+        .then(1, Claim("grace"))
+        .then(4, Report("grace", Succeeded, "")),
         deploy(calendar.workday(6, 9, 50), "grace", production("checkout"), "Release 5.12.1 with the region set")
             .with_payload(settings(
                 json!({ "image": "checkout:5.11.3", "env": { "CURRENCY": "EUR" } }),

@@ -1,13 +1,13 @@
-//! Demo requests that are pending, approved or running, and one that finished recently.
+//! Demo requests that are pending, approved or running, and one that failed recently.
 
-use governance::wire::requests::ResultStatus::Succeeded;
+use governance::wire::requests::ResultStatus::Failed;
 use serde_json::json;
 
 use super::{DemoCalendar, DemoScenario, cluster_target, environment_target, production};
 use crate::demo::payloads::{
     cleanup_manifests, command, image, manifest, promotion, replicas, settings, terraform_plan,
 };
-use crate::demo::scenario::ScenarioStep::{Claim, Comment, Report};
+use crate::demo::scenario::ScenarioStep::{ApproveIfPending, Claim, Comment, Report};
 use crate::demo::scenario::approve;
 
 const RUNNING_AGE_MINUTES: i64 = 16;
@@ -30,6 +30,7 @@ fn pending_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             "Promote the new receipt layout",
         )
         .with_payload(promotion("checkout", "5.13.0", "staging", "production"))
+        .with_artifact("checkout:5.13.0")
         .then(40, Comment("jonas", "Is the tax number still on it?"))
         .then(55, approve("tomas", "")),
         DemoScenario::request(
@@ -79,6 +80,7 @@ spec:
         )
         .with_payload(command("kubectl rollout restart deployment/ingress --namespace ingress")),
         deploy(calendar.minutes_ago(95), "ethan", production("checkout"), "Raise the payment form to 25 %, as agreed")
+            .with_artifact("checkout:5.13.2")
             .with_payload(settings(
                 json!({ "flags": { "new-payment-form": { "rollout": 5 } } }),
                 json!({ "flags": { "new-payment-form": { "rollout": 25 } } }),
@@ -158,8 +160,18 @@ fn approved_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             environment_target("checkout", "development"),
             "Wallets, behind a flag",
         )
-        .with_payload(image("checkout", "5.13.0", "5.13.1-dev.4"))
+        .with_payload(image("checkout", "5.13.0", "5.14.0"))
         .then(1, Claim("ethan"))
-        .then(5, Report("ethan", Succeeded, "")),
+        .then(5, Report("ethan", Failed, "The migration of wallets timed out")),
+        DemoScenario::request(
+            calendar.minutes_ago(3),
+            "grace",
+            "release.deploy",
+            environment_target("checkout", "staging"),
+            "Release 5.13.3: faster receipts",
+        )
+        .with_payload(image("checkout", "5.13.0", "5.13.3"))
+        .then(0, ApproveIfPending("daniel"))
+        .then(0, Claim("grace")),
     ]
 }

@@ -3,13 +3,12 @@
 use governance::wire::requests::ResultStatus::Succeeded;
 use serde_json::json;
 
-use super::{DemoCalendar, DemoScenario, cluster_target, environment_target, production};
+use super::{DemoCalendar, DemoScenario, cluster_target, production};
 use crate::demo::payloads::{command, image, promotion, replicas, settings};
 use crate::demo::scenario::ScenarioStep::{Cancel, Claim, Comment, Expire, Report};
 use crate::demo::scenario::{approve, reject};
 
 const REQUEST_TTL_MINUTES: i64 = 7 * 24 * 60;
-const APPROVAL_TTL_MINUTES: i64 = 24 * 60;
 
 pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
     let deploy = |at, by, target, reason| DemoScenario::request(at, by, "release.deploy", target, reason);
@@ -67,18 +66,11 @@ pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
         .with_payload(replicas("checkout", "5.11.3", 8, 6))
         .then(45, approve("tomas", "Fine from the load's side."))
         .then(REQUEST_TTL_MINUTES + 1, Expire),
-        deploy(
-            calendar.workday(10, 11, 10),
-            "grace",
-            environment_target("checkout", "staging"),
-            "Candidate for the card data review",
-        )
-        .with_payload(image("checkout", "5.12.0-rc.7", "5.12.1-rc.1"))
-        .then(APPROVAL_TTL_MINUTES + 1, Expire),
         // Approved during working hours but claimed after them. The claim is refused, because the approval didn't cover
         // the off-hours policy.
         deploy(calendar.workday(5, 17, 10), "daniel", production("api"), "Index for the search in orders")
             .named("index")
+            .with_artifact("api:1.4.0")
             .with_payload(settings(
                 json!({ "migrations": ["0041_orders"] }),
                 json!({ "migrations": ["0041_orders", "0042_orders_search_index"] }),
@@ -89,6 +81,7 @@ pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             .then(80, Cancel("daniel", "Too late for today, I ask again tomorrow.")),
         deploy(calendar.workday(4, 9, 20), "daniel", production("api"), "Index for the search in orders")
             .resubmitting("index")
+            .with_artifact("api:1.4.0")
             .with_payload(settings(
                 json!({ "migrations": ["0041_orders"] }),
                 json!({ "migrations": ["0041_orders", "0042_orders_search_index"] }),

@@ -30,8 +30,8 @@ use crate::pages::settings::{
     DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage, ImportProjectsPage, MemberPage, MembersPage,
     NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage,
     NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, PeopleTrustPage, ProjectPage, RecipePage, RerunsPage,
-    ServiceAccountPage, ServiceAccountsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage,
-    TokensPage, WebhookPage, WebhooksPage,
+    ServiceAccountPage, ServiceAccountsPage, SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage,
+    WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 

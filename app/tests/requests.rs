@@ -215,8 +215,7 @@ fn what_is_missing_stands_above_warnings_and_notes() {
     request.context.co_requester = Some(Ref::new(DI.0, "Di"));
     request.context.warnings = vec!["You started this job.".to_owned()];
     let checks = render_checks(request, false);
-    let positions =
-        ["tech-lead: waiting", "You started this job.", "Di also counts"].map(|text| checks.find(text).unwrap());
+    let positions = ["tech-lead", "You started this job.", "Di also counts"].map(|text| checks.find(text).unwrap());
     assert!(positions.is_sorted(), "{checks}");
 }
 
@@ -294,8 +293,8 @@ fn policy_card_shows_which_approvals_do_not_count_and_why() {
 }
 
 #[test]
-fn approvals_are_expanded_if_no_one_else_can_approve() {
-    let is_expanded = |request| render_checks(request, false).contains(r#"<details id="check-approvals" open"#);
+fn policies_are_expanded_if_no_one_else_can_approve() {
+    let is_expanded = |request| render_checks(request, false).contains(r#"<details id="check-policies" open"#);
     let mut request = with_progress(ANA, &[BO]);
     assert!(!is_expanded(request.clone()));
     request.view.policies[0].eligible.clear();

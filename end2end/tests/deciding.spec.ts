@@ -42,7 +42,7 @@ test("on a phone the change and the decision are on the first screen", async ({ 
   await visit(bo, "/approvals");
   await main(bo).getByRole("link", { name: "Retry failed webhooks" }).click();
   await expect(bo.getByRole("navigation", { name: "Requests" })).toBeHidden();
-  await expect(main(bo).getByText("replicas 4 → 6")).toBeInViewport();
+  await expect(main(bo).getByRole("heading", { name: "replicas 4 → 6" })).toBeInViewport();
   await expect(bo.getByRole("button", { name: /^Approve #/ })).toBeInViewport();
   await axe(bo);
   await bo.locator("label.decision-open").click();

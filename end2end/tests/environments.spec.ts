@@ -12,7 +12,7 @@ test("a selection survives another page, a search and the Back button, and targe
     await rest.post("/environments", { project, name: "staging" });
   }
 
-  await visit(owner, "/environments");
+  await visit(owner, "/environments?action=release.deploy");
   await owner.getByRole("checkbox", { name: "Select app-1 / staging" }).check();
   await owner.getByRole("button", { name: "Next" }).click();
   await expect(owner).toHaveURL(/page=2/);

@@ -245,7 +245,7 @@ test("if someone else decides first, the review's text stays as a comment", asyn
   await expect(field(ana, "Add a comment")).toHaveValue("Ship it");
 });
 
-test("an open release follows its new base when an earlier release succeeds", async ({ join, rest, visit }) => {
+test("an open release and the board follow when an earlier release succeeds", async ({ join, rest, visit }) => {
   await createApiProject(rest);
   const open = (version: string) => rest.post("/requests", deployRequest({ payload: { mediaType: "application/yaml", text: `image: api:${version}` } }));
   const earlier = await open("1.0");
@@ -253,7 +253,12 @@ test("an open release follows its new base when an earlier release succeeds", as
   const ana = await join({ name: "Ana" });
   await visit(ana, `/approvals/${next.id}`);
   await waitForLiveConnection(ana);
+  const board = await ana.context().newPage();
+  await visit(board, "/environments");
+  await waitForLiveConnection(board);
+  await expect(board.locator(".board-version")).toHaveCount(0);
   const { claimId } = await rest.post(`/requests/${earlier.id}/claim`, { payloadDigest: earlier.payload.digest });
   await rest.post(`/requests/${earlier.id}/result`, { claimId, status: "succeeded" });
   await expect(ana.locator("#summary")).toContainText("1.0 → 1.1. Nothing else changed.");
+  await expect(board.locator(".board-version")).toHaveText(`#${earlier.number}`);
 });

@@ -109,6 +109,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       `/simulator?policy=${policies[0]?.id}`,
       `/simulator?request=${request?.id}`,
       "/environments",
+      "/environments?action=release.deploy",
       "/environments/bind?gaps=true",
       `/resources/organization/${organization.id}`,
       `/resources/project/${environment?.project.id}`,

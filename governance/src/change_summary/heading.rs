@@ -66,7 +66,8 @@ impl ChangeSummary {
         if is_first && let Some((from, to)) = self.version() {
             return Some(Part::Version(format!("{from} → {to}")));
         }
-        let verbs = [(t!(reader.create, name = ""), t!(heading.adds)), (t!(reader.apply, name = ""), t!(heading.applies))];
+        let verbs =
+            [(t!(reader.create, name = ""), t!(heading.adds)), (t!(reader.apply, name = ""), t!(heading.applies))];
         let is_short = |text: &str| text.chars().count() <= MAX_CHANGE_CHARS;
         let Some(change) = line.fields(self.format) else {
             let (verb, name) = verbs.iter().find_map(|(start, verb)| Some((*verb, line.text.strip_prefix(start)?)))?;

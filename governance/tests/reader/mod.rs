@@ -5,6 +5,7 @@ mod comparison;
 mod diffs;
 mod documents;
 mod doubts;
+mod headings;
 mod limits;
 mod losses;
 mod messages;

@@ -1,6 +1,6 @@
-//! Measures the table of environments and the home page with 500 projects, 1,500 environments and 50 policies.
+//! Measures both tabs of Environments and the home page with 500 projects, 1,500 environments and 50 policies.
 
-use crate::client::Client;
+use crate::client::{Client, json_of};
 use crate::demo::{Demo, id_of};
 use crate::server::Server;
 use crate::statistics::{median, milliseconds, print_table};
@@ -25,7 +25,8 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Res
         grow(demo, &server).await?;
         sides.push((demo, server));
     }
-    let mut calls = vec![("inbox", 0, "/approvals"), ("environments", 0, "/environments"), ("home", 0, "/")];
+    let mut calls = vec![("inbox", 0, "/approvals"), ("board", 0, "/environments"), ("home", 0, "/")];
+    calls.push(("protection", 0, "/environments?action=release.deploy"));
     calls.extend(previous.map(|_| ("home, previous release", 1, "/")));
     let mut clients = Vec::new();
     for (_, server) in &sides {
@@ -59,7 +60,7 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Res
     Ok(())
 }
 
-/// Gives each production environment two policies with different hours, and a fifth of them a gap.
+/// Deploys once to each environment. Gives each production environment two policies with different hours, and a fifth of them a gap.
 async fn grow(demo: &Demo, server: &Server) -> Result<()> {
     let (mut client, admin) = (Client::connect(server.address).await?, demo.person("marcus"));
     let mut policies = Vec::new();
@@ -73,13 +74,31 @@ async fn grow(demo: &Demo, server: &Server) -> Result<()> {
     for number in 0..PROJECTS {
         let project = format!("app-{number}");
         client.post("/api/v1/projects", admin, &json!({ "slug": project, "name": project })).await?;
+        for name in ["production", "staging", "development"] {
+            client.post("/api/v1/environments", admin, &json!({ "project": project, "name": name })).await?;
+            deploy(demo, &mut client, &project, name).await?;
+        }
         let pair = &policies[number * 2 % POLICIES..][..if number % 5 == 0 { 1 } else { 2 }];
         for policy in pair {
             client.post("/api/v1/policy-bindings", admin, &json!({ "policy": policy, "project": project })).await?;
         }
-        for name in ["production", "staging", "preview"] {
-            client.post("/api/v1/environments", admin, &json!({ "project": project, "name": name })).await?;
-        }
     }
     Ok(())
+}
+
+async fn deploy(demo: &Demo, client: &mut Client, project: &str, environment: &str) -> Result<()> {
+    let job = Some(&demo.token);
+    let payload = json!({ "mediaType": "application/yaml", "text": "image: app:1.1.0", "before": "image: app:1.0.0" });
+    let target = json!({ "project": project, "environment": environment });
+    let body = json!({ "action": "release.deploy", "target": target, "reason": "Release", "payload": payload });
+    let opened = json_of(&client.post("/api/v1/requests", job, &body).await?)?;
+    let id = opened["id"].as_str().unwrap_or_default();
+    // Outside office hours, the demo's policies ask for an approval.
+    if opened["state"] == "pending" {
+        demo.review(client, id, "priya", "approve").await?;
+    }
+    let claim = json!({ "payloadDigest": opened["payload"]["digest"] });
+    let claim = json_of(&client.post(&format!("/api/v1/requests/{id}/claim"), job, &claim).await?)?;
+    let result = json!({ "claimId": claim["claimId"], "status": "succeeded" });
+    client.post(&format!("/api/v1/requests/{id}/result"), job, &result).await.map(drop)
 }

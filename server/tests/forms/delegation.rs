@@ -42,8 +42,8 @@ async fn delegate_approves_for_an_absent_member_and_the_request_shows_for_whom()
     bo.main().find("li").containing(&format!("#{number}")).assert_shows("For Ana");
     bo.open(&page).await;
     bo.main().assert_contains("You decide for Ana, who is away.");
-    bo.main().expand("0 of 1");
-    bo.find("#check-approvals").assert_shows("Bo can approve for Ana.");
+    bo.main().expand("1 policy");
+    bo.find("#check-policies").assert_shows("Bo can approve for Ana.");
     bo.save_for_axe();
     bo.press("Approve #").await;
     bo.assert_notice(&format!("You approved #{number} for Ana."));

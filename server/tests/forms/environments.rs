@@ -60,6 +60,9 @@ async fn close_the_gaps_in_four_clicks(owner: &Page, rest: &Rest) {
 
 async fn select_across_pages_and_searches(owner: &Page) {
     owner.open("/environments").await;
+    owner.press("Next").await;
+    owner.find("tbody tr").nth(0).assert_contains("app-32");
+    owner.follow("Protection").await;
     owner.check("Select app-1 / staging");
     owner.press("Next").await;
     assert!(owner.path().contains("page=2"), "{owner}");

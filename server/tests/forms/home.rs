@@ -1,9 +1,9 @@
-//! The home page: onboarding steps, recent statistics, and the requests that need the user's action.
+//! The home page: onboarding steps, the last day in production, and the requests that need the user's action.
 
-use axum::http::Method;
 use serde_json::json;
 
 use super::acme::{acme, deployment, merged, one_approval, two_approvals};
+use super::releases::{deploy, release};
 use super::steps::open_request;
 
 const ONBOARDING: &str = "Set up your first approval policy";
@@ -61,31 +61,21 @@ async fn one_colleague_does_not_tick_the_approvers_of_a_policy_that_needs_two() 
 }
 
 #[tokio::test]
-async fn shows_recent_statistics_to_members_who_can_see_insights() {
+async fn shows_what_ran_in_production_in_the_last_24_hours() {
     let acme = acme().await;
     acme.protect_production(one_approval()).await;
+    // The binding is a change in production, too.
+    acme.site.clock.advance(chrono::TimeDelta::hours(25));
     let bo = acme.join("Bo").await;
-    let request = open_request(&acme.rest, deployment()).await;
-    let reviews = format!("/requests/{}/reviews", request.id);
-    assert_eq!(bo.rest().call(Method::POST, &reviews, Some(json!({ "verdict": "approve" }))).await.0, 201);
-    service::insights::upkeep::run(&acme.site.system).await.unwrap();
-    let owner = acme.owner().await;
-    let figures = owner.card("Last 7 days");
-    let decided = figures.link("Requests decided");
-
-    owner.open("/").await;
-    assert_eq!(decided.find(".stat-value").text(), "1");
-    decided.assert_shows("Up 1");
-    figures.link("Oldest pending request").assert_contains("0 pending now");
-    owner.save_for_axe();
-    decided.click().await;
-    owner.main().link(&format!("#{} ", request.number)).assert_shown();
-
-    owner.open("/").await;
-    figures.follow("View insights").await;
-    assert_eq!(owner.path(), "/insights?period=week");
-
+    let card = bo.card("Last 24 hours in production");
     bo.open("/").await;
-    bo.card("Needs you").assert_shown();
-    bo.card("Last 7 days").assert_absent();
+    card.assert_shows("Nothing ran");
+
+    deploy(&acme, &bo, release("1.0")).await;
+    let request = deploy(&acme, &bo, release("1.1")).await;
+    bo.open("/").await;
+    let row = card.find("li").containing(&format!("#{}", request.number));
+    row.assert_contains("1.0 → 1.1");
+    row.assert_contains("Succeeded");
+    bo.save_for_axe();
 }

@@ -6,6 +6,7 @@ mod account_access;
 mod acme;
 mod audit;
 mod audit_rows;
+mod board;
 mod break_glass;
 mod built_in_actions;
 mod cluster_gate;

@@ -224,7 +224,7 @@ async fn request_says_when_the_next_reminder_comes() {
     let owner = acme.owner().await;
 
     owner.open(&request.page).await;
-    owner.expand("0 of 1 approval");
+    owner.expand("1 policy");
     owner.assert_shows("Next reminder in");
 }
 

@@ -43,6 +43,7 @@ async fn one_list_and_one_policy_let_each_team_approve_its_own_services_and_late
     owner.fill("Name", "Production");
     owner.press("Create policy").await;
     owner.open("/environments").await;
+    owner.follow("Protection").await;
     owner.select("Team", "Payments");
     owner.press("Filter").await;
     assert_eq!(owner.find("tbody tr").count(), 7);

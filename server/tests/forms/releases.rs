@@ -24,7 +24,7 @@ spec: {{ type: LoadBalancer }}
     merged(deployment(), json!({ "payload": { "mediaType": "application/yaml", "text": text } }))
 }
 
-async fn deploy(acme: &Installation, approver: &Page, release: Value) -> OpenedRequest {
+pub(super) async fn deploy(acme: &Installation, approver: &Page, release: Value) -> OpenedRequest {
     let request = open_request(&acme.rest, release).await;
     let path = format!("/requests/{}", request.id);
     let approved = approver.rest().post(&format!("{path}/reviews"), json!({ "verdict": "approve" })).await;
@@ -44,13 +44,14 @@ async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
 
     bo.open("/approvals").await;
     let row = bo.main().find("li").containing(&format!("#{}", next.number));
-    row.assert_contains(&format!("Since #{}: image queue:1.0 → queue:1.1", base.number));
+    row.assert_contains("1.0 → 1.1. Nothing else changed.");
     ["Exposure", "Unclear", "High risk"].into_iter().for_each(|mark| row.assert_lacks(mark));
 
     bo.open(&next.page).await;
     let summary = bo.find("#summary");
     summary.assert_shows(&format!("Since #{}, deployed just now", base.number));
     summary.assert_shows("1.0 → 1.1. Nothing else changed.");
+    summary.assert_lacks("image 1.0 → 1.1");
     bo.find(".reader").shown().assert_absent();
     summary.assert_shows("1 unchanged danger");
     assert_eq!(summary.link(&format!("#{}", base.number)).attribute("href"), base.page);
@@ -73,7 +74,8 @@ async fn overtaken_release_leaves_needs_you_and_says_why() {
     bo.main().assert_lacks(&format!("#{}", older.number));
     bo.open(&older.page).await;
     bo.main().assert_shows(&format!("Superseded by #{}, so this request no longer waits", newer.number));
-    bo.find("#check-approvals").assert_lacks("Waiting:");
+    bo.find(".seat").assert_absent();
+    bo.find("#check-start").assert_absent();
     assert_eq!(acme.rest.get(&format!("/requests/{}", older.id)).await["overtakenBy"]["number"], newer.number);
 }
 
@@ -85,7 +87,7 @@ async fn approver_sees_the_description_with_its_link_and_an_earlier_rejection() 
     let bo = acme.join("Bo").await;
     let first = open_request(&acme.rest, release("1.0")).await;
     bo.open(&first.page).await;
-    bo.find("#checks").expand("One approval Follow the checklist");
+    bo.find("#checks").expand("1 policy One approval Follow the checklist");
     assert_eq!(bo.find("#checks").link("the checklist").attribute("href"), "https://wiki.example/release");
     reject(&bo, "Not before the sale.").await;
 
@@ -109,10 +111,11 @@ async fn progress_names_the_teams_and_says_whose_approval_is_not_needed() {
 
     bo.open(&request.page).await;
     bo.main().assert_lacks("Your approval isn't needed");
+    assert_eq!(bo.find(".seat bdi").texts(), ["You, for SRE", "platform"]);
     bo.press("Approve #").await;
     cy.reload().await;
     cy.find("#check-approvals").assert_contains("1 of 2 approvals");
-    cy.find("#check-approvals").assert_contains("platform: waiting");
+    assert_eq!(cy.find(".seat bdi").texts(), ["Bo", "platform"]);
 }
 
 #[tokio::test]
@@ -127,7 +130,6 @@ async fn requester_asks_one_approver_and_cannot_ask_them_again_at_once() {
     let olivia = acme.owner().await;
     let ask = async || {
         olivia.open(&request.page).await;
-        olivia.expand("0 of 1");
         olivia.expand("Ask an approver");
         olivia.select("Approver", "Cy");
         olivia.save_for_axe();
@@ -226,8 +228,9 @@ async fn page_compares_a_renamed_hook_job_as_the_row_does() {
     let next = open_request(&acme.rest, with_migration("1.1")).await;
 
     bo.open("/approvals").await;
-    bo.main().find("li").containing(&format!("#{}", next.number)).assert_contains("image queue:1.0 → queue:1.1");
+    let heading = "1.0 → 1.1, metadata.name changed";
+    bo.main().find("li").containing(&format!("#{}", next.number)).assert_contains(heading);
     bo.open(&next.page).await;
-    bo.find("#summary").assert_shows("name migrate-1.0 → migrate-1.1");
+    bo.find("#summary").assert_shows(heading);
     bo.find(".reader").shown().assert_absent();
 }

@@ -133,7 +133,7 @@ async fn token_changes_the_recipe_and_what_the_request_says_about_its_job() {
     let owner = scene.acme.owner().await;
     let request = open_request(&scene.start_job().await, deployment()).await;
     owner.open(&request.page).await;
-    owner.find("#check-job").assert_shows("A job is waiting");
+    owner.find("#check-start").assert_shows("The job is waiting");
     scene.acme.site.clock.advance(TimeDelta::minutes(2));
     owner.reload().await;
     owner.find("#check-job").assert_shows("someone must re-run the job");
@@ -153,10 +153,10 @@ async fn token_changes_the_recipe_and_what_the_request_says_about_its_job() {
     owner.open(&scene.recipe_page).await;
     owner.main().find("pre").assert_contains("--timeout 5m");
     owner.open(&request.page).await;
-    owner.main().assert_lacks("Approval starts the deployment");
+    owner.main().assert_lacks("Starts when it's approved");
     scene.look().await;
     owner.reload().await;
-    owner.find("#check-job").assert_shows("Approval starts the deployment");
+    owner.find("#check-start").assert_shows("Starts when it's approved");
 
     owner.open(PAGE).await;
     owner.press("Remove token").await;

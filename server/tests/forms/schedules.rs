@@ -89,8 +89,8 @@ async fn planned_request_shows_its_start_its_ticket_and_the_way_of_its_artifact(
     owner.press("Open request").await;
     assert_eq!(owner.link("CHG-77").attribute("href"), "https://tracker.example/CHG-77");
     owner.find("#checks").assert_shows("api:1.4.2 hasn't succeeded in staging");
-    owner.find("#check-planned-start").assert_shows("9 Jan 2026, 12:00");
-    owner.find("#check-latest-start").assert_shows("9 Jan 2026, 14:00");
+    owner.find("#checks").assert_shows("The planned start is Fri 9 Jan 2026, 12:00");
+    owner.find("#check-start").assert_shows("Expires if it hasn't started by Fri 14:00");
     owner.find("#request-head").assert_contains("api:1.4.2");
     owner.save_for_axe();
 

@@ -74,7 +74,12 @@ pub async fn board(system: &System, caller: &Caller, query: &TableQuery) -> Resu
         let teams = facts.roster.access(project.id.into()).own_teams();
         let teams = teams.into_iter().map(|team| facts.roster.team_name(team).to_owned()).collect();
         let cells = empty_cells(items);
-        rows.push(BoardRow { project: (*project).clone(), teams, other_environments: items.len() - cells.len(), cells });
+        rows.push(BoardRow {
+            project: (*project).clone(),
+            teams,
+            other_environments: items.len() - cells.len(),
+            cells,
+        });
     }
 
     let mut cells = BTreeMap::from_iter(rows.iter_mut().flat_map(|row| &mut row.cells).map(|cell| (cell.id, cell)));

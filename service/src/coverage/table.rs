@@ -64,7 +64,8 @@ pub async fn table(
     search: &str,
     page: usize,
 ) -> Result<CoverageTable, Error> {
-    let query = TableQuery { action: action.map(str::to_owned), search: search.to_owned(), page, ..TableQuery::default() };
+    let query =
+        TableQuery { action: action.map(str::to_owned), search: search.to_owned(), page, ..TableQuery::default() };
     filtered_table(system, caller, &query).await
 }
 
@@ -109,7 +110,8 @@ pub(super) fn matching_projects<'a>(
     facts: &'a Facts,
 ) -> Vec<(&'a Project, Vec<&'a (Target, CoverageItem)>)> {
     let search = Search::new(query, facts);
-    let is_found = |(target, item): &&(Target, CoverageItem)| target.environment.is_some() && search.finds(target, item);
+    let is_found =
+        |(target, item): &&(Target, CoverageItem)| target.environment.is_some() && search.finds(target, item);
     let found = Vec::from_iter(all.iter().filter(is_found));
     let rows = found.chunk_by(|(one, _), (next, _)| one.project == next.project);
     let rows = rows.filter_map(|row| Some((facts.directory.project(row[0].0.project?)?, row.to_vec())));

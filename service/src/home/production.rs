@@ -62,7 +62,9 @@ async fn add_requests(
         events.retain(|event| event.at >= since);
         let has_more = events.len() as u64 == size;
         before = events.last().map_or(before, |event| event.sequence);
-        events.retain(|event| *known.entry(event.target).or_insert_with(|| is_production(&event.target, &facts.directory)));
+        events.retain(|event| {
+            *known.entry(event.target).or_insert_with(|| is_production(&event.target, &facts.directory))
+        });
         let found = events.iter().filter_map(|event| event.request).collect();
         for id in caller.reader().readable(tx, found, now).await? {
             if ids.len() < MAX_REQUESTS && !ids.contains(&id) {

@@ -56,7 +56,9 @@ fn status(release: &Release) -> (Tone, Glyph, String) {
     let seats = release.progress.as_ref().map(|progress| &progress.seats);
     let open = seats.and_then(|seats| seats.open.as_deref());
     let (tone, text) = match (release.state, open) {
-        (StateName::Pending, _) if seats.is_some_and(|seats| seats.yours.is_some()) => (tone, t!(board.needs_you).to_owned()),
+        (StateName::Pending, _) if seats.is_some_and(|seats| seats.yours.is_some()) => {
+            (tone, t!(board.needs_you).to_owned())
+        }
         (StateName::Pending, Some([seat])) if !seat.names.is_empty() => {
             (Tone::Neutral, t!(board.waits_for, approvers = open_seat_label(seat)))
         }
@@ -70,7 +72,8 @@ fn status(release: &Release) -> (Tone, Glyph, String) {
 }
 
 pub(crate) fn release_list(releases: &[Release], moment: Moment) -> AnyView {
-    view! { <ul class="rows">{releases.iter().map(|release| release_row(release, moment)).collect_view()}</ul> }.into_any()
+    view! { <ul class="rows">{releases.iter().map(|release| release_row(release, moment)).collect_view()}</ul> }
+        .into_any()
 }
 
 fn release_row(release: &Release, moment: Moment) -> AnyView {

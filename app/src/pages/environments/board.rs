@@ -63,7 +63,8 @@ pub(crate) fn board_table(rows: &[BoardRow], names_projects: bool, moment: Momen
         body.push(view! { <tr role="row">{project} {cells}</tr> }.into_any());
     }
     let project = names_projects.then(|| t!(coverage.project).to_owned());
-    let head = project.into_iter().chain(titles).map(|title| view! { <th role="columnheader" scope="col">{title}</th> });
+    let head =
+        project.into_iter().chain(titles).map(|title| view! { <th role="columnheader" scope="col">{title}</th> });
     let head = head.collect_view();
     view! {
         <table class="coverage board" role="table">
@@ -105,14 +106,16 @@ fn render_cell(cell: &BoardCell, column: &str, next: &[&BoardCell], moment: Mome
     let name_class = if name.eq_ignore_ascii_case(column) { "board-name coverage-name-narrow" } else { "board-name" };
     let deployed = match &cell.deployed {
         Some(release) => {
-            let has_version = |other: &&BoardCell| other.deployed.as_ref().is_some_and(|one| one.version == release.version);
+            let has_version =
+                |other: &&BoardCell| other.deployed.as_ref().is_some_and(|one| one.version == release.version);
             let is_passed_on = release.version.is_some() && !next.is_empty() && next.iter().all(has_version);
             let mut details = age(release.since, moment);
             if let Some(leg) = &release.leg {
                 details = t!(board.age_and_leg, age = details, leg = reveal_hidden(leg).0);
             }
             let class = if is_passed_on { "board-version board-same" } else { "board-version" };
-            view! { <bdi class=class>{version_name(release)}</bdi> " " <span class="board-note">{details}</span> }.into_any()
+            view! { <bdi class=class>{version_name(release)}</bdi> " " <span class="board-note">{details}</span> }
+                .into_any()
         }
         None => view! { <span class="board-note">{t!(board.no_release)}</span> }.into_any(),
     };

@@ -11,7 +11,8 @@ use words::view;
 
 use crate::components::policies::ChangeRequestNotice;
 use crate::kit::{
-    Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, Notice, PageHeader, Select, Size, Tab, Tabs, Tone, Variant,
+    Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, Notice, PageHeader, Select, Size, Tab, Tabs, Tone,
+    Variant,
 };
 use crate::pages::pending_change::load_pending_change;
 use crate::session::Viewer;
@@ -125,7 +126,12 @@ pub(crate) fn gaps_title(gaps: &ProductionGaps) -> String {
     }
 }
 
-pub(super) fn gap_notice(action: Action, count: usize, by_kind: Option<ProductionGaps>, can_bind: bool) -> Option<AnyView> {
+pub(super) fn gap_notice(
+    action: Action,
+    count: usize,
+    by_kind: Option<ProductionGaps>,
+    can_bind: bool,
+) -> Option<AnyView> {
     let count = by_kind.as_ref().map_or(count, ProductionGaps::total);
     let href = format!("/environments/bind?action={action}&gaps=true");
     let close = can_bind.then(|| {

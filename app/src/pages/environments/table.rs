@@ -93,9 +93,9 @@ fn render(data: PageData) -> impl IntoView {
         };
         view! { <Card title=t!(coverage.clusters) description flush=true><div class="coverage-clusters">{cells}</div></Card> }
     });
-    let action_filter =
-        view! { <Select name="action" label=t!(coverage.action) choices selected=action.key() attr:autocomplete="off" /> };
-    let content = view! { <div id="coverage" class="stack"><Card flush=true>{projects}</Card> {pages} {clusters} {bar}</div> };
+    let action_filter = view! { <Select name="action" label=t!(coverage.action) choices selected=action.key() attr:autocomplete="off" /> };
+    let content =
+        view! { <div id="coverage" class="stack"><Card flush=true>{projects}</Card> {pages} {clusters} {bar}</div> };
     frame.render(gaps, Some(action_filter.into_any()), content.into_any())
 }
 

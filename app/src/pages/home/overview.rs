@@ -260,6 +260,7 @@ fn RecentInProduction(
         true => view! { <p class="card-body text-muted">{t!(home.nothing_ran)}</p> }.into_any(),
         false => view! { <ul class="rows">{requests.into_iter().map(row).collect_view()}</ul> }.into_any(),
     };
-    let all = view! { <LinkButton href="/approvals?view=decided" size=Size::Small>{t!(resources.view_decided)}</LinkButton> };
+    let all =
+        view! { <LinkButton href="/approvals?view=decided" size=Size::Small>{t!(resources.view_decided)}</LinkButton> };
     view! { <Card title=t!(home.production_title) flush=true actions=all.into_any()>{list}</Card> }
 }

@@ -83,13 +83,14 @@ fn render(data: ResourcePageData) -> AnyView {
         let table = board_table(&board, false, moment);
         view! { <div id="board" data-live="" data-live-requests=""><Card flush=true>{table}</Card></div> }
     });
-    let releases = (is_environment && (!releases.is_empty() || !hides_requests)).then(|| releases_card(&releases, moment));
+    let releases =
+        (is_environment && (!releases.is_empty() || !hides_requests)).then(|| releases_card(&releases, moment));
     let unused =
         never_requested.then(|| view! { <Fact term=t!(resources.use_term)>{t!(resources.never_requested)}</Fact> });
     let freeze_form = can_change_freeze.then(|| format!("{settings_path}#freeze"));
     let freeze = freeze_state(frozen, freeze.zip(frozen_by), next_freeze, freeze_form, moment);
-    let state = (is_environment || kind == Scope::Cluster)
-        .then(|| view! { <Card><Facts>{unused} {freeze}</Facts></Card> });
+    let state =
+        (is_environment || kind == Scope::Cluster).then(|| view! { <Card><Facts>{unused} {freeze}</Facts></Card> });
     if !schedules.is_empty() {
         related.push((t!(schedules.title), schedules.into_iter().map(schedule_link).collect()));
     }
@@ -102,7 +103,8 @@ fn render(data: ResourcePageData) -> AnyView {
     let private_note = if hides_requests && !recent_requests.is_empty() { t!(resources.private_text) } else { "" };
     let filter = (kind != Scope::Organization).then(|| id.to_string());
     let decided = link("/approvals", &[("view", Some("decided")), (kind.word(), filter.as_deref())]);
-    let all_requests = view! { <LinkButton href=decided size=Size::Small>{t!(resources.view_decided)}</LinkButton> }.into_any();
+    let all_requests =
+        view! { <LinkButton href=decided size=Size::Small>{t!(resources.view_decided)}</LinkButton> }.into_any();
     let content = view! {
         {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
         <BindingChangeErrors />

@@ -1,6 +1,7 @@
 //! Releases: their comparison with the last deployment, their origin, and what a newer one does to them.
 
 mod asking;
+mod board;
 mod bots;
 mod comparing;
 mod doubts;

@@ -5,7 +5,9 @@ use leptos::prelude::*;
 use words::view;
 
 use super::super::rendered::RenderedPayload;
-use super::summary::{VersionFollowers, card_class, change_list, folded_lines, heading_object, link_lines, link_summary, note_list};
+use super::summary::{
+    VersionFollowers, card_class, change_list, folded_lines, heading_object, link_lines, link_summary, note_list,
+};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::VisuallyHidden;
 use crate::moment::Moment;

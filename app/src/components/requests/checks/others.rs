@@ -55,7 +55,8 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
 
 fn waiting_rollback(rollback: &RunView) -> Check {
     let link = request_link(rollback.id, t!(release.open_request, number = rollback.number));
-    let title = view! { <bdi class="check-excerpt">{format!("#{} {}", rollback.number, one_line(&rollback.reason))}</bdi> };
+    let title =
+        view! { <bdi class="check-excerpt">{format!("#{} {}", rollback.number, one_line(&rollback.reason))}</bdi> };
     Check::new(format!("rollback-{}", rollback.number), CheckState::Warning, t!(release.rollback_waits))
         .with_remark(title)
         .with_details(view! { <p>{t!(release.rollback_advice)} " " {link}</p> })

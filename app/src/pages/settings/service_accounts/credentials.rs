@@ -13,8 +13,8 @@ use crate::kit::{
     Button, Card, Choice, Code, CodeBlock, CopyButton, Crumb, Disclosure, Fact, Facts, Field, LinkButton, Notice,
     Select, Tone,
 };
-use crate::recipes::{Trust, Verifier};
 use crate::pages::environments::PROTECTION_URL;
+use crate::recipes::{Trust, Verifier};
 use crate::session::{Viewer, system};
 use crate::{AppError, actions, page};
 

@@ -5,10 +5,10 @@ use crate::store::database::cache::open_requests::{ApprovablePolicies, Delegated
 use crate::store::entities::{
     claims, co_requesters, pending_policies, request_places, request_policies, requests, reviews,
 };
-use governance::{Action, Gate, Timestamp};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::insights::OpenedBetween;
 use governance::request::StateName;
+use governance::{Action, Gate, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait, IntoCondition, LikeExpr, Query, SelectStatement, SubQueryStatement};
 use sea_orm::{ColumnTrait, Condition};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,0 +1,127 @@
+//! The board of versions, an environment's releases, and the last day in production.
+
+use super::{Releases, manifests, request_body, run};
+use crate::organization::resource_access::{approve, body};
+use chrono::TimeDelta;
+use governance::StateName::{Executing, Failed, Pending, Succeeded};
+use governance::ids::RequestId;
+use governance::wire::requests::RequestView;
+use serde_json::json;
+use service::coverage::{self, BoardCell, Release, TableQuery};
+use service::requests::Submission;
+use service::{Caller, directory, home};
+
+fn version(release: &Release) -> &str {
+    release.version.as_deref().unwrap_or("none")
+}
+
+impl Releases {
+    async fn production_cell(&self, caller: &Caller) -> BoardCell {
+        let board = coverage::board(self.system(), caller, &TableQuery::default()).await.unwrap();
+        board.rows.into_iter().flat_map(|row| row.cells).find(|cell| cell.id == self.cast.production).unwrap()
+    }
+
+    async fn last_day(&self) -> Vec<RequestId> {
+        let since = self.system().now() - TimeDelta::hours(24);
+        let found = home::recent_in_production(self.system(), &self.cast.ana, since).await.unwrap();
+        found.iter().map(|request| request.id).collect()
+    }
+}
+
+#[tokio::test]
+async fn a_cell_has_the_last_success_and_what_waits_runs_or_has_failed_since() {
+    let scene = Releases::new().await;
+    let ana = &scene.cast.ana;
+    scene.deploy("1.0").await;
+    assert_eq!(scene.production_cell(ana).await.deployed.unwrap().version, None, "a first release names no version");
+    scene.deploy("1.1").await;
+    scene.approve_and_run(&scene.open("1.2").await, "failed").await;
+    scene.open("1.3").await;
+    let newest = scene.open("1.4").await;
+
+    let cell = scene.production_cell(ana).await;
+    assert_eq!(version(cell.deployed.as_ref().unwrap()), "1.1");
+    let lines = Vec::from_iter(cell.lines.iter().map(|line| (version(line), line.state)));
+    assert_eq!((lines, cell.more), (vec![("1.2", Failed), ("1.4", Pending)], 0), "1.3 is superseded");
+    let needs = |cell: &BoardCell| cell.lines[1].progress.as_ref().unwrap().seats.yours.is_some();
+    assert!(needs(&cell) && !needs(&scene.production_cell(&scene.cast.el).await));
+
+    scene.approve_and_run(&newest, "running").await;
+    scene.open_as("rollback.execute", "production", manifests("1.0")).await;
+    let cell = scene.production_cell(ana).await;
+    assert_eq!((cell.lines[1].state, cell.more), (Executing, 1));
+}
+
+#[tokio::test]
+async fn a_failure_stays_until_its_own_leg_succeeds() {
+    let scene = Releases::new().await.at_github().await;
+    let release = async |run_id: u32, leg: &str, status: &str| -> RequestView {
+        let job = scene.start_job(json!({ "run_id": run_id })).await;
+        let mut submission =
+            Submission::new(request_body("release.deploy", "production", manifests(&format!("1.{run_id}"))));
+        submission.leg = Some(leg.to_owned());
+        submission.options.artifact = Some(format!("queue:1.{run_id}"));
+        let request = job.submit(submission).await.unwrap();
+        approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
+        run(scene.system(), &job.caller, request.id, status).await;
+        request
+    };
+    release(1, "eu", "succeeded").await;
+    let failed = release(2, "eu", "failed").await;
+    release(2, "us", "succeeded").await;
+
+    let cell = scene.production_cell(&scene.cast.ana).await;
+    assert_eq!(cell.deployed.unwrap().leg.as_deref(), Some("us"));
+    assert_eq!(Vec::from_iter(cell.lines.iter().map(|line| line.id)), [failed.id]);
+    let listed = coverage::releases(scene.system(), &scene.cast.ana, scene.cast.production).await.unwrap();
+    let listed =
+        Vec::from_iter(listed.iter().map(|one| (version(one), one.leg.as_deref().unwrap(), one.state, one.is_latest)));
+    assert_eq!(listed, [("1.2", "us", Succeeded, true), ("1.2", "eu", Failed, false), ("1.1", "eu", Succeeded, true)]);
+
+    release(3, "eu", "succeeded").await;
+    assert_eq!(scene.production_cell(&scene.cast.ana).await.lines, []);
+}
+
+#[tokio::test]
+async fn more_environments_take_no_more_statements_and_previews_get_no_cell() {
+    let scene = Releases::new().await;
+    let system = scene.system();
+    scene.deploy("1.0").await;
+    scene.open("1.1").await;
+    let measure = async || {
+        // The first call warms the caches.
+        scene.production_cell(&scene.cast.ana).await;
+        let before = system.store.statement_count();
+        let board = coverage::board(system, &scene.cast.ana, &TableQuery::default()).await.unwrap();
+        (system.store.statement_count() - before, board)
+    };
+    let (few, _) = measure().await;
+    for name in ["qa", "sandbox", "preview-7", "pr-12"] {
+        let environment = body(json!({ "project": "api", "name": name }));
+        directory::environments::create(system, &scene.cast.di, environment, None).await.unwrap();
+        let request = scene.open_as("release.deploy", name, manifests("1.0")).await;
+        run(system, &scene.cast.el, request.id, "succeeded").await;
+        scene.open_as("release.deploy", name, manifests("1.1")).await;
+    }
+    let (many, board) = measure().await;
+    assert_eq!(many, few);
+    assert_eq!(board.rows.iter().find(|row| row.project.slug == "api").unwrap().other_environments, 2);
+}
+
+#[tokio::test]
+async fn the_last_day_has_production_alone_and_keeps_a_failure_among_many_runs() {
+    let scene = Releases::new().await;
+    scene.deploy("0.9").await;
+    scene.world.clock.advance(TimeDelta::hours(25));
+    let staging = scene.open_as("release.deploy", "staging", manifests("1.0")).await;
+    run(scene.system(), &scene.cast.el, staging.id, "succeeded").await;
+    assert_eq!(scene.last_day().await, []);
+
+    let failed = scene.open("1.0").await;
+    scene.approve_and_run(&failed, "failed").await;
+    let mut ran = Vec::new();
+    for minor in 1..=8 {
+        ran.insert(0, scene.deploy(&format!("1.{minor}")).await.id);
+    }
+    assert_eq!(scene.last_day().await, [&ran[..7], &[failed.id]].concat());
+}

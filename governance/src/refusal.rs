@@ -307,6 +307,10 @@ impl Violation {
         Self::new("access-ended", t!(credentials.access_ended), None)
     }
 
+    pub(crate) fn holder_lost_right() -> Self {
+        Self::new("access-ended", t!(credentials.holder_lost_right), None)
+    }
+
     /// A webhook executor runs the request, so no one else can claim it.
     pub fn executor_in_charge(place: &str) -> Self {
         let refusal = Refusal::ExecutorInCharge(place.to_owned());

@@ -12,6 +12,14 @@ pub(crate) const ACCESS_ENDED: &str = "The requester ended the access.";
 /// The result of access that someone else ended. Stored results are compared with it, so never reword it.
 pub(crate) const ACCESS_STOPPED: &str = "The access was stopped before its time.";
 
+/// The result of access whose holder lost the right to it. Stored results are compared with it, so never reword it.
+pub(crate) const ACCESS_LOST: &str = "The access ended, because its holder was deactivated or can't open requests.";
+
+/// Whether this result says that access ended before its time, and not by its holder's choice.
+pub(crate) fn says_access_stopped(detail: &str) -> bool {
+    detail == ACCESS_STOPPED || detail == ACCESS_LOST
+}
+
 /// A reviewer's decision: approve or reject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

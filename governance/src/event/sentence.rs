@@ -6,7 +6,7 @@ use crate::gate::Gate;
 use crate::people::summarize_names;
 use crate::policy::Mode;
 use crate::refusal::Violation;
-use crate::state::{ACCESS_ENDED, ACCESS_STOPPED, Basis, Verdict};
+use crate::state::{ACCESS_ENDED, Basis, Verdict, says_access_stopped};
 use crate::time::{day_in_words, duration_in_words, length_in_words};
 use chrono::TimeDelta;
 
@@ -311,7 +311,7 @@ impl Happening {
     fn ends_access(&self) -> bool {
         match self {
             Self::RequestSucceeded { detail, executor: None } => detail == ACCESS_ENDED,
-            Self::RequestFailed { detail, executor: None, .. } => detail == ACCESS_STOPPED,
+            Self::RequestFailed { detail, executor: None, .. } => says_access_stopped(detail),
             _ => false,
         }
     }

@@ -19,7 +19,7 @@ use crate::payload::Payload;
 use crate::people::Permission;
 use crate::refusal::{Refusal, Violation};
 use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
-use crate::state::{ACCESS_ENDED, ACCESS_STOPPED};
+use crate::state::{ACCESS_ENDED, ACCESS_LOST, ACCESS_STOPPED, says_access_stopped};
 use crate::visible::one_line;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -232,7 +232,7 @@ impl Request {
     /// Whether someone other than its requester has ended this access. [`State::Failed`] is released, so only the
     /// stored text tells that from a failed command.
     pub(crate) fn is_stopped_access(&self) -> bool {
-        self.is_access() && matches!(&self.state, State::Failed { detail, .. } if detail == ACCESS_STOPPED)
+        self.is_access() && matches!(&self.state, State::Failed { detail, .. } if says_access_stopped(detail))
     }
 
     /// Returns the target's name for the audit log. That of access also says what it allows.
@@ -253,6 +253,22 @@ impl Request {
             && (self.check_can_manage(member, facts).is_ok()
                 || has_approved()
                 || self.enforced().any(|matched| names(&matched.policy)))
+    }
+
+    /// Returns a violation if this is access, and its holder is inactive or lacks `requests.open`.
+    pub(super) fn holder_violation(&self, facts: &Facts) -> Option<Violation> {
+        let has_right = facts.roster.has_permission(self.requester, Permission::RequestsOpen);
+        (!has_right && self.is_access()).then(Violation::holder_lost_right)
+    }
+
+    /// Ends running access whose holder is inactive or lacks `requests.open`, so that it doesn't resume when they get
+    /// that back. `by` made the change. Returns `None` if the access goes on.
+    pub fn end_access_if_holder_lost_right(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Option<Outcome> {
+        let State::Executing { claim, .. } = self.state else { return None };
+        self.holder_violation(facts)?;
+        let detail = ACCESS_LOST.to_owned();
+        self.state = State::Failed { at: now, claim, detail: detail.clone() };
+        Some(Outcome::new(self, by, now, Happening::RequestFailed { detail, executor: None, given_up: None }))
     }
 
     /// Ends running access before its time. If someone else stops it, the request has failed.

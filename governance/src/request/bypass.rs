@@ -151,6 +151,7 @@ impl Request {
         // A policy that requires a reason or a ticket also requires one for a bypass.
         violations.extend(statements_required(&added.iter().collect::<Vec<_>>(), &self.reason, &self.options));
         violations.extend(self.ran_since.and_then(|_| self.outdated_violation(facts)));
+        violations.extend(self.holder_violation(facts));
         violations
     }
 

@@ -130,7 +130,7 @@ impl Request {
     fn find_role_obstacle(&self, facts: &Facts, claimed_at: Timestamp, now: Timestamp) -> Option<Violation> {
         // The backup doesn't know whether someone has ended the access since.
         let is_before_restore = facts.directory.restore().is_some_and(|restore| claimed_at <= restore.at);
-        if is_before_restore || !facts.roster.can_act(self.requester) {
+        if is_before_restore || self.holder_violation(facts).is_some() {
             return Some(Violation::access_ended());
         }
         let mut found = self.payload_and_target_violations(facts, self.digest);

@@ -34,8 +34,7 @@ pub(super) async fn end_session(
     Ok(())
 }
 
-/// Ends the sessions whose holders are no longer allowed to hold them. Call this after writing a change to members or
-/// roles. The organization must be locked.
+/// Ends the sessions whose holders are no longer allowed to hold them. The organization must be locked.
 pub(crate) async fn end_unauthorized_sessions(
     tx: &Tx,
     system: &System,

@@ -7,7 +7,7 @@
 
 use super::{begin_read, grants, impact, views};
 use crate::accounts::providers::ProviderManagedFields;
-use crate::break_glass::ending;
+use crate::directory::lost_rights;
 use crate::page::PageRequest;
 use crate::store::Tx;
 use crate::store::audit::{erasures, events};
@@ -166,7 +166,7 @@ pub(super) async fn apply_roster_change(
             scim::removals::clear_deactivation(tx, after.id).await?;
         }
     }
-    ending::end_unauthorized_sessions(tx, system, caller.organization, caller.actor()).await.map(drop)
+    lost_rights::end_sessions_and_access(tx, system, caller.organization, caller.actor()).await
 }
 
 /// Previews the policies and requests that deactivating a member would make impossible to satisfy.

@@ -36,6 +36,7 @@ pub mod erasure;
 pub(crate) mod grants;
 pub(crate) mod impact;
 pub mod import;
+pub(crate) mod lost_rights;
 pub mod members;
 pub mod message_settings;
 mod name_reuse;

@@ -4,7 +4,7 @@
 //! permission to start break-glass sessions also loses their current session.
 
 use super::{begin_read, impact, views};
-use crate::break_glass::ending;
+use crate::directory::lost_rights;
 use crate::store::audit::events;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::organization::{facts, teams};
@@ -119,7 +119,7 @@ pub async fn update(
         let happening = Happening::OrgRoleChanged { change: changes.join("; ") };
         events::record(&tx, system, caller, t!(subjects.org_role, name = after.name), happening).await?;
     }
-    ending::end_unauthorized_sessions(&tx, system, caller.organization, caller.actor()).await?;
+    lost_rights::end_sessions_and_access(&tx, system, caller.organization, caller.actor()).await?;
     tx.commit().await?;
     Ok(views::role_view(&after, &roster))
 }

@@ -4,6 +4,7 @@ use super::{begin_authorized_write, build_view, check_can_grant_scopes, event_su
 use crate::store::audit::events;
 use crate::store::identity::service_accounts::{self as store, ServiceAccountRecord};
 use crate::store::identity::tokens;
+use crate::directory::lost_rights;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::MemberId;
@@ -32,6 +33,7 @@ pub async fn change(
         store::update(&tx, &after).await?;
         let happening = Happening::ServiceAccountChanged { change: changes.join("; ") };
         events::record(&tx, system, caller, event_subject(&after.name), happening).await?;
+        lost_rights::end_sessions_and_access(&tx, system, caller.organization, caller.actor()).await?;
     }
     let tokens = tokens::list(&tx, caller.organization).await?;
     let view = build_view(after, &tokens, &roster, system);

@@ -6,7 +6,7 @@
 
 use super::groups::{self, MemberSync};
 use super::{Provider, scim};
-use crate::break_glass::ending;
+use crate::directory::lost_rights;
 use crate::directory::{grants, impact};
 use crate::store::audit::events;
 use crate::store::identity::providers;
@@ -104,7 +104,7 @@ pub async fn edit(
             .save_memberships(member, updated)
             .await?;
     }
-    ending::end_unauthorized_sessions(&tx, system, organization, Actor::System).await?;
+    lost_rights::end_sessions_and_access(&tx, system, organization, Actor::System).await?;
     tx.commit().await?;
     Ok(to_view(system, &after, scim_views, &roster))
 }

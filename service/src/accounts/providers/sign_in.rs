@@ -11,7 +11,7 @@
 use super::groups::MemberSync;
 use super::{Provider, duplicates, scim};
 use crate::accounts::{SignedIn, factors, invitations, is_verified, password};
-use crate::break_glass::ending;
+use crate::directory::lost_rights;
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::identity::logins::Login;
@@ -151,7 +151,7 @@ pub(super) async fn update_memberships(
     for &organization in &affected {
         let roster = &facts::roster(tx, organization).await?;
         sync_membership(MemberSync { tx, system, organization, provider, roster }, identity, login, change).await?;
-        ending::end_unauthorized_sessions(tx, system, organization, Actor::System).await?;
+        lost_rights::end_sessions_and_access(tx, system, organization, Actor::System).await?;
     }
     scim::confirm_address(tx, system, identity, login).await?;
 

@@ -9,6 +9,7 @@ use crate::store::requests::{self, issued_credentials};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
 use governance::credentials::IssuedCredentials;
+use governance::event::Actor;
 use governance::ids::{OrganizationId, RequestId};
 use governance::wire::credentials::Credential;
 use governance::{Facts, Refusal, Request, Violation};
@@ -59,8 +60,12 @@ async fn expire_one(system: &System, organization: OrganizationId, id: RequestId
     let tx = system.store.read().await?;
     let request = requests::read(&tx, Reader::system(organization), id, system.now()).await?;
     let Some(issued) = issued_credentials::find(&tx, &request).await? else { return Ok(false) };
-    let is_over = request.expire_role(&facts::load(&tx, organization).await?, &issued, system.now()).is_some();
+    let expire = |request: Request, facts: &Facts| {
+        // A process of an earlier release can have taken the holder's right without ending the access.
+        let lost = request.clone().end_access_if_holder_lost_right(facts, Actor::System, system.now());
+        lost.or_else(|| request.expire_role(facts, &issued, system.now()))
+    };
+    let is_over = expire(request, &facts::load(&tx, organization).await?).is_some();
     drop(tx);
-    let expire = |request: Request, facts: &Facts| request.expire_role(facts, &issued, system.now());
     Ok(is_over && apply_system_transition(system, organization, id, expire).await?)
 }

@@ -14,6 +14,7 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
+use service::directory::members;
 use service::requests::{self, ClaimCall};
 use service::{
     Caller, Error, actions, audit, bindings, break_glass, delegations, executors, policies, restores, schedules,
@@ -261,6 +262,45 @@ async fn renewals_stop_with_any_cause() {
         }
         assert!(scene.renew(&cast.cy, id).await.is_err(), "{cause}");
     }
+}
+
+/// Replaces Cy's org roles.
+async fn give_roles(scene: &Scene, roles: &[&str]) {
+    let change = body(json!({ "orgRoles": roles }));
+    members::update(scene.system(), &scene.cast.di, scene.cast.cy.member, change, None).await.unwrap();
+}
+
+#[tokio::test]
+async fn access_ends_for_good_once_its_holder_loses_the_right() {
+    for cause in ["deactivated", "no role", "auditor"] {
+        let scene = protected().await;
+        let (system, cast) = (scene.system(), &scene.cast);
+        let id = scene.running_access().await;
+        let start = system.now();
+        scene.pass(1);
+        match cause {
+            "deactivated" => scene.world.deactivate(&cast.di, cast.cy.member).await,
+            "no role" => give_roles(&scene, &[]).await,
+            _ => give_roles(&scene, &["auditor"]).await,
+        }
+        assert_eq!(scene.view(id).await.state, StateName::Failed, "{cause}");
+
+        scene.pass(1);
+        let restored = body(json!({ "active": true, "orgRoles": ["member"] }));
+        members::update(system, &cast.di, cast.cy.member, restored, None).await.unwrap();
+        assert!(violation(scene.renew(&cast.cy, id).await).starts_with("access-ended"), "{cause}");
+        let report = audit::report(system, &cast.di, Default::default()).await.unwrap().report;
+        let row = report.rows().find(|row| row.id == id).unwrap();
+        assert_eq!(row.access_until, Some(start + TimeDelta::minutes(1)), "{cause}");
+    }
+}
+
+#[tokio::test]
+async fn approved_access_does_not_start_without_the_right() {
+    let scene = protected().await;
+    let id = scene.approved_access().await;
+    give_roles(&scene, &["auditor"]).await;
+    assert!(violation(scene.start(&scene.cast.cy, id).await).contains("requests.open"));
 }
 
 #[tokio::test]

@@ -25,7 +25,7 @@ pub(super) use removal::deactivate_duplicate;
 
 use super::Provider;
 use super::groups::MemberSync;
-use crate::break_glass::ending;
+use crate::directory::lost_rights;
 use crate::store::Tx;
 use crate::store::identity::scim::connections::{self, ScimConnection};
 use crate::store::organization::{facts, organizations};
@@ -92,9 +92,9 @@ impl<'a> ScimTransaction<'a> {
         Resource { id: self.system.new_id(), attributes, created_at: now, changed_at: now }
     }
 
-    /// Ends the break-glass sessions of members who are no longer allowed to hold them, and commits.
+    /// Ends the break-glass sessions and the access of members who can no longer have them, and commits.
     async fn commit(self) -> Result<(), Error> {
-        ending::end_unauthorized_sessions(&self.tx, self.system, self.client.connection.organization, Actor::System)
+        lost_rights::end_sessions_and_access(&self.tx, self.system, self.client.connection.organization, Actor::System)
             .await?;
         self.tx.commit().await
     }

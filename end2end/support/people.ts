@@ -52,6 +52,8 @@ export async function checkPerson(site: IssuingSite, flag: string, read: string)
     expect(await canRead(file)).toBe(true);
 
     await site.ben.post(`${path}/end-access`, {});
+    const last = JSON.parse(Buffer.from(readFileSync(file, "utf8").split(".")[1] ?? "", "base64url").toString());
+    expect(last.exp - Date.now() / 1000, "the last token's seconds").toBeLessThanOrEqual(300);
     await expect.poll(() => canRead(file), { timeout: 400_000, intervals: [5_000] }).toBe(false);
     if (MINUTES > 5) expect(readFileSync(`${name}.log`, "utf8")).toContain("you get no more tokens: the access has ended");
   } finally {

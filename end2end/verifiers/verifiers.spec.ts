@@ -50,6 +50,19 @@ test("a person reads in Vault only during approved access", async ({ site, start
   await succeeds(`${method}\n${role}\necho 'path "secret/*" { capabilities = ["read"] }' | vault policy write ${policy} -`, admin);
   await succeeds(`echo '{"data": {"a": 1}}' | vault write secret/data/orders -`, admin);
   await checkPerson(site, flag, `export VAULT_ADDR=${VAULT_ADDR}\n${login}\nvault read secret/data/orders`);
+
+  // The last token lasts five minutes, and the last login with it ten more. Renewing a login doesn't extend that.
+  const vault = async (command: string) => JSON.parse((await shell(`vault ${command}`, { ...admin, VAULT_FORMAT: "json" })).output);
+  const accessors: string[] = await vault("list auth/token/accessors");
+  let logins = 0;
+  for (const accessor of accessors) {
+    const { data } = await vault(`token lookup -accessor ${accessor}`);
+    if (!data.policies.includes(policy)) continue;
+    const { auth } = await vault(`token renew -accessor -increment=1h ${accessor}`);
+    expect(auth.lease_duration).toBeLessThanOrEqual(600);
+    logins += 1;
+  }
+  expect(logins).toBeGreaterThan(0);
 });
 
 test("only an approved job writes to MinIO, through the AWS SDK", async ({ site, start }) => {

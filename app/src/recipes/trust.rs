@@ -154,6 +154,8 @@ impl Trust<'_> {
         });
         if self.is_for_people {
             role["user_claim"] = "member".into();
+            // A login outlasts the access by up to this long. People log in again while their access runs.
+            role["token_max_ttl"] = "10m".into();
             role["claim_mappings"] = json!({ "request_number": "request_number" });
         }
         let role = pretty(&role);

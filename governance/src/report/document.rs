@@ -168,7 +168,7 @@ impl Report {
                 t!(report.request),
                 t!(report.member),
                 t!(report.from),
-                t!(report.until),
+                t!(report.tokens_until),
                 t!(report.approvers),
             ],
             count: roles.len(),
@@ -221,6 +221,8 @@ impl Report {
             ]
             .map(str::to_owned),
         );
+        let has_roles = self.requests.iter().any(|request| request.details.role().is_some());
+        limits.extend(has_roles.then(|| t!(report.limit_logins).to_owned()));
         limits.extend((self.erased_events > 0).then(|| t!(report.limit_erased, count = self.erased_events)));
         if self.history.has_older_events && self.problem.is_none() {
             let since = self.history.since.map(|at| t!(report.limit_older, when = self.time(at)));

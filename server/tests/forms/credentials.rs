@@ -194,9 +194,10 @@ async fn action_has_a_trust_for_people_and_their_access_shows() {
         "vault"
     );
     owner.open(&format!("/approvals/{id}")).await;
-    owner.assert_contains("Bo has the role Read at vault until");
+    owner.assert_contains("Countersign issues Bo tokens for Read at vault until");
     owner.press("End access").await;
-    owner.assert_contains("Bo had the role Read at vault until");
+    owner.assert_contains("Countersign issued Bo tokens for Read at vault until");
+    owner.assert_contains("A login there can last longer.");
     owner.open("/audit/report").await;
     owner.assert_contains("People who had a role in another system.");
     let shown = bo.rest().get(&format!("/requests/{id}")).await;

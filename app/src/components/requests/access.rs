@@ -69,7 +69,7 @@ fn command_block(instruction: &'static str, request: &RequestView, role: &Access
     .into_any()
 }
 
-/// Says who has or had which role, and until when. `None` unless the tokens were for a person.
+/// Says who gets or got tokens for which role, and until when. `None` unless the tokens were for a person.
 pub fn role_line(request: &RequestView, issued: Option<&IssuedCredentials>, moment: Moment) -> Option<AnyView> {
     let issued = issued.filter(|issued| issued.review.is_for_person())?;
     let name = reveal_hidden(&request.requester.name).0;

@@ -308,7 +308,7 @@ impl Happening {
     }
 
     /// The events of results are released, so only their text says that someone ended access.
-    fn ends_access(&self) -> bool {
+    pub(crate) fn ends_access(&self) -> bool {
         match self {
             Self::RequestSucceeded { detail, executor: None } => detail == ACCESS_ENDED,
             Self::RequestFailed { detail, executor: None, .. } => says_access_stopped(detail),

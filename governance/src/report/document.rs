@@ -114,12 +114,14 @@ impl Report {
         ];
         let bases = ApprovalBasis::ALL.iter().map(|basis| (basis.label(), self.count_basis(*basis))).collect();
         let changes = self.change_counts();
-        let places = vec![
+        let roles = self.requests.iter().filter(|request| request.is_only_role()).count();
+        let mut places = vec![
             (t!(report.in_production), changes.production),
             (t!(report.elsewhere), changes.elsewhere),
             (t!(report.own_actions), changes.own_actions),
             (t!(report.did_not_run), self.requests.iter().filter(|request| request.ran_at.is_none()).count()),
         ];
+        places.extend((roles > 0).then_some((t!(report.access_title), roles)));
         if self.problem.is_some() { Vec::new() } else { vec![results, bases, places] }
     }
 

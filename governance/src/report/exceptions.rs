@@ -66,8 +66,17 @@ impl TrackedRequest {
         self.subject.action.is_some_and(|action| action.executor() == Executor::Countersign)
     }
 
-    pub fn is_change_in_production(&self) -> bool {
+    /// Whether it only gave a person tokens. Countersign doesn't know what they did with those.
+    pub fn is_only_role(&self) -> bool {
+        self.details.role().is_some() && !self.allows_cluster_changes
+    }
+
+    fn ran_in_production(&self) -> bool {
         self.ran_at.is_some() && self.subject.is_production && !self.is_own_action()
+    }
+
+    pub fn is_change_in_production(&self) -> bool {
+        self.ran_in_production() && !self.is_only_role()
     }
 }
 
@@ -118,7 +127,7 @@ impl Report {
         if request.session.is_some() && request.ran_at.is_some() && (request.subject.is_production || is_unjustified) {
             return Some(ExceptionKind::BreakGlass);
         }
-        if !request.is_change_in_production() {
+        if !request.ran_in_production() {
             return None;
         }
         if request.has_other_approver {

@@ -46,6 +46,7 @@ const CSV_COLUMNS: &[&str] = &[
     "sessionReviewOverdue",
     "tokenAudiences",
     "tokenSubject",
+    "accessUntil",
 ];
 
 /// Leading characters that make a spreadsheet treat a cell as a formula. Some spreadsheets also accept the four

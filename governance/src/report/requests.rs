@@ -11,6 +11,7 @@ use crate::audit::SealedEntry;
 use crate::event::{EventKind, Happening, PolicyRef};
 use crate::evidence::{ApprovalBasis, Approver, CHANGE_KINDS, Evidence, parse_subject};
 use crate::grants::AccessScope;
+use crate::gate::CLUSTER_ACTIONS;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::payload::Digest;
 use crate::people::Requesters;
@@ -65,6 +66,10 @@ pub(super) struct TrackedRequest {
     /// The first changes that a policy change made, in words.
     pub changes: Vec<String>,
     pub further_changes: u32,
+    /// Whether it allows changes on a cluster, which a gate there lets pass if the request is for access.
+    pub allows_cluster_changes: bool,
+    /// Whether its run failed. Access that someone stopped didn't.
+    pub has_failed: bool,
     has_problem_in_period: bool,
     open: Option<Box<OpenRequest>>,
 }
@@ -196,6 +201,14 @@ impl Requests {
     }
 }
 
+fn allows_cluster_changes(entry: &SealedEntry, evidence: &Evidence) -> bool {
+    let Some(opening) = &evidence.request else { return false };
+    // All access has `token.issue`.
+    let is_change = |action: &Action| CLUSTER_ACTIONS.contains(action) && *action != Action::TokenIssue;
+    let has_cluster = entry.target.is_some_and(|target| target.cluster.is_some());
+    has_cluster && opening.other_actions.iter().chain([&opening.action]).any(is_change)
+}
+
 impl TrackedRequest {
     fn is_in_period(&self, selection: &Selection) -> bool {
         self.has_problem_in_period || self.ran_at.or(self.approved_at).is_some_and(|at| selection.contains(at))
@@ -226,6 +239,8 @@ impl TrackedRequest {
             problems: Vec::new(),
             changes: Vec::new(),
             further_changes: 0,
+            allows_cluster_changes: allows_cluster_changes(entry, evidence),
+            has_failed: false,
             has_problem_in_period: false,
             open: None,
         }
@@ -333,6 +348,7 @@ impl TrackedRequest {
             Happening::RequestReopened { .. } if self.ran_at.is_none() => (self.approved_at, self.basis) = (None, None),
             _ => {}
         }
+        self.has_failed |= happening.kind() == EventKind::RequestFailed && !happening.ends_access();
         if let Some(issued) = &mut self.details.credentials
             && issued.review.is_for_person()
             && self.state.is_final()

@@ -17,7 +17,7 @@ pub enum ReportStatus {
     Failed,
 }
 
-/// The requests that ran, by where they ran.
+/// The requests that ran, by where they ran. A person's access with tokens is in none of these.
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct ChangeCounts {
@@ -91,7 +91,7 @@ impl Report {
                 counts.approved += usize::from(!self.needs_attention(request));
             } else if request.is_own_action() {
                 counts.own_actions += 1;
-            } else {
+            } else if !request.is_only_role() {
                 counts.elsewhere += 1;
             }
         }

@@ -24,7 +24,16 @@ fn assert_includes(current: &Value, released: &Value, path: &str) {
 }
 
 fn released_report(release: &ReleaseFixture) -> Value {
-    serde_json::from_str(&release.read_file("report.json")).unwrap()
+    let mut report: Value = serde_json::from_str(&release.read_file("report.json")).unwrap();
+    // Release 0.6.0 counted a person's access as a change. Each in these reports was approved, and in production.
+    let accesses = report["requests"].as_array().unwrap().iter().filter(|row| row["accessUntil"].is_string()).count();
+    if accesses > 0 {
+        for name in ["production", "approved"] {
+            let count = &mut report["counts"]["changes"][name];
+            *count = (count.as_u64().unwrap() - accesses as u64).into();
+        }
+    }
+    report
 }
 
 #[test]

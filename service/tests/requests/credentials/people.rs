@@ -373,3 +373,19 @@ async fn no_person_gets_a_token_without_someone_elses_approval_or_break_glass() 
     }
     assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
 }
+
+#[tokio::test]
+async fn report_counts_no_access_as_a_change_and_still_points_out_break_glass() {
+    let scene = protected().await;
+    let (system, di) = (scene.system(), &scene.cast.di);
+    scene.running_access().await;
+    let report = audit::report(system, di, Default::default()).await.unwrap().report;
+    assert_eq!(report.verdict(), "No change ran in production.");
+    assert!(report.changes_section().is_none() && !report.has_exceptions());
+
+    scene.break_glass(&[ROLE, "token.issue"]).await;
+    scene.start(di, scene.ask(di).await.unwrap()).await.unwrap();
+    let report = audit::report(system, di, Default::default()).await.unwrap().report;
+    assert_eq!(report.verdict(), "No change ran in production. 1 entry needs your attention.");
+    assert_eq!(report.access_section().unwrap().count, 2);
+}

@@ -1,4 +1,4 @@
-//! The report in words. The terminal, the HTML file and the page all show these parts.
+//! The report's scope, counts, tables and limits, in words.
 
 use super::requests::TrackedRequest;
 use super::{CheckResult, Report, ReportRow, WeakerPeriod};
@@ -55,6 +55,7 @@ const COLUMNS: &[Column] = &[
     (t!(report.token_audiences), |row| row.token_audiences.join(", ")),
     (t!(report.token_subject), |row| row.token_subject.clone().unwrap_or_default()),
     (t!(report.let_through_by), |row| row.let_through_by.clone().unwrap_or_default()),
+    (t!(report.session_reason), |row| row.session_reason.clone().unwrap_or_default()),
     (t!(report.review), describe_review),
     (t!(report.people_ids), describe_ids),
 ];
@@ -178,7 +179,7 @@ impl Report {
         })
     }
 
-    fn describe_approvers(&self, request: &TrackedRequest) -> String {
+    pub(super) fn describe_approvers(&self, request: &TrackedRequest) -> String {
         match &self.other_approvers(request)[..] {
             [] => request.basis.map_or("", ApprovalBasis::label).to_owned(),
             names => names.join(", "),

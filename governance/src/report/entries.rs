@@ -56,6 +56,11 @@ impl Entry {
     pub fn is_reviewed(&self) -> bool {
         self.severity == Severity::Reviewed
     }
+
+    /// Whether it stands before the overdue review of a session that ran nothing.
+    pub fn is_worse_than_overdue_review(&self) -> bool {
+        self.severity <= Severity::Unreviewed
+    }
 }
 
 impl Report {
@@ -113,7 +118,7 @@ impl Report {
         }
     }
 
-    fn session_of(&self, finding: &Finding) -> Option<BreakGlassSessionId> {
+    pub(super) fn session_of(&self, finding: &Finding) -> Option<BreakGlassSessionId> {
         match *finding {
             Finding::Request(ExceptionKind::BreakGlass, position) => self.requests[position].session,
             Finding::Recorded(position) => Some(self.recorded[position].id),
@@ -140,8 +145,7 @@ impl Report {
         let (attention, reviewed) = self.split_entries();
         let overdue = self.further_overdue_reviews();
         let describe_review = |review: OverdueReview| {
-            let subject = t!(report.session_of, holder = review.holder);
-            let why = t!(report.why_overdue, reason = review.reason, when = self.time(review.overdue_at));
+            let (subject, why) = self.describe_overdue_review(&review);
             (vec![subject, self.time(review.started_at), why], None)
         };
         let overdue = Section {
@@ -157,6 +161,13 @@ impl Report {
             self.entry_section(t!(report.reviewed_title), t!(report.reviewed_text), reviewed),
         ];
         sections.into_iter().filter(|section| section.count > 0).collect()
+    }
+
+    /// Returns its subject, and why it stands out.
+    pub(super) fn describe_overdue_review(&self, review: &OverdueReview) -> (String, String) {
+        let subject = t!(report.session_of, holder = review.holder);
+        let why = t!(report.why_overdue, reason = review.reason, when = self.time(review.overdue_at));
+        (subject, why)
     }
 
     fn entry_section<'a>(
@@ -192,10 +203,18 @@ impl Report {
 
     /// Returns an entry's cells, and the request that it links to.
     fn describe_entry(&self, entry: &Entry) -> (Vec<String>, Option<RequestId>) {
-        let first = &self.findings[entry.findings[0]];
-        let findings = entry.findings.iter().map(|position| &self.findings[*position]);
-        let requests = Vec::from_iter(findings.flat_map(|finding| self.requests_of(finding)));
-        let (subject, linked) = match *first {
+        let (subject, linked) = self.name_entry(entry);
+        let at = self.time_of(&self.findings[entry.findings[0]]);
+        (vec![subject, self.time(at), self.explain_entry(entry)], linked)
+    }
+
+    fn requests_of_entry(&self, entry: &Entry) -> Vec<&TrackedRequest> {
+        entry.findings.iter().flat_map(|position| self.requests_of(&self.findings[*position])).collect()
+    }
+
+    /// Returns an entry's subject, and the request that it links to.
+    pub(super) fn name_entry(&self, entry: &Entry) -> (String, Option<RequestId>) {
+        match self.findings[entry.findings[0]] {
             Finding::Period(position) => {
                 let period = &self.weaker[position];
                 (capital(&period.headline), period.request)
@@ -203,16 +222,27 @@ impl Report {
             Finding::Recorded(position) => {
                 (self.recorded[position].headline(|action| self.actions.short_name(action).into_owned()), None)
             }
-            Finding::Request(..) | Finding::Right(..) => (self.name_requests(&requests), Some(requests[0].id)),
-        };
-        let mut why = match entry.findings.len() {
-            1 => self.explain_finding(first),
-            _ => self.explain_repeats(first.kind(), &requests),
-        };
-        if let Some(details) = self.details(first).details {
-            why = format!("{why} {details}");
+            Finding::Request(..) | Finding::Right(..) => {
+                let requests = self.requests_of_entry(entry);
+                (self.name_requests(&requests), Some(requests[0].id))
+            }
         }
-        (vec![subject, self.time(self.time_of(first)), why], linked)
+    }
+
+    pub(super) fn explain_entry(&self, entry: &Entry) -> String {
+        let first = &self.findings[entry.findings[0]];
+        match entry.findings.len() {
+            1 => self.explain_with_details(first),
+            _ => self.explain_repeats(first.kind(), &self.requests_of_entry(entry)),
+        }
+    }
+
+    pub(super) fn explain_with_details(&self, finding: &Finding) -> String {
+        let why = self.explain_finding(finding);
+        match self.details(finding).details {
+            Some(details) => format!("{why} {details}"),
+            None => why,
+        }
     }
 }
 

@@ -89,6 +89,14 @@ impl Finding {
             Self::Recorded(_) => ExceptionKind::RecordedLater,
         }
     }
+
+    pub fn request_positions(&self) -> &[usize] {
+        match self {
+            Self::Request(_, position) => std::slice::from_ref(position),
+            Self::Right(_, positions) => positions,
+            Self::Period(_) | Self::Recorded(_) => &[],
+        }
+    }
 }
 
 impl Report {
@@ -180,11 +188,7 @@ impl Report {
     }
 
     pub(super) fn requests_of(&self, finding: &Finding) -> Vec<&TrackedRequest> {
-        match finding {
-            Finding::Request(_, position) => vec![&self.requests[*position]],
-            Finding::Right(_, positions) => positions.iter().map(|position| &self.requests[*position]).collect(),
-            Finding::Period(_) | Finding::Recorded(_) => Vec::new(),
-        }
+        finding.request_positions().iter().map(|position| &self.requests[*position]).collect()
     }
 
     pub(super) fn time_of(&self, finding: &Finding) -> Timestamp {

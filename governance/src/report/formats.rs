@@ -1,8 +1,7 @@
 //! Writes a report as CSV, JSON or one self-contained HTML file, a row at a time.
 
-use super::{CheckResult, Report, ReportStatus, Section};
+use super::{CheckResult, Report};
 use crate::evidence::ApprovalBasis;
-use crate::visible::sanitize;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use std::io::{self, Write};
@@ -159,54 +158,6 @@ impl Report {
         }
         table.flush()
     }
-
-    fn write_html(&self, out: &mut impl Write) -> io::Result<()> {
-        let title = escape_html(&self.title());
-        writeln!(out, "{}<title>{title}</title>\n<h1>{title}</h1>", include_str!("head.html"))?;
-        let tone = match self.status_for_people() {
-            ReportStatus::Clean => "verdict clean",
-            ReportStatus::Inconclusive => "verdict",
-            ReportStatus::Exceptions => "verdict attention",
-            ReportStatus::Failed => "verdict failed",
-        };
-        writeln!(out, "<p class=\"{tone}\">{}</p>", escape_html(&self.verdict()))?;
-        for warning in self.warnings.iter().chain(&self.left_out) {
-            writeln!(out, "<p class=\"verdict attention\">{}</p>", escape_html(warning))?;
-        }
-        self.exceptions().into_iter().try_for_each(|section| write_section(section, "table", out))?;
-        for section in self.changes_section().into_iter().chain(self.access_section()).chain(self.weaker_section()) {
-            write_section(section, "table", out)?;
-        }
-        let terms =
-            self.scope().into_iter().map(|(term, value)| format!("<dt>{term}</dt><dd>{}</dd>", escape_html(&value)));
-        writeln!(out, "<h2>{}</h2>\n<dl>{}</dl>", t!(report.scope_title), terms.collect::<String>())?;
-        let (heading, limits) = self.limits();
-        writeln!(out, "<h2>{heading}</h2>\n<ul>{}</ul>", elements("li", &limits))?;
-        if !self.requests.is_empty() {
-            write_section(self.appendix(), "table wide", out)?;
-        }
-        writeln!(out, "</html>")
-    }
-}
-
-fn write_section(section: Section, class: &str, out: &mut impl Write) -> io::Result<()> {
-    let Section { title, description, columns, count, mut rows } = section;
-    writeln!(out, "<h2>{title}: {count}</h2>")?;
-    if !description.is_empty() {
-        writeln!(out, "<p>{description}</p>")?;
-    }
-    writeln!(out, "<div class=\"{class}\"><table><thead><tr>{}</tr></thead>", elements("th", &columns))?;
-    rows.try_for_each(|(cells, _)| writeln!(out, "<tr>{}</tr>", elements("td", &cells)))?;
-    writeln!(out, "</table></div>")
-}
-
-fn elements(tag: &str, texts: &[impl AsRef<str>]) -> String {
-    texts.iter().map(|text| format!("<{tag}>{}</{tag}>", escape_html(text.as_ref()))).collect()
-}
-
-/// Escapes the content of an element. No attribute holds text from the log.
-fn escape_html(text: &str) -> String {
-    html_escape::encode_text(&sanitize(text)).into_owned()
 }
 
 fn csv_cell(value: &Value) -> String {

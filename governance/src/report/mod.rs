@@ -3,7 +3,7 @@
 //!
 //! It reads the log once. `history` follows people and policies, `requests` follows each request, `quorum` checks its
 //! approvals, and `protection` finds the periods of weaker protection. `exceptions` picks what stands out, `entries`
-//! orders that for people, and `details`, `verdict` and `document` put the result into words.
+//! orders that for people, and `details`, `verdict`, `overview` and `document` put the result into words.
 
 mod details;
 mod document;
@@ -12,7 +12,10 @@ mod exceptions;
 mod formats;
 mod gate_loss;
 mod history;
+mod html;
+mod lines;
 mod namespaces;
+mod overview;
 mod periods;
 mod places;
 mod policy_loss;
@@ -30,6 +33,8 @@ mod verdict;
 
 pub use document::Section;
 pub use formats::{ReportFormat, escape_formula};
+pub use lines::{Line, Standing};
+pub use overview::{Group, Overview, Share};
 pub use periods::WeakerPeriod;
 pub use rows::{CheckResult, ReportRow};
 pub use selection::Selection;
@@ -42,6 +47,7 @@ use crate::evidence::{self, Evidence, ScheduleChange, StateChange};
 use crate::ids::RequestId;
 use crate::policy::PolicyBody;
 use crate::schedule::MAX_WINDOWS;
+use crate::zone::Tz;
 use entries::Entry;
 use exceptions::Finding;
 use history::History;
@@ -240,6 +246,13 @@ impl Report {
     #[must_use]
     pub fn with_actions(self, actions: Actions) -> Self {
         Self { actions, ..self }
+    }
+
+    /// Shows the times to people in another zone. The period stays the same.
+    #[must_use]
+    pub const fn in_zone(mut self, zone: Tz) -> Self {
+        self.selection.timezone = zone;
+        self
     }
 
     /// Whether the export is whole and intact, and no check failed. Requests that aren't checkable don't fail.

@@ -91,7 +91,7 @@ pub struct ReportRow {
 #[derive(Debug, Default)]
 pub(super) struct RequestDetails {
     tickets: Vec<String>,
-    reason: String,
+    pub reason: String,
     artifact: Option<String>,
     commit: Option<String>,
     /// The policies that applied only in test mode.

@@ -30,7 +30,7 @@ fn names_up_to_two_changes_and_counts_the_rest() {
     assert_eq!(heading(Some(&before), &api("1.1.0", 6)), ("1.0.0 → 1.1.0. Nothing else changed.".to_owned(), None));
 
     let all = |more| {
-        String::from_iter([("a", 1), ("b", 3), ("c", 5)].map(|(name, count)| deployment(name, "1", count + more)))
+        String::from_iter([("a", 1_u32), ("b", 3), ("c", 5)].map(|(name, count)| deployment(name, "1", count + more)))
     };
     let expected = "Deployment a: replicas 1 → 2, Deployment b: replicas 3 → 4, and 1 more change";
     assert_eq!(heading(Some(&all(0)), &all(1)), (expected.to_owned(), None));

@@ -117,18 +117,26 @@ async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out
     for environment in ["staging", "production", "prod-us"] {
         let path = request_deployment(&acme, environment).await.replace("approvals", "requests");
         let digest = acme.rest.get(&path).await["payload"]["digest"].clone();
-        acme.rest.post(&format!("{path}/claim"), json!({ "payloadDigest": digest })).await;
+        let claimed = acme.rest.post(&format!("{path}/claim"), json!({ "payloadDigest": digest })).await;
+        if environment == "prod-us" {
+            let result = json!({ "claim": claimed["claim"], "outcome": "failed" });
+            acme.rest.post(&format!("{path}/result"), result).await;
+        }
     }
     service::audit::installation_key(&acme.site.system).await.unwrap();
     let owner = acme.owner().await.main();
     owner.open("/audit/report?environment=production").await;
-    owner.assert_shows("0 of 1 change in production was approved by someone else. 1 entry needs your attention.");
+    owner.assert_shows("1 of 1 change in production needs your attention");
     owner.assert_shows("This report leaves out prod-us");
     owner.assert_lacks("Periods of weaker protection");
     owner.save_for_axe();
     owner.follow("Report on all environments").await;
-    owner.card("Needs your attention: 2").assert_shows("ran without approval, because no policy required one.");
-    owner.card("Changes in production: 2").assert_shows("#3 Deploy api / prod-us");
+    owner.assert_shows("2 of 2 changes in production need your attention");
+    owner.find(".report-legend").assert_shows("2 without approval");
+    let lines = owner.find(".report-line");
+    assert_eq!((lines.count(), lines.containing("No policy required one").count()), (2, 2));
+    lines.containing("Deploy api / prod-us").assert_shows("Failed");
+    lines.containing("Deploy api / production").assert_lacks("Failed");
 }
 
 #[tokio::test]

@@ -334,7 +334,7 @@ async fn outage_is_recorded_as_a_session_that_someone_else_reviews() {
     ruth.open("/break-glass").await;
     ruth.main().assert_shows("Recorded later");
     ruth.open("/audit/report").await;
-    ruth.card("Needs your attention: 1").assert_shows("Recorded later: Deploy in api / production");
+    ruth.find(".report-line").assert_shows("Recorded later: Deploy in api / production");
 }
 
 #[tokio::test]

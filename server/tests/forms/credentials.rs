@@ -199,7 +199,7 @@ async fn action_has_a_trust_for_people_and_their_access_shows() {
     owner.assert_contains("Countersign issued Bo tokens for Read at vault until");
     owner.assert_contains("A login there can last longer.");
     owner.open("/audit/report").await;
-    owner.assert_contains("People who had a role in another system.");
+    owner.assert_contains("Countersign issued these people tokens for another system. A login there can last longer");
     let shown = bo.rest().get(&format!("/requests/{id}")).await;
     assert!(shown["role"]["review"] == "person_approved" && shown.get("credentials").is_none(), "{shown}");
     bo.rest().delete("/session").await;

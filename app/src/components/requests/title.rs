@@ -1,5 +1,8 @@
 //! Makes a request's title from its reason.
 
+use governance::report::Line;
+use governance::visible::cut;
+
 use crate::components::plain_text::one_line;
 
 /// A longer first line of a reason is cut in the title.
@@ -15,6 +18,11 @@ pub(crate) fn title_from_reason(reason: &str) -> Option<(String, bool)> {
         Some((end, _)) => Some((format!("{}…", line[..end].trim_end()), false)),
         None => Some((line.clone(), line == reason.trim() && !line.contains("://"))),
     }
+}
+
+/// Returns a request's title in the audit log and the report: the reason on one line, as in the inbox.
+pub(crate) fn row_title(reason: &str) -> String {
+    cut(&one_line(reason), Line::MAX_TITLE_CHARS)
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ mod filters;
 mod fold;
 mod kinds;
 mod log;
+mod overview;
 mod report;
 mod story;
 mod tabs;

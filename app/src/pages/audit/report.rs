@@ -1,11 +1,12 @@
 //! `/audit/report`: the report of `countersign audit report`, for the server's own log.
 
-use governance::report::{Report, ReportFormat, ReportStatus, Section, Selection};
+use governance::report::{Report, ReportFormat, Section, Selection};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::audit;
 use words::view;
 
+use super::overview::{MAX_ROWS, more_rows, render_overview};
 use super::tabs::{REPORT_PATH, audit_tabs};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{
@@ -27,7 +28,6 @@ const TARGET_LABELS: [(&str, &str); 3] = [
     (t!(inbox.environment_label), t!(inbox.any_environment)),
     (t!(inbox.cluster_label), t!(inbox.any_cluster)),
 ];
-const MAX_ROWS_PER_SECTION: usize = 100;
 /// Keeps times, results and most names on one line.
 const MAX_UNWRAPPED_BYTES: usize = 20;
 const COMMAND: &str = "countersign audit report export.jsonl --public-key countersign-audit.pem";
@@ -115,36 +115,27 @@ pub fn ReportPage() -> impl IntoView {
 }
 
 fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment: Moment) -> AnyView {
-    let (tone, advice) = match report.status_for_people() {
-        ReportStatus::Failed => (Tone::Danger, t!(audit.report_failed)),
-        ReportStatus::Exceptions => (Tone::Warn, t!(audit.report_exceptions)),
-        ReportStatus::Clean => (Tone::Ok, t!(audit.report_clean)),
-        _ => (Tone::Neutral, t!(audit.report_intact)),
+    let overview = match report.overview() {
+        Some(overview) => render_overview(overview, moment),
+        None => view! { <Notice tone=Tone::Danger title=reveal_hidden(&report.verdict()).0>{t!(audit.report_failed)}</Notice> }
+            .into_any(),
     };
     let left_out = report.left_out().map(|sentence| {
         let href = query.url_without(1);
         view! { <Notice tone=Tone::Warn title=reveal_hidden(sentence).0><a class="link" href=href>{t!(audit.report_all_environments)}</a></Notice> }
     });
-    let sections = report
-        .exceptions()
-        .into_iter()
-        .chain(report.changes_section())
-        .chain(report.access_section())
-        .map(render_section)
-        .collect_view();
-    let description = t!(audit.report_description, zone = moment.zone.name());
     let filters = query.active_filters();
     let clear = ReportQuery::default().page_url(query.days);
     view! {
         <div class="page">
-            <PageHeader title=t!(audit.title) description badges=audit_tabs(REPORT_PATH, query.days) actions=export_menu(query, moment) />
+            <PageHeader title=t!(audit.title) badges=audit_tabs(REPORT_PATH, query.days) actions=export_menu(query, moment) />
             {filter_form(query, choices, moment)}
             {ignored_filters_notice(&query.warnings, query.page_url(query.days))}
             <FilterChips filters clear />
             {unknown_name_notices(report.warnings())}
-            <Notice tone title=reveal_hidden(&report.verdict()).0>{advice}</Notice>
             {left_out}
-            {sections}
+            {overview}
+            {report.access_section().map(render_section)}
             {report.weaker_section().map(render_section)}
             {limits_and_scope(report, query.command(moment))}
         </div>
@@ -200,7 +191,7 @@ fn filter_form(query: &ReportQuery, choices: &FilterChoices, moment: Moment) -> 
 
 fn render_section(section: Section) -> AnyView {
     let Section { title, description, columns, count, rows, .. } = section;
-    let rows = rows.take(MAX_ROWS_PER_SECTION).map(|(cells, request)| {
+    let rows = rows.take(MAX_ROWS).map(|(cells, request)| {
         let mut cells = cells.iter().map(|cell| reveal_hidden(cell).0);
         let first = match (cells.next(), request) {
             (text, Some(id)) => view! { <a class="link" href=format!("/approvals/{id}")>{text}</a> }.into_any(),
@@ -216,11 +207,10 @@ fn render_section(section: Section) -> AnyView {
         view! { <Row><Cell>{first}</Cell>{others}</Row> }
     });
     let (rows, columns) = (rows.collect_view(), columns.iter().copied().map(Column::text).collect());
-    let more = count.saturating_sub(MAX_ROWS_PER_SECTION);
     view! {
         <Card title=format!("{title}: {count}") description flush=true>
             <Table caption=title columns tall=true>{rows}</Table>
-            {(more > 0).then(|| view! { <p class="card-footer">{t!(audit.report_more, count = more)}</p> })}
+            {more_rows(count)}
         </Card>
     }
     .into_any()

@@ -6,7 +6,7 @@ pub(super) mod bound_inputs;
 pub(super) mod brief;
 pub(super) mod bypass;
 pub(super) mod comparison;
-pub(super) mod context;
+pub(crate) mod context;
 mod job;
 pub(super) mod large_payload;
 pub(super) mod overview;

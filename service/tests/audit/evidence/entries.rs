@@ -7,10 +7,11 @@ use crate::organization::resource_access::{approve, open};
 use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::ids::{BreakGlassSessionId, TemplateId};
-use governance::report::{Report, ReportFormat, ReportStatus};
+use governance::report::{Report, ReportFormat, ReportStatus, Standing};
 use governance::wire::policies::Gated;
 use serde_json::{Value, json};
 use service::{Caller, break_glass, policies, requests};
+use std::collections::BTreeSet;
 
 /// Returns each table's title, and its rows as "subject: why".
 fn tables(report: &Report) -> Vec<(&'static str, Vec<String>)> {
@@ -125,6 +126,17 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     ];
     assert!(planted.iter().zip(endings).all(|(row, ending)| row.ends_with(ending)), "{planted:#?}");
     assert_eq!(as_json(&report)["exceptions"].as_array().unwrap().len(), 13 + 4 + 1 + 3);
+
+    let overview = report.overview().unwrap();
+    assert_eq!(overview.notes, ["1 other entry needs your attention."]);
+    assert!(!overview.is_cell_one_change && overview.shares.iter().all(|share| share.cells > 0));
+    let lines = Vec::from_iter(overview.groups.into_iter().flat_map(|group| group.lines));
+    let first = Vec::from_iter(lines.iter().take(3).map(|line| line.standing));
+    assert_eq!(first, [Standing::Doubtful, Standing::Unapproved, Standing::Weaker]);
+    assert!(lines[0].explanation.ends_with(endings[0]) && lines[2].explanation.ends_with(endings[2]));
+    let listed = BTreeSet::from_iter(lines.iter().map(|line| line.request));
+    assert_eq!(listed.len(), lines.len(), "each change stands once");
+    assert_eq!(lines.len(), report.changes_section().unwrap().count + 1);
 }
 
 #[tokio::test]
@@ -149,7 +161,11 @@ async fn reviewed_emergency_is_green_for_people_and_stays_an_exception_for_progr
     let report = company.report(|_| {}).await;
     assert_eq!(marks(&report), [(true, 2), (true, 2), (false, 1), (false, 1)]);
     let html = written(&report, ReportFormat::Html);
-    assert!(html.find("found not justified").unwrap() < html.find("Reviewed emergencies: 1").unwrap());
+    assert!(html.find("Not justified").unwrap() < html.find("The other 2").unwrap());
+    let overview = report.overview().unwrap();
+    assert_eq!((overview.figure.as_str(), overview.notes.len()), ("2 of 4", 0));
+    let shares = Vec::from_iter(overview.shares.iter().map(|share| (share.standing, share.count, share.cells)));
+    assert_eq!(shares, [(Standing::Justified, 2, 2), (Standing::BreakGlass, 2, 2)]);
 }
 
 #[tokio::test]

@@ -10,7 +10,7 @@ use crate::Timestamp;
 use crate::ids::RequestId;
 use crate::list::abridge;
 
-/// What a line comes to. The bar has its parts in this order.
+/// The kind of a line. The bar has its parts in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Standing {

@@ -49,8 +49,10 @@ impl Truth {
             first_line.split_once(" · ").is_some_and(|(_, said)| said.starts_with(latest)),
             "{latest}: {first_line}"
         );
+        assert!(first_line.starts_with("Hangs · "), "{first_line}");
 
-        let mut parts = vec![format!("{} requested it {}", self.requester, self.when(self.opened_at))];
+        let mut parts = vec![format!("#{} Restart deployments on eu-1", self.number)];
+        parts.push(format!("{} requested it {}", self.requester, self.when(self.opened_at)));
         if !self.approvers.is_empty() {
             parts.push(format!("{} approved", self.approvers.join(" and ")));
         }

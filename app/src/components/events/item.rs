@@ -8,7 +8,7 @@ use governance::wire::requests::ResourceRef;
 use leptos::prelude::*;
 use words::view;
 
-use super::icon_and_tone;
+use super::{icon_and_tone, request_title};
 use crate::actions;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
@@ -86,16 +86,22 @@ pub fn version_difference(event: &EventView) -> Option<AnyView> {
     Some(view! { <p class="text-sm text-muted wrap-anywhere">{text}</p> }.into_any())
 }
 
-/// Renders the audit log's extra line: an importance badge, the subject and the details.
+/// Renders the audit log's extra line: an importance badge, the request's title, the subject and the details.
 fn audit_footer(event: &EventView) -> impl IntoView + use<> {
     let subject = readable_subject(event);
     let subject = match subject_path(event) {
         Some(href) => view! { <a class="link" href=href>{subject}</a> }.into_any(),
         None => view! { <span>{subject}</span> }.into_any(),
     };
+    // An opening quotes the whole reason.
+    let title = match &event.request {
+        Some(request) if event.kind != Some(EventKind::RequestOpened) => request_title(request.id),
+        _ => None,
+    };
     view! {
         <div class="event-about">
             {is_highlighted(event).then(|| highlight_badge(event))}
+            {title.map(|title| view! { <bdi class="event-title">{title}</bdi> })}
             {subject}
             {details_disclosure(event)}
         </div>

@@ -2,6 +2,8 @@
 
 mod icon;
 mod item;
+mod titles;
 
 pub use icon::icon_and_tone;
 pub use item::{EventItem, highlight_badge, version_difference};
+pub use titles::{provide_titles, request_title};

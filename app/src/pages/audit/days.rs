@@ -9,6 +9,7 @@ use words::view;
 
 use super::fold::EventRow;
 use crate::components::break_glass::HazardBand;
+use crate::components::events::provide_titles;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::Timeline;
 use crate::moment::Moment;
@@ -29,6 +30,7 @@ pub fn EventDays(
     #[prop(optional)]
     steps: Vec<EventView>,
 ) -> impl IntoView {
+    provide_titles(events.iter().chain(&steps));
     let rows = if folded { EventRow::folded(events, steps) } else { EventRow::unfolded(events) };
     group_by_day(
         &rows,

@@ -10,7 +10,7 @@ use words::view;
 
 use super::story::{Story, begun_state, is_change};
 use crate::actions;
-use crate::components::events::{EventItem, highlight_badge, icon_and_tone, version_difference};
+use crate::components::events::{EventItem, highlight_badge, icon_and_tone, request_title, version_difference};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Disclosure, Timeline, TimelineItem};
 use crate::moment::Moment;
@@ -84,10 +84,16 @@ impl EventRow {
         let story = Story { events: &all, moment };
         // The subject of a change is what it changed, such as a policy.
         let own = all.iter().find(|event| !is_change(event));
-        let title =
+        let subject =
             own.map_or_else(|| format!("#{}", request.number), |event| event.readable_subject(&actions::known()));
+        let subject = reveal_hidden(&subject).0;
+        let summary = reveal_hidden(&story.summary()).0;
+        let (title, summary) = match request_title(request.id) {
+            Some(title) => (title, format!("{subject} · {summary}")),
+            None => (subject, summary),
+        };
         let sentence = view! {
-            <a class="link" href=format!("/approvals/{}", request.id)>{reveal_hidden(&title).0}</a>
+            <a class="link" href=format!("/approvals/{}", request.id)><bdi>{title}</bdi></a>
             " · "
             {reveal_hidden(&story.latest()).0}
         };
@@ -95,7 +101,6 @@ impl EventRow {
         let (icon, tone) = icon_and_tone(self.important().unwrap_or(newest));
         let prominent = self.important().is_some();
         let important = self.important().map(|event| important_line(event, story));
-        let summary = reveal_hidden(&story.summary()).0;
         let id = self.id();
         let time = moment.time_with_seconds(newest.at);
         view! {
@@ -151,11 +156,12 @@ pub fn page_length(events: &[EventView], has_older: bool) -> usize {
     later_half.rev().min_by_key(|(_, split)| **split).map_or(events.len(), |(last, _)| last + 1)
 }
 
-/// Returns the requests that get a row, but whose opening isn't among the events.
+/// Returns the requests that have events, but whose opening isn't among them.
 pub fn cut_requests(events: &[EventView]) -> Vec<RequestId> {
-    let all = BTreeSet::from_iter(events.iter().filter_map(foldable_request));
+    let request = |event: &EventView| event.request.as_ref().map(|request| request.id);
+    let all = BTreeSet::from_iter(events.iter().filter_map(request));
     let openings = events.iter().filter(|event| event.kind == Some(EventKind::RequestOpened));
-    let whole = BTreeSet::from_iter(openings.filter_map(foldable_request));
+    let whole = BTreeSet::from_iter(openings.filter_map(request));
     all.difference(&whole).copied().collect()
 }
 

@@ -42,7 +42,7 @@ pub fn AuditPage() -> impl IntoView {
             let (system, caller) = (system()?, caller().await?);
             let moment = Moment::load().await?;
             let (results, folded) = load_events(&system, &caller, &query, moment).await?;
-            let cut = if folded { cut_requests(&results.items) } else { Vec::new() };
+            let cut = cut_requests(&results.items);
             let steps = if cut.is_empty() { Vec::new() } else { audit::request_steps(&system, &caller, &cut).await? };
             let choices = FilterChoices::load(&system, &caller).await?;
             let verification = audit::verification(&system, &caller).await?;

@@ -1,4 +1,4 @@
-//! What runs where, what needs approval, and the form that closes its gaps.
+//! The board of versions, the table of protection, and the form that closes its gaps.
 
 mod bind;
 mod board;

@@ -44,6 +44,8 @@ const PICTURES: Picture[] = [
 
 async function verifyLog(page: Page) {
   const verified = page.waitForResponse((response) => response.request().method() === "POST");
+  const intact = page.locator(".audit-intact > summary");
+  if (await intact.count()) await intact.click();
   await page.getByRole("button", { name: "Verify now" }).click();
   await verified;
   await page.waitForLoadState();

@@ -17,7 +17,7 @@ pub struct Moment {
     pub zone: Tz,
 }
 
-/// The zone of schedules, policies, exports, Insights and the report, which are the same for everyone.
+/// The zone of schedules, policies, exports and Insights, which are the same for everyone.
 /// [`crate::page::load_in_frame`] puts it into the context.
 #[derive(Clone, Copy, Debug)]
 pub struct OrganizationZone(pub Tz);

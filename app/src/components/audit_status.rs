@@ -9,7 +9,7 @@ use crate::kit::{Button, Code, Form, Glyph, Icon, Notice, Size, Tone};
 use crate::moment::Moment;
 use crate::server_functions::audit::VerifyLog;
 
-/// A status line for an intact or unverified log, or a prominent notice if verification failed.
+/// A status line for an intact or unverified log, or a prominent notice if verification failed. Also names the time zone.
 #[component]
 pub fn AuditStatus(verification: VerificationView, moment: Moment) -> impl IntoView {
     let verify = view! {
@@ -37,6 +37,7 @@ pub fn AuditStatus(verification: VerificationView, moment: Moment) -> impl IntoV
             </span>
         }
     });
+    let zone = view! { <span>{t!(audit.zone, zone = moment.zone.name())}</span> };
     match (verification.status, verification.fault) {
         (VerificationStatus::Broken, Some(fault)) => {
             let found = verification.found_at.map(|at| view! { {rich!(audit.broken_found, when = moment.ago(at))} });
@@ -67,23 +68,27 @@ pub fn AuditStatus(verification: VerificationView, moment: Moment) -> impl IntoV
                         <div class="actions">{verify} {key}</div>
                     </div>
                 </Notice>
+                <div class="audit-status">{zone}</div>
             }
             .into_any()
         }
         (VerificationStatus::Unverified, _) | (VerificationStatus::Broken, None) => view! {
             <div class="audit-status">
                 <span class="status tone-neutral"><Icon glyph=Glyph::Clock /> <span>{t!(audit.not_verified)}</span></span>
-                {unsigned} {verify}
+                {unsigned} {verify} {zone}
             </div>
         }
         .into_any(),
         (VerificationStatus::Intact, _) => view! {
             <div class="audit-status">
-                <span class="status tone-ok">
-                    <Icon glyph=Glyph::ShieldCheck />
-                    <span>{t!(audit.intact, count = verification.verified)}</span>
-                </span>
-                {unsigned} {checked} {signed} {verify}
+                <details class="disclosure audit-intact">
+                    <summary class="status tone-ok">
+                        <Icon glyph=Glyph::ChevronRight />
+                        <span>{t!(audit.intact, count = verification.verified)}</span>
+                    </summary>
+                    <div class="audit-status">{checked} {signed} {verify}</div>
+                </details>
+                {unsigned} {zone}
             </div>
         }
         .into_any(),

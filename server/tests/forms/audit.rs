@@ -140,7 +140,7 @@ async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out
 }
 
 #[tokio::test]
-async fn times_are_the_readers_and_the_report_keeps_the_organizations() {
+async fn times_are_the_readers_and_files_keep_the_organizations() {
     let acme = acme().await;
     service::audit::installation_key(&acme.site.system).await.unwrap();
     let owner = acme.owner().await.main();
@@ -152,13 +152,14 @@ async fn times_are_the_readers_and_the_report_keeps_the_organizations() {
         owner.select("Show times in", choice);
         owner.press("Use this time zone").await;
         owner.open("/audit?from=2026-01-07").await;
-        owner.assert_shows(&format!("Times are in {zone}."));
+        owner.assert_shows(&format!("Times in {zone}"));
         assert!(first_time.text().starts_with(time), "{first_time}");
         assert!(owner.find("#audit-export-menu a").nth(0).attribute("href").contains("2026-01-07T00"));
-        for path in ["/audit/report", "/calendar"] {
-            owner.open(path).await;
-            owner.assert_shows("Times are in UTC.");
-        }
+        owner.open("/audit/report?from=2026-01-07").await;
+        owner.assert_shows(&format!("Times in {zone}"));
+        assert!(owner.find("#report-export-menu a").nth(0).attribute("href").contains("2026-01-07T00"));
+        owner.open("/calendar").await;
+        owner.assert_shows("Times are in UTC.");
     }
 }
 

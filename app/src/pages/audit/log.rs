@@ -113,7 +113,6 @@ fn render_page(data: AuditPageData) -> impl IntoView {
         <div class="page">
             <PageHeader
                 title=t!(audit.title)
-                description=t!(audit.description, zone = moment.zone)
                 badges=audit_tabs(LOG_PATH, query.days)
                 actions=view! { <div id="audit-export">{export}</div> }.into_any()
             />

@@ -14,14 +14,13 @@ use crate::moment::Moment;
 pub(super) const MAX_ROWS: usize = 100;
 
 pub(super) fn render_overview(overview: Overview, moment: Moment) -> AnyView {
-    let summary = summary(&overview);
+    let summary = summary(&overview, moment);
     let has_lines = !overview.groups.is_empty();
-    let groups = overview.groups.into_iter().enumerate().map(|(index, one)| group(one, index == 0, moment));
-    let groups = groups.collect_view();
+    let groups = overview.groups.into_iter().map(|one| group(one, moment)).collect_view();
     view! { {summary} {has_lines.then(|| view! { <Card flush=true class="report-list">{groups}</Card> })} }.into_any()
 }
 
-fn summary(overview: &Overview) -> AnyView {
+fn summary(overview: &Overview, moment: Moment) -> AnyView {
     let cell = |share: &Share| view! { <i class="report-cell" data-standing=share.standing.key()></i> };
     let cells = overview.shares.iter().flat_map(|share| (0..share.cells).map(move |_| cell(share))).collect_view();
     let describe = |share: &Share| view! { <li>{cell(share)} <b>{share.count}</b> " " {share.standing.legend()}</li> };
@@ -40,7 +39,10 @@ fn summary(overview: &Overview) -> AnyView {
         <Card class="report-summary">
             <div class="report-headline">
                 <p><strong>{figure}</strong> " " {caption}</p>
-                <Badge tone=Tone::Ok icon=Glyph::ShieldCheck plain=true>{t!(audit.report_intact)}</Badge>
+                <div class="audit-status">
+                    <Badge tone=Tone::Ok icon=Glyph::ShieldCheck plain=true>{t!(audit.report_intact)}</Badge>
+                    <span>{t!(audit.zone, zone = moment.zone.name())}</span>
+                </div>
             </div>
             {bar}
             {notes}
@@ -49,11 +51,10 @@ fn summary(overview: &Overview) -> AnyView {
     .into_any()
 }
 
-fn group(group: Group, is_first: bool, moment: Moment) -> AnyView {
+fn group(group: Group, moment: Moment) -> AnyView {
     let lines = group.lines.take(MAX_ROWS).map(|one| line(one, moment)).collect_view();
-    let zone = is_first.then(|| view! { <span class="report-note">{t!(audit.zone, zone = moment.zone.name())}</span> });
     view! {
-        <div class="report-group"><h2>{group.title}</h2> {zone}</div>
+        <h2 class="report-group">{group.title}</h2>
         <ol>{lines}</ol>
         {more_rows(group.count)}
     }

@@ -77,8 +77,9 @@ impl ReportQuery {
         format!("{COMMAND}{}", flags.collect::<String>())
     }
 
+    /// A file has the organization's days, so that it's the same for everyone.
     fn download_url(&self, format: ReportFormat, moment: Moment) -> String {
-        let [from, until] = self.days.instants(moment.zone).map(format_timestamp);
+        let [from, until] = self.days.instants(moment.in_organization().zone).map(format_timestamp);
         let bom = (format == ReportFormat::Csv).then(|| "true".to_owned());
         self.url(
             "/api/v1/audit-events/report",
@@ -99,11 +100,11 @@ pub fn ReportPage() -> impl IntoView {
             ReportQuery { days: DayRange::from_url(&mut warnings), targets: TARGET_FIELDS.map(page::query), warnings };
         let system = system()?;
         let caller = caller().await?;
-        let moment = Moment::load_in_organization().await?;
+        let moment = Moment::load().await?;
         let mut selection = Selection::default();
         [selection.from, selection.until] = query.days.instants(moment.zone);
         [selection.project, selection.environment, selection.cluster] = query.targets.clone();
-        let report = audit::report(&system, &caller, selection).await?.report;
+        let report = audit::report(&system, &caller, selection).await?.report.in_zone(moment.zone);
         Ok::<_, AppError>(Some((query, report, FilterChoices::load(&system, &caller).await?, moment)))
     };
     page::load_in_frame(load, |data| {

@@ -42,6 +42,7 @@ test("a Terraform plan is shown to two approvers and runs once after both approv
   }
 
   await visit(owner, "/audit");
+  await main(owner).getByText("Ana and Bo approved").click();
   for (const text of ["defined the action", "Ana approved", "Bo approved", "started running the request", "reported success"]) {
     await expect(main(owner)).toContainText(text);
   }

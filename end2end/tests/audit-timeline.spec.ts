@@ -11,7 +11,11 @@ async function createEvents(rest: Rest, prefix: string, count: number) {
   for (let index = 0; index < count; index++) await rest.post("/teams", { name: `${prefix} ${index}`, members: [] });
 }
 
-const sequences = (page: Page) => page.locator("li[id^=event-]").evaluateAll((events) => events.map(({ id }) => Number(id.replace("event-", ""))));
+/** Returns the numbers of the page's events, also of those in rows that were never opened. */
+const sequences = (page: Page) =>
+  page
+    .locator("li[id^=event-], a[data-events]")
+    .evaluateAll((all) => all.flatMap((one) => (one.dataset.events ?? one.id.replace("event-", "")).split(" ").map(Number)));
 
 /** Starts a break-glass session, and returns its id. */
 async function startSession(page: Page): Promise<string> {

@@ -5,7 +5,7 @@ import { bindLater, actionsSelect, expandSections, teamSelect } from "../support
 import { choices, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 
-test("an action is requested, approved by two people, run once and audited", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, waitForHydration, axe }) => {
+test("an action is requested, approved by two people, run once and audited", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, waitForHydration, hydrated, axe }) => {
   await createApiProject(rest);
   await createTeamsAndRole(rest);
   await rest.post("/org-roles", { name: "developer", permissions: ["requests.open", "requests.review", "tokens.manage"] });
@@ -138,7 +138,10 @@ test("an action is requested, approved by two people, run once and audited", { t
     expectInOrder(await rows.allInnerTexts(), [/created the policy/, /bound the policy to .*production/, /created the API token/, summary]);
     const request = rows.filter({ hasText: summary });
     await request.getByText(summary).click();
-    expectInOrder(await request.getByRole("listitem").allInnerTexts(), [
+    if (!hydrated) await request.getByRole("link", { name: "Show its 7 events" }).click();
+    const events = hydrated ? request.getByRole("listitem") : owner.locator("li.event");
+    await expect(events).toHaveCount(7);
+    expectInOrder(await events.allInnerTexts(), [
       /Rosa \(token pipeline\) requested approval/,
       /Bo approved[^]*Canary is clean\./,
       /Ana approved/,

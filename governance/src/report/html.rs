@@ -59,7 +59,8 @@ fn write_summary(overview: &Overview, out: &mut impl Write) -> io::Result<()> {
     let Overview { figure, caption, notes, shares, is_cell_one_change, .. } = overview;
     let cell = |share: &Share| format!("<i class=\"{}\"></i>", share.standing.key());
     let bar = String::from_iter(shares.iter().map(|share| cell(share).repeat(share.cells)));
-    let describe = |share: &Share| format!("<li>{} <b>{}</b> {}</li>", cell(share), share.count, share.standing.legend());
+    let describe =
+        |share: &Share| format!("<li>{} <b>{}</b> {}</li>", cell(share), share.count, share.standing.legend());
     let legend = String::from_iter(shares.iter().map(describe));
     let class = if *is_cell_one_change { "bar counted" } else { "bar" };
     writeln!(out, "<div class=\"summary\"><small>{}</small>", t!(report.log_intact))?;

@@ -126,7 +126,11 @@ impl Report {
     }
 
     /// Returns the changes that aren't `listed` yet, the newest first.
-    fn other_changes<'a>(&'a self, findings: &RequestFindings<'a>, listed: &mut BTreeSet<usize>) -> Vec<LineSource<'a>> {
+    fn other_changes<'a>(
+        &'a self,
+        findings: &RequestFindings<'a>,
+        listed: &mut BTreeSet<usize>,
+    ) -> Vec<LineSource<'a>> {
         let mut positions = Vec::from_iter(0..self.requests.len());
         positions.retain(|position| self.requests[*position].is_change_in_production() && listed.insert(*position));
         positions.sort_by_key(|position| Reverse((self.requests[*position].ran_at, *position)));

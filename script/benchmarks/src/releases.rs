@@ -18,6 +18,9 @@ const ROUNDS: usize = 100;
 /// The goal: the maximum ratio of a call's latency after many deployments to that after few.
 const MAX_RATIO: f64 = 1.2;
 
+/// The goal for the audit log's first page, as a multiple of the inbox.
+const MAX_LOG_RATIO: f64 = 2.5;
+
 const CALLS: [&str; 5] = ["open (REST)", "read (REST)", "request page", "owner's request page", "inbox"];
 
 pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
@@ -63,6 +66,7 @@ async fn deploy(demo: &Demo, database: &Path, count: usize, previews: usize) -> 
         let result = json!({ "claimId": claim["claimId"], "status": "succeeded" });
         client.post(&format!("{path}/result"), job, &result).await?;
     }
+    compare_log_with_inbox(demo, &mut client, count).await?;
     for number in 0..previews {
         client
             .post("/api/v1/environments", admin, &json!({ "project": "api", "name": format!("preview-{number}") }))
@@ -70,6 +74,25 @@ async fn deploy(demo: &Demo, database: &Path, count: usize, previews: usize) -> 
     }
     drop(client);
     server.stop()
+}
+
+/// Measures the audit log while its first page has only releases.
+async fn compare_log_with_inbox(demo: &Demo, client: &mut Client, count: usize) -> Result<()> {
+    let mut samples = [Vec::new(), Vec::new()];
+    for round in 0..WARM_UP_ROUNDS + ROUNDS {
+        for (path, times) in ["/approvals", "/audit"].into_iter().zip(&mut samples) {
+            let start = Instant::now();
+            client.get(path, demo.person("olivia")).await?;
+            times.extend((round >= WARM_UP_ROUNDS).then(|| milliseconds(start.elapsed())));
+        }
+    }
+    let [inbox, log] = samples.map(median);
+    let goal = if log / inbox > MAX_LOG_RATIO { "missed" } else { "met" };
+    let title =
+        format!("The audit log after {count} deployments. The goal is {MAX_LOG_RATIO} times the inbox at most.");
+    let row = vec![format!("{inbox:.1}"), format!("{log:.1}"), format!("{:.2}", log / inbox), goal.to_owned()];
+    print_table(&title, &["inbox", "log", "ratio", "goal"], &[row]);
+    Ok(())
 }
 
 async fn compare(demo: &Demo, database: &str, servers: [Server; 2]) -> Result<()> {

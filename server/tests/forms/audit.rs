@@ -99,14 +99,19 @@ async fn a_request_is_one_row_across_days_and_important_events_stay_in_view() {
 
     let owner = acme.owner().await;
     owner.open("/audit").await;
-    let row = owner.find("li[id^=change-]").containing("requested approval").containing("Bo approved");
-    assert_eq!(row.count(), 1);
-    row.assert_shows("Deploy api / production · Approved");
+    let row = owner.find("li[id^=change-]").containing("Bo approved");
+    assert_eq!((row.count(), row.find("li").count()), (1, 0));
+    row.assert_shows("· Approved");
     row.assert_shows("requested it on 7 Jan 2026, 12:00 · Bo approved");
     for environment in ["production", "staging"] {
         owner.main().assert_shows(&format!("unbound the policy from api / {environment}"));
     }
     owner.save_for_axe();
+
+    row.expand(&row.find("summary").text());
+    row.follow("Show its 3 events").await;
+    assert_eq!(owner.find("li[id^=event-]").count(), 3);
+    owner.main().assert_shows("requested approval");
 }
 
 #[tokio::test]
@@ -119,7 +124,7 @@ async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out
         let digest = acme.rest.get(&path).await["payload"]["digest"].clone();
         let claimed = acme.rest.post(&format!("{path}/claim"), json!({ "payloadDigest": digest })).await;
         if environment == "prod-us" {
-            let result = json!({ "claim": claimed["claim"], "outcome": "failed" });
+            let result = json!({ "claimId": claimed["claimId"], "status": "failed" });
             acme.rest.post(&format!("{path}/result"), result).await;
         }
     }

@@ -1,10 +1,10 @@
 //! Updates a service account.
 
 use super::{begin_authorized_write, build_view, check_can_grant_scopes, event_subject, validate_and_apply};
+use crate::directory::lost_rights;
 use crate::store::audit::events;
 use crate::store::identity::service_accounts::{self as store, ServiceAccountRecord};
 use crate::store::identity::tokens;
-use crate::directory::lost_rights;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::MemberId;

@@ -25,9 +25,6 @@ pub fn EventItem(
     /// Whether the item is on a break-glass session's timeline, which links to requests and shows full timestamps.
     #[prop(optional)]
     in_session: bool,
-    /// Whether the time has its date in the `audit` log, because the heading above names another day.
-    #[prop(optional)]
-    dated: bool,
 ) -> impl IntoView {
     let (icon, tone) = icon_and_tone(&event);
     let actor = event.actor_name();
@@ -44,7 +41,6 @@ pub fn EventItem(
             .into_any(),
     };
     let time = match (audit, in_session) {
-        (true, _) if dated => moment.full_date(event.at),
         (true, _) => moment.time_with_seconds(event.at),
         (false, true) => moment.full_date(event.at),
         (false, false) => moment.ago(event.at),

@@ -9,13 +9,24 @@ use leptos::web_sys::Element;
 
 use crate::islands::dom::{self, attribute};
 
-pub(super) const EVENT: &str = "li[id^=event-]";
 /// One event, or the folded events of a change. Its ID ends with the number of its newest event.
 const ROW: &str = "li.event:not(.event-steps *)";
+/// The link in a folded row, which lists the numbers of its events.
+pub(super) const STEPS_LINK: &str = "a[data-events]";
 /// The link in a session's banner.
 pub(super) const SESSION_LINK: &str = ".hazard-says a";
-const DAY: &str = "section[data-day]";
+pub(super) const DAY: &str = "section[data-day]";
 const GROUP: &str = ".day-events > *";
+
+/// Returns the numbers of the events inside an element, also of those that no row has loaded yet.
+pub(super) fn event_numbers(parent: &Element) -> Vec<u64> {
+    let single = dom::find_all_in::<Element>(parent, "li[id^=event-]:not(.event-steps *)");
+    let mut numbers = Vec::from_iter(single.iter().map(sequence));
+    for link in dom::find_all_in::<Element>(parent, STEPS_LINK) {
+        numbers.extend(attribute(&link, "data-events").split(' ').filter_map(|number| number.parse::<u64>().ok()));
+    }
+    numbers
+}
 
 /// Appends the events of an older page.
 pub(super) fn append_older(list: &Element, page: &Element) {
@@ -41,11 +52,11 @@ fn append_group(groups: &Element, group: &Element) {
 /// Prepends the events of the newest page that aren't displayed yet, and returns their number. Returns `None` if that
 /// would leave a gap, because the page doesn't reach back to the displayed events.
 pub(super) fn prepend_newer(list: &Element, page: &Element) -> Option<usize> {
-    let newest = dom::find_all_in::<Element>(list, EVENT).iter().map(sequence).max();
+    let newest = event_numbers(list).into_iter().max();
     let is_new = |event: &Element| Some(sequence(event)) > newest;
     let mut new = Vec::from_iter(dom::find_all_in::<Element>(page, ROW).into_iter().filter(is_new));
     // A row that has grown is new, but its older events still reach back.
-    if newest.is_some() && !new.is_empty() && dom::find_all_in::<Element>(page, EVENT).iter().all(is_new) {
+    if newest.is_some() && !new.is_empty() && event_numbers(page).into_iter().min() > newest {
         return None;
     }
     // Oldest first. A session's events aren't in the log's order on the page.
@@ -58,19 +69,28 @@ pub(super) fn prepend_newer(list: &Element, page: &Element) -> Option<usize> {
         let shown = dom::find_in::<Element>(list, &format!("section[data-day='{}']", attribute(&day, "data-day")));
         shown.and_then(|shown| copy_part(&day, &shown, "h2"));
     }
-    Some(dom::find_all_in::<Element>(list, EVENT).iter().filter(|event| Some(sequence(event)) > newest).count())
+    Some(event_numbers(list).into_iter().filter(|number| Some(*number) > newest).count())
+}
+
+/// A change that has grown replaces its displayed row, unless that row has older events than the fetched page. The new
+/// row then leaves out what the displayed one has.
+fn replace_displayed_row(list: &Element, row: &Element) -> Option<()> {
+    let link: Element = dom::find_in(row, STEPS_LINK)?;
+    let fetched = event_numbers(row);
+    let mut own = fetched.clone();
+    for displayed in dom::find_all_in::<Element>(list, "li[id^=change-]") {
+        let numbers = event_numbers(&displayed);
+        if numbers.iter().all(|number| fetched.contains(number)) {
+            displayed.remove();
+        } else {
+            own.retain(|number| !numbers.contains(number));
+        }
+    }
+    link.set_attribute("data-events", &Vec::from_iter(own.iter().map(u64::to_string)).join(" ")).ok()
 }
 
 fn prepend_event(list: &Element, event: &Element) -> Option<()> {
-    // A change that has grown replaces its displayed row, unless that row has older events than the fetched page.
-    let is_fetched = |step: &Element| dom::find_in::<Element>(event, &format!("#{}", step.id())).is_some();
-    for step in dom::find_all_in::<Element>(event, EVENT) {
-        match dom::find_in::<Element>(list, &format!("#{}", step.id())).and_then(|shown| dom::closest(&shown, ROW)) {
-            Some(row) if dom::find_all_in::<Element>(&row, EVENT).iter().all(is_fetched) => row.remove(),
-            Some(_) => step.remove(),
-            None => {}
-        }
-    }
+    replace_displayed_row(list, event);
     let (day, group) = (dom::closest(event, DAY)?, dom::closest(event, GROUP)?);
     let shown_day = match dom::find_in::<Element>(list, DAY).filter(|first| is_same_day(first, &day)) {
         Some(first) => first,

@@ -1,10 +1,11 @@
-//! The audit log's timeline. New events arrive in place, older ones load on scrolling, and keys jump between
-//! break-glass sessions.
+//! The audit log's timeline. New events arrive in place, older ones load on scrolling, a row loads its events when it
+//! opens, and keys jump between break-glass sessions.
 //!
 //! Events are rendered on the server, because Markdown and time zones would make the wasm several times larger. So the
 //! island fetches the same pages that its links open.
 
 mod merge;
+mod steps;
 
 use std::time::Duration;
 
@@ -74,7 +75,7 @@ impl TimelinePage {
         let href = |id| document().get_element_by_id(id)?.get_attribute("href");
         let list = document().get_element_by_id(EVENT_LIST_ID);
         Self {
-            count: list.map_or(0, |list| dom::find_all_in::<Element>(&list, merge::EVENT).len()),
+            count: list.map_or(0, |list| merge::event_numbers(&list).len()),
             older: href(OLDER_LINK_ID),
             newest: href(NEWEST_LINK_ID),
             is_search: dom::find::<Element>(".pagination[data-search]").is_some(),
@@ -114,6 +115,7 @@ fn LiveTimeline(children: Children) -> impl IntoView {
         observer: StoredValue::new(None),
     };
     timeline.root.on_load(move |root| {
+        load_rows_as_they_open(&root);
         if is_live {
             timeline.follow_news(&root);
         }
@@ -182,7 +184,7 @@ impl Timeline {
     }
 
     fn recount(self, list: &Element) {
-        self.count.set(dom::find_all_in::<Element>(list, merge::EVENT).len());
+        self.count.set(merge::event_numbers(list).len());
     }
 
     fn follow_news(self, root: &Element) {
@@ -326,6 +328,16 @@ impl Timeline {
         next.scroll_into_view();
         Some(())
     }
+}
+
+fn load_rows_as_they_open(root: &Element) {
+    // Keys click a summary, too.
+    dom::listen(root, ev::click, |event| {
+        let summary = dom::target(&event).and_then(|target| dom::closest(&target, ".event-steps > summary"));
+        summary.and_then(|summary| steps::load(&summary.parent_element()?));
+    });
+    // A row can open before the wasm arrives.
+    dom::find_all_in::<Element>(root, ".event-steps[open]").iter().for_each(|details| _ = steps::load(details));
 }
 
 /// Fetches an audit page, and returns its `<main>`.

@@ -12,7 +12,7 @@ use super::story::{Story, begun_state, is_change};
 use crate::actions;
 use crate::components::events::{EventItem, highlight_badge, icon_and_tone, request_title, version_difference};
 use crate::components::requests::hidden_chars::reveal_hidden;
-use crate::kit::{Disclosure, Timeline, TimelineItem};
+use crate::kit::{Disclosure, TimelineItem};
 use crate::moment::Moment;
 
 /// The most events on a page of folded rows. A deployment has about six.
@@ -73,13 +73,9 @@ impl EventRow {
 
     pub fn render(&self, moment: Moment) -> AnyView {
         let newest = self.newest();
-        let day = |event: &EventView| moment.local(event.at).date_naive();
-        let steps = self.events.iter().map(|event| {
-            let dated = day(event) != day(newest);
-            view! { <EventItem event=event.clone() moment audit=true dated /> }
-        });
-        let steps = steps.collect_view();
-        let (true, Some(request)) = (self.is_request, &newest.request) else { return steps.into_any() };
+        let (true, Some(request)) = (self.is_request, &newest.request) else {
+            return view! { <EventItem event=newest.clone() moment audit=true /> }.into_any();
+        };
         let all = [self.events.as_slice(), &self.earlier].concat();
         let story = Story { events: &all, moment };
         // The subject of a change is what it changed, such as a policy.
@@ -101,13 +97,19 @@ impl EventRow {
         let (icon, tone) = icon_and_tone(self.important().unwrap_or(newest));
         let prominent = self.important().is_some();
         let important = self.important().map(|event| important_line(event, story));
+        let sequences = Vec::from_iter(self.events.iter().map(|event| event.sequence.to_string())).join(" ");
+        // The timeline's island puts this page's events in place of the link.
+        let href = format!("/audit?request={}&after={}", request.number, newest.sequence + 1);
+        let show_events = t!(audit.show_steps, count = self.events.len());
         let id = self.id();
         let time = moment.time_with_seconds(newest.at);
         view! {
             <TimelineItem id icon tone prominent sentence time>
                 {important}
                 <div class="event-about">
-                    <Disclosure summary class="disclosure-small event-steps"><Timeline>{steps}</Timeline></Disclosure>
+                    <Disclosure summary class="disclosure-small event-steps">
+                        <a class="link" href=href data-events=sequences>{show_events}</a>
+                    </Disclosure>
                 </div>
             </TimelineItem>
         }

@@ -129,7 +129,7 @@ struct CellContext<'a> {
 }
 
 fn project_rows(projects: &[Project], items: &[CoverageItem], context: CellContext<'_>) -> AnyView {
-    let Columns { titles, of_items } = Columns::new(items.iter());
+    let Columns { titles, of_items, .. } = Columns::new(items.iter());
     let placed: Vec<(&CoverageItem, usize)> = items.iter().zip(of_items).collect();
     let row = |project: &Project| {
         let own = Vec::from_iter(placed.iter().filter(|(item, _)| item.target.project.as_ref() == Some(&project.slug)));

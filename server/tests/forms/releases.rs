@@ -44,7 +44,7 @@ async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
 
     bo.open("/approvals").await;
     let row = bo.main().find("li").containing(&format!("#{}", next.number));
-    row.assert_contains("1.0 → 1.1. Nothing else changed.");
+    assert_eq!(row.find(".row-changes").text(), "1.0 → 1.1");
     ["Exposure", "Unclear", "High risk"].into_iter().for_each(|mark| row.assert_lacks(mark));
 
     bo.open(&next.page).await;
@@ -228,9 +228,8 @@ async fn page_compares_a_renamed_hook_job_as_the_row_does() {
     let next = open_request(&acme.rest, with_migration("1.1")).await;
 
     bo.open("/approvals").await;
-    let heading = "1.0 → 1.1, metadata.name changed";
-    bo.main().find("li").containing(&format!("#{}", next.number)).assert_contains(heading);
+    bo.main().find("li").containing(&format!("#{}", next.number)).assert_contains("1.0 → 1.1, metadata.name");
     bo.open(&next.page).await;
-    bo.find("#summary").assert_shows(heading);
+    bo.find("#summary").assert_shows("1.0 → 1.1, metadata.name migrate-1.0 → migrate-1.1");
     bo.find(".reader").shown().assert_absent();
 }

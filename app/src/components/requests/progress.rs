@@ -79,7 +79,7 @@ pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
     (given, policy.required.max(given.saturating_add(1)))
 }
 
-/// A progress bar with text, such as "1 of 2" and "You, for SRE · security".
+/// A progress bar with text, such as "1 of 2" and "You, for SRE. Also security".
 #[component]
 pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
     let done = progress.done;
@@ -88,8 +88,11 @@ pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
     let missing = match &progress.seats.open {
         Some(open) => {
             let named = open.iter().filter(|seat| !seat.names.is_empty()).map(open_seat_label);
-            let labels = Vec::from_iter(yours.into_iter().chain(named));
-            let text = non_empty(labels.join(" · "));
+            let others = non_empty(Vec::from_iter(named).join(" · "));
+            let text = match (yours, others) {
+                (Some(yours), Some(others)) => Some(t!(checks.you_and_others, yours, others)),
+                (yours, others) => yours.or(others),
+            };
             text.map(|text| view! { <span class="slots"><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> }).into_any()
         }
         None => progress.slot_list(Vec::new()),

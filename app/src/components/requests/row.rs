@@ -1,7 +1,7 @@
 //! One row of a request list, with the reason, action, target, requester, progress and the user's eligibility.
 
 use chrono::TimeDelta;
-use governance::change_summary::PayloadFormat;
+use governance::change_summary::{ChangeSummary, PayloadFormat};
 use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
 use governance::request::Verdict;
@@ -132,7 +132,7 @@ pub fn RequestRow(
 pub fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<>> {
     let text = match (&request.context.policy_change, &request.context.comparison) {
         (Some(change), _) => reveal_hidden(&change.text).0,
-        (None, Some(comparison)) if comparison.summary.dangers.is_empty() => comparison.summary.heading().text,
+        (None, Some(comparison)) if comparison.summary.dangers.is_empty() => short_heading(&comparison.summary),
         (None, Some(comparison)) => comparison.gist(),
         (None, None) => describe_payload(request)?,
     };
@@ -147,13 +147,24 @@ fn describe_payload(request: &RequestView) -> Option<String> {
         return None;
     }
     if first.dangers.is_empty() {
-        return Some(summary.heading().text);
+        return Some(short_heading(summary));
     }
     // A row has no list of dangers below it, so it names the first.
-    Some(match summary.truncated(1).more {
-        0 => first.text.clone(),
-        count => t!(release.row_and_more, first = first.text, count),
-    })
+    let counts = summary.counts;
+    let count = match summary.format {
+        // A plan's page counts its resources, and not their fields.
+        PayloadFormat::Plan | PayloadFormat::PlanJson => (counts.destroy + counts.add + counts.change).saturating_sub(1),
+        _ => summary.truncated(1).more,
+    };
+    Some(if count == 0 { first.text.clone() } else { t!(release.row_and_more, first = first.text, count) })
+}
+
+/// Leaves out "Nothing else changed". Only the request's page looks for other changes since the last deployment.
+fn short_heading(summary: &ChangeSummary) -> String {
+    match summary.version() {
+        Some((from, to)) if summary.truncated(1).more == 0 => format!("{from} → {to}"),
+        _ => summary.heading().text,
+    }
 }
 
 /// Shows a request's target, with the environment emphasized.

@@ -56,6 +56,10 @@ fn describe_start(facts: &CheckFacts) -> String {
     {
         let when = day_and_time(until, facts.moment);
         let time = match wait.schedule.as_ref().or(wait.policy.as_ref()) {
+            // A cool-off counts from the approval, and a schedule can close again.
+            Some(name) if facts.is_pending() => {
+                t!(checks.time_if_approved, time = t!(checks.time_with_cause, when, name))
+            }
             Some(name) => t!(checks.time_with_cause, when, name),
             None => t!(checks.time_as_planned, when),
         };

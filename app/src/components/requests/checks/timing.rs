@@ -12,7 +12,9 @@ use crate::kit::{Button, Form, Glyph, Size};
 use crate::server_functions::requests::{AllowOlderRequest, ResumeExecution};
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
-    if !timed_waits(facts).is_empty() {
+    // The strip names a wait's end. A freeze also has a reason to read.
+    let waits = timed_waits(facts);
+    if !waits.is_empty() && waits.iter().all(|wait| wait.code != "environment-frozen") {
         return Vec::new();
     }
     let request = &facts.request;

@@ -29,7 +29,7 @@ const WITHOUT_REQUESTS: &str = "/api/v1/executors/{id} /api/v1/executors/{id}/ex
     /schedules/{id} /schedules/{id}/edit /docs/{name} /invitations/{secret} /setup/{secret} /login/reset-password/{secret} \
     /login/link/{secret} /account/email/{secret} /account/slack/{secret}";
 
-/// The project `api` is private to SRE, and El has left that team.
+/// The project `api` and the cluster `us-1` are private to SRE, and El has left that team. The project `web` is open.
 struct Scene {
     api: Api,
     owner: TestAuth,
@@ -55,9 +55,14 @@ impl Scene {
             .await
             .expect(201);
         let access = json!({ "mode": "private", "grants": [{ "team": "SRE", "level": "request" }] });
-        api.send(&owner, Method::PUT, &format!("/projects/{}/access", api.cast.api), Some(access), &[])
+        api.send(&owner, Method::PUT, &format!("/projects/{}/access", api.cast.api), Some(access.clone()), &[])
             .await
             .expect(200);
+        api.post(&owner, "/projects", json!({ "slug": "web", "name": "Web" })).await.expect(201);
+        let cluster = id(&api.post(&owner, "/clusters", json!({ "slug": "us-1", "name": "America" })).await.expect(201));
+        let environment = json!({ "project": "web", "name": "production", "cluster": "us-1" });
+        api.post(&owner, "/environments", environment).await.expect(201);
+        api.send(&owner, Method::PUT, &format!("/clusters/{cluster}/access"), Some(access), &[]).await.expect(200);
         let channel =
             json!({ "name": "All", "format": "slack", "url": "https://hooks.example.com/a", "events": ["request.*"] });
         api.post(&owner, "/webhooks", channel).await.expect(201);
@@ -88,12 +93,25 @@ impl Scene {
         opened
     }
 
+    /// Starts a rollback in the production of `web`, which is private only because of its cluster.
+    async fn run_on_private_cluster(&mut self) {
+        let target = json!({ "project": "web", "environment": "production", "cluster": "us-1" });
+        let request = json!({ "action": "cluster.rollback", "target": target, "reason": MARKER });
+        let opened = self.api.post(&self.insider, "/requests", request).await.expect(201);
+        let claim = json!({ "payloadDigest": opened["payload"]["digest"] });
+        self.api.post(&self.insider, &format!("/requests/{}/claim", id(&opened)), claim).await.expect(200);
+        self.private_ids.push(id(&opened));
+    }
+
     /// Adds requests that have succeeded, failed, are pending and are planned.
     async fn add_private_requests(&mut self) {
         let insider = &self.insider.clone();
-        for status in ["succeeded", "failed"] {
-            let request = self.open(insider, "staging", None).await;
+        for (environment, status) in [("staging", "succeeded"), ("staging", "failed"), ("production", "succeeded")] {
+            let request = self.open(insider, environment, None).await;
             let (path, digest) = (format!("/requests/{}", id(&request)), &request["payload"]["digest"]);
+            if request["state"] == "pending" {
+                self.api.post(&self.owner, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.expect(201);
+            }
             let claim = self.api.post(insider, &format!("{path}/claim"), json!({ "payloadDigest": digest })).await.body;
             let result = json!({ "claimId": claim["claimId"], "status": status, "detail": MARKER });
             self.api.post(insider, &format!("{path}/result"), result).await.expect(200);
@@ -197,8 +215,13 @@ impl Scene {
 async fn no_page_route_mail_or_channel_shows_an_outsider_a_private_request() {
     let mut scene = Scene::new().await;
     scene.add_private_requests().await;
+    scene.run_on_private_cluster().await;
     scene.open(&scene.owner.clone(), "production", None).await;
     scene.leave_team().await;
+    let on_cluster = scene.private_ids.iter().nth_back(1).unwrap();
+    for page in ["/", "/environments"] {
+        assert!(scene.fetch(&scene.insider, page).await.1.contains(on_cluster), "{page}");
+    }
     let mut unanswered = Vec::new();
     'routes: for (route, urls) in scene.routes() {
         for url in urls {

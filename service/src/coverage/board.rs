@@ -39,6 +39,8 @@ pub struct BoardRow {
     /// The names of the teams that the project is restricted to.
     pub teams: Vec<String>,
     pub cells: Vec<BoardCell>,
+    /// Whether the project is private, and the caller can read only some of its requests.
+    pub hides_requests: bool,
     /// The number of environments without a cell, such as previews.
     pub other_environments: usize,
 }
@@ -69,6 +71,7 @@ pub async fn board(system: &System, caller: &Caller, query: &TableQuery) -> Resu
     let mut projects = matching_projects(&all, query, &facts);
     projects.sort_by_cached_key(|(project, _)| sort_key(&project.slug));
     let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(query.page);
+    let limit = caller.reader().limit(&tx).await?;
     let mut rows = Vec::new();
     for (project, items) in pages.next().unwrap_or_default() {
         let teams = facts.roster.access(project.id.into()).own_teams();
@@ -77,6 +80,7 @@ pub async fn board(system: &System, caller: &Caller, query: &TableQuery) -> Resu
         rows.push(BoardRow {
             project: (*project).clone(),
             teams,
+            hides_requests: limit.as_ref().is_some_and(|limit| limit.hides_resource(project.id.into())),
             other_environments: items.len() - cells.len(),
             cells,
         });

@@ -43,7 +43,9 @@ pub struct Release {
 pub async fn releases(system: &System, caller: &Caller, id: EnvironmentId) -> Result<Vec<Release>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let (tx, facts) = begin_read(system, caller).await?;
-    facts.directory.environment(id).ok_or(Error::NotFound("environment"))?;
+    let project = facts.directory.environment(id).ok_or(Error::NotFound("environment"))?.project;
+    // A later release can be one that the caller can't read.
+    let hides_some = caller.reader().limit(&tx).await?.is_some_and(|limit| limit.hides_resource(project.into()));
     let now = system.now();
     let mut unfinished = releases::unfinished(&tx, caller.reader(), &[id], now).await?.remove(&id).unwrap_or_default();
     unfinished.truncate(MAX_UNFINISHED);
@@ -53,7 +55,7 @@ pub async fn releases(system: &System, caller: &Caller, id: EnvironmentId) -> Re
     let mut listed = Vec::from_iter(unfinished.iter().filter_map(|id| found.remove(id)));
     let mut legs = BTreeSet::new();
     for (index, mut release) in endings.iter().filter_map(|ending| found.remove(&ending.request)).enumerate() {
-        if release.state == StateName::Succeeded {
+        if release.state == StateName::Succeeded && !hides_some {
             // A release without a leg can have gone anywhere, so it counts only as the newest, and hides older legs.
             let is_hidden = legs.contains(&None) || (release.leg.is_none() && !legs.is_empty());
             release.is_latest = legs.insert(release.leg.clone()) && !is_hidden;

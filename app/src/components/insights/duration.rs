@@ -28,7 +28,7 @@ pub fn format_short_duration(seconds: u64) -> String {
 }
 
 /// Formats a duration in one rounded unit, short enough for a chart: "45 min", "30 h", "3 d".
-pub(crate) fn format_one_unit(seconds: u64) -> String {
+pub(super) fn format_one_unit(seconds: u64) -> String {
     let unit = [DAY, HOUR].into_iter().find(|unit| seconds >= unit * 5 / 3).unwrap_or(if seconds < MINUTE {
         1
     } else {

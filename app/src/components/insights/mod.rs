@@ -7,6 +7,5 @@ mod waits;
 
 pub use bar::{Legend, PercentileBar};
 pub use chart::{Chart, ChartColumnData};
-pub(crate) use duration::format_one_unit;
 pub use duration::{format_age_range, format_short_duration};
 pub use waits::{GroupTable, PeriodTable};

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use service::coverage::Release;
 use words::view;
 
-use crate::components::insights::format_one_unit;
 use crate::components::requests::badges::state_appearance;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::seats::open_seat_label;
@@ -18,10 +17,13 @@ pub(crate) fn version_name(release: &Release) -> String {
     release.version.as_ref().map_or_else(|| format!("#{}", release.number), |version| reveal_hidden(version).0)
 }
 
-/// Returns "4 d" or "3 min".
+/// Returns "4 d" or "3 min". It rounds down, as "4 days ago" does on the request's page.
 pub(crate) fn age(since: Timestamp, moment: Moment) -> String {
-    match u64::try_from((moment.now - since).num_seconds()) {
-        Ok(seconds @ 60..) => format_one_unit(seconds),
+    let age = moment.now - since;
+    match (age.num_days(), age.num_hours(), age.num_minutes()) {
+        (count @ 1.., _, _) => t!(insights.days, count),
+        (_, count @ 1.., _) => t!(insights.hours, count),
+        (_, _, count @ 1..) => t!(insights.minutes, count),
         _ => t!(time.just_now).to_owned(),
     }
 }

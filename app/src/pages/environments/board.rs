@@ -55,7 +55,7 @@ pub(crate) fn board_table(rows: &[BoardRow], names_projects: bool, moment: Momen
         let column = |(index, title): (usize, &String)| {
             let next = columns[index + 1..].iter().find(|cells| !cells.is_empty());
             let next = next.map_or(&[][..], Vec::as_slice);
-            let cells = columns[index].iter().map(|cell| render_cell(cell, title, next, moment));
+            let cells = columns[index].iter().map(|cell| render_cell(cell, title, next, row.hides_requests, moment));
             view! { <td role="cell">{cells.collect_view()}</td> }
         };
         let cells = titles.iter().enumerate().map(column).collect_view();
@@ -100,7 +100,7 @@ fn project_heading(row: &BoardRow) -> AnyView {
 }
 
 /// `next` has the cells of the next column. A version that they all have is faint here.
-fn render_cell(cell: &BoardCell, column: &str, next: &[&BoardCell], moment: Moment) -> AnyView {
+fn render_cell(cell: &BoardCell, column: &str, next: &[&BoardCell], is_private: bool, moment: Moment) -> AnyView {
     let path = resource_path(Scope::Environment, cell.id.0);
     let name = environment_name(&cell.coverage);
     let name_class = if name.eq_ignore_ascii_case(column) { "board-name coverage-name-narrow" } else { "board-name" };
@@ -117,6 +117,7 @@ fn render_cell(cell: &BoardCell, column: &str, next: &[&BoardCell], moment: Mome
             view! { <bdi class=class>{version_name(release)}</bdi> " " <span class="board-note">{details}</span> }
                 .into_any()
         }
+        None if is_private => view! { <span class="board-note">{t!(board.private)}</span> }.into_any(),
         None => view! { <span class="board-note">{t!(board.no_release)}</span> }.into_any(),
     };
     let lines = cell.lines.iter().map(|release| release_line(release, moment)).collect_view();

@@ -21,17 +21,18 @@ use sea_orm::{
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Like [`LATEST_EVENT_SQL`], with the partial index `events_failed`.
+/// Like [`LATEST_EVENT_SQL`], for the last failure that no success in its leg has followed. It looks among the
+/// environment's last 20 failures, with the partial index `events_failed`.
 const LATEST_FAILURE_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
      WHERE latest.environment_id = environments.id AND latest.kind = 'request.failed' \
-     AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') ORDER BY latest.sequence DESC LIMIT 1)";
-
-/// Matches a success, and a failure that none has followed. A success in another leg doesn't mend a failure.
-const STILL_HOLDS_SQL: &str = "(events.kind = 'request.succeeded' OR (SELECT 1 FROM events AS later \
-     JOIN requests AS run ON run.id = later.request_id \
-     WHERE later.environment_id = events.environment_id AND later.kind = 'request.succeeded' AND later.sequence > events.sequence \
+     AND latest.sequence > COALESCE((SELECT old.sequence FROM events AS old WHERE old.environment_id = environments.id \
+       AND old.kind = 'request.failed' ORDER BY old.sequence DESC LIMIT 1 OFFSET 20), 0) \
      AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
-     AND (run.leg IS NULL OR requests.leg IS NULL OR run.leg = requests.leg) ORDER BY later.sequence LIMIT 1) IS NULL)";
+     AND (SELECT 1 FROM events AS later JOIN requests AS mend ON mend.id = later.request_id \
+       WHERE later.environment_id = environments.id AND later.kind = 'request.succeeded' AND later.sequence > latest.sequence \
+       AND mend.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
+       AND (mend.leg IS NULL OR run.leg IS NULL OR mend.leg = run.leg) ORDER BY later.sequence LIMIT 1) IS NULL \
+     ORDER BY latest.sequence DESC LIMIT 1)";
 
 /// The end of a release's run.
 pub(crate) struct Ending {
@@ -81,7 +82,7 @@ pub(crate) async fn last_endings(
             events::Column::Id.in_subquery(latest.into_query())
         };
         let latest = Condition::any().add(is_latest(LATEST_EVENT_SQL)).add(is_latest(LATEST_FAILURE_SQL));
-        found.extend(fetch(tx, select_endings().filter(latest).filter(Expr::cust(STILL_HOLDS_SQL))).await?);
+        found.extend(fetch(tx, select_endings().filter(latest)).await?);
     }
     reader.retain(tx, &mut found, |ending| Some(ending.request), now).await?;
     Ok(found)

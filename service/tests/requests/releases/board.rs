@@ -78,7 +78,11 @@ async fn a_failure_stays_until_its_own_leg_succeeds() {
         Vec::from_iter(listed.iter().map(|one| (version(one), one.leg.as_deref().unwrap(), one.state, one.is_latest)));
     assert_eq!(listed, [("1.2", "us", Succeeded, true), ("1.2", "eu", Failed, false), ("1.1", "eu", Succeeded, true)]);
 
-    release(3, "eu", "succeeded").await;
+    release(3, "us", "failed").await;
+    release(4, "us", "succeeded").await;
+    assert_eq!(scene.production_cell(&scene.cast.ana).await.lines[0].id, failed.id);
+
+    release(5, "eu", "succeeded").await;
     assert_eq!(scene.production_cell(&scene.cast.ana).await.lines, []);
 }
 

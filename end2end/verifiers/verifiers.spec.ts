@@ -53,6 +53,7 @@ test("a person reads in Vault only during approved access", async ({ site, start
 
   // The last token lasts five minutes, and the last login with it ten more. Renewing a login doesn't extend that.
   const vault = async (command: string) => JSON.parse((await shell(`vault ${command}`, { ...admin, VAULT_FORMAT: "json" })).output);
+  expect((await vault(`read auth/countersign/role/${policy}`)).data.clock_skew_leeway).toBe(-1);
   const accessors: string[] = await vault("list auth/token/accessors");
   let logins = 0;
   for (const accessor of accessors) {

@@ -156,6 +156,8 @@ impl Trust<'_> {
             role["user_claim"] = "member".into();
             // A login outlasts the access by up to this long. People log in again while their access runs.
             role["token_max_ttl"] = "10m".into();
+            // By default, Vault accepts a token for a minute after its end.
+            role["clock_skew_leeway"] = (-1).into();
             role["claim_mappings"] = json!({ "request_number": "request_number" });
         }
         let role = pretty(&role);

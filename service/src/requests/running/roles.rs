@@ -59,11 +59,11 @@ async fn expire_one(system: &System, organization: OrganizationId, id: RequestId
     // Most roles go on, so look before blocking other writers.
     let tx = system.store.read().await?;
     let request = requests::read(&tx, Reader::system(organization), id, system.now()).await?;
-    let Some(issued) = issued_credentials::find(&tx, &request).await? else { return Ok(false) };
+    let issued = issued_credentials::find(&tx, &request).await?;
     let expire = |request: Request, facts: &Facts| {
         // A process of an earlier release can have taken the holder's right without ending the access.
         let lost = request.clone().end_access_if_holder_lost_right(facts, Actor::System, system.now());
-        lost.or_else(|| request.expire_role(facts, &issued, system.now()))
+        lost.or_else(|| request.expire_role(facts, issued.as_ref()?, system.now()))
     };
     let is_over = expire(request, &facts::load(&tx, organization).await?).is_some();
     drop(tx);

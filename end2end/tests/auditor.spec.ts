@@ -66,8 +66,8 @@ test("skipped policies, a quarter's approvals and its report are each 3 clicks a
   await page.getByLabel("Environment", { exact: true }).selectOption("production");
   await main(page).getByRole("button", { name: "Apply", exact: true }).click();
   await expect(main(page)).toContainText("environment production");
-  await expect(main(page)).toContainText(/\d+ of \d+ changes in production were approved by someone else\. \d+ entries need your attention\./);
-  await expect(page.getByRole("row").filter({ hasText: "INC-2274" })).toContainText("found not justified");
+  await expect(main(page)).toContainText(/\d+ of \d+ changes in production need your attention/);
+  await expect(main(page).getByRole("listitem").filter({ hasText: "INC-2274" })).toContainText("Not justified");
   await axe(page);
   await page.getByRole("button", { name: /^Export/ }).click();
   const [file] = await Promise.all([page.waitForEvent("download"), clickLinks(page, ["HTML"])]);
@@ -108,6 +108,6 @@ test("the log's first screen holds eight requests, at the times of the browser",
   await visit(page, "/");
   // Without the filter, other tests' exports would come first.
   await visit(page, "/audit?resource=project:api");
-  await expect(main(page)).toContainText("Times are in Europe/Berlin.");
+  await expect(main(page)).toContainText("Times in Europe/Berlin");
   await expect(page.locator("li[id^=change-]").nth(7).locator(".event-line").first()).toBeInViewport();
 });

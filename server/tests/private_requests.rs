@@ -59,7 +59,8 @@ impl Scene {
             .await
             .expect(200);
         api.post(&owner, "/projects", json!({ "slug": "web", "name": "Web" })).await.expect(201);
-        let cluster = id(&api.post(&owner, "/clusters", json!({ "slug": "us-1", "name": "America" })).await.expect(201));
+        let cluster =
+            id(&api.post(&owner, "/clusters", json!({ "slug": "us-1", "name": "America" })).await.expect(201));
         let environment = json!({ "project": "web", "name": "production", "cluster": "us-1" });
         api.post(&owner, "/environments", environment).await.expect(201);
         api.send(&owner, Method::PUT, &format!("/clusters/{cluster}/access"), Some(access), &[]).await.expect(200);
@@ -110,7 +111,10 @@ impl Scene {
             let request = self.open(insider, environment, None).await;
             let (path, digest) = (format!("/requests/{}", id(&request)), &request["payload"]["digest"]);
             if request["state"] == "pending" {
-                self.api.post(&self.owner, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.expect(201);
+                self.api
+                    .post(&self.owner, &format!("{path}/reviews"), json!({ "verdict": "approve" }))
+                    .await
+                    .expect(201);
             }
             let claim = self.api.post(insider, &format!("{path}/claim"), json!({ "payloadDigest": digest })).await.body;
             let result = json!({ "claimId": claim["claimId"], "status": status, "detail": MARKER });

@@ -12,12 +12,12 @@ impl Report {
         for warning in self.warnings.iter().chain(&self.left_out) {
             writeln!(out, "<p class=\"notice\">{}</p>", escape_html(warning))?;
         }
-        match self.overview() {
-            Some(overview) => {
-                write_summary(&overview, out)?;
-                overview.groups.into_iter().try_for_each(|group| self.write_group(group, out))?;
-            }
-            None => writeln!(out, "<p class=\"notice broken\">{}</p>", escape_html(&self.verdict()))?,
+        if let Some(failure) = self.failure() {
+            writeln!(out, "<p class=\"notice broken\">{}</p>", escape_html(&failure))?;
+        }
+        if let Some(overview) = self.overview() {
+            write_summary(&overview, out)?;
+            overview.groups.into_iter().try_for_each(|group| self.write_group(group, out))?;
         }
         for section in self.access_section().into_iter().chain(self.weaker_section()) {
             write_section(section, "table", out)?;

@@ -11,6 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Up to this many changes, each has a cell of its own in the bar.
 const MAX_CELLS: usize = 40;
 
+/// An entry's further lines stand at the end of their group, so that they don't push other entries off the page.
+const MAX_LINES_IN_PLACE: usize = 5;
+
 #[non_exhaustive]
 pub struct Overview<'a> {
     /// Such as "5 of 19".
@@ -48,7 +51,7 @@ pub struct Group<'a> {
 type RequestFindings<'a> = BTreeMap<usize, Vec<&'a Finding>>;
 
 impl Report {
-    /// Returns `None` if the log proves nothing. [`Self::verdict`] then says why.
+    /// Returns `None` if the log proves nothing. [`Self::failure`] then says why.
     pub fn overview(&self) -> Option<Overview<'_>> {
         if self.problem.is_some() {
             return None;
@@ -57,12 +60,13 @@ impl Report {
         let (unreviewed, reviewed) = self.split_entries();
         let (worse, milder) = unreviewed.split_at(unreviewed.partition_point(Entry::is_worse_than_overdue_review));
         let mut listed = BTreeSet::new();
-        let mut attention = self.sources_of(worse, &findings, &mut listed);
-        attention.extend(self.further_overdue_reviews().into_iter().map(LineSource::OverdueReview));
-        attention.extend(self.sources_of(milder, &findings, &mut listed));
+        let mut runs = self.sources_of(worse, &findings, &mut listed);
+        runs.extend(self.further_overdue_reviews().into_iter().map(|review| vec![LineSource::OverdueReview(review)]));
+        runs.extend(self.sources_of(milder, &findings, &mut listed));
+        let attention = join_runs(runs);
 
         let others = self.other_changes(&findings, &mut listed);
-        let mut emergencies = self.sources_of(reviewed, &findings, &mut listed);
+        let mut emergencies = join_runs(self.sources_of(reviewed, &findings, &mut listed));
         emergencies.retain(|source| !source.request().is_some_and(|request| request.is_only_role()));
 
         let is_change = |source: &&LineSource| source.request().is_some_and(|one| one.is_change_in_production());
@@ -105,24 +109,25 @@ impl Report {
         LineSource::Request(&self.requests[position], findings.get(&position).cloned().unwrap_or_default())
     }
 
-    /// Returns a source for each of the entries' requests that isn't `listed` yet, and for each entry without requests.
+    /// Returns a run for each entry: its requests that aren't `listed` yet, or itself if it has no requests.
     fn sources_of<'a>(
         &'a self,
         entries: &'a [Entry],
         findings: &RequestFindings<'a>,
         listed: &mut BTreeSet<usize>,
-    ) -> Vec<LineSource<'a>> {
-        let mut sources = Vec::new();
+    ) -> Vec<Vec<LineSource<'a>>> {
+        let mut runs = Vec::new();
         for entry in entries {
             let positions = entry.findings.iter().flat_map(|position| self.findings[*position].request_positions());
             let positions = Vec::from_iter(positions.copied());
             if positions.is_empty() {
-                sources.push(LineSource::Entry(entry));
+                runs.push(vec![LineSource::Entry(entry)]);
+                continue;
             }
             let new = positions.into_iter().filter(|position| listed.insert(*position));
-            sources.extend(new.map(|position| self.request_source(position, findings)));
+            runs.push(new.map(|position| self.request_source(position, findings)).collect());
         }
-        sources
+        runs
     }
 
     /// Returns the changes that aren't `listed` yet, the newest first.
@@ -148,10 +153,8 @@ impl Report {
 
     /// `further` is the number of lines that need attention, and aren't changes in production.
     fn notes(&self, further: usize) -> Vec<String> {
-        let failed = self.count(CheckResult::Failed);
         let older = self.count(CheckResult::NotCheckable);
         let notes = [
-            (failed > 0).then(|| t!(report.verdict_failed, count = failed)),
             (further > 0).then(|| t!(report.further_entries, count = further)),
             (older > 0).then(|| t!(report.verdict_older, count = older)),
         ];
@@ -161,4 +164,15 @@ impl Report {
     fn group<'a>(&'a self, title: String, sources: Vec<LineSource<'a>>) -> Group<'a> {
         Group { title, count: sources.len(), lines: Box::new(sources.into_iter().map(|source| self.line(&source))) }
     }
+}
+
+fn join_runs(runs: Vec<Vec<LineSource>>) -> Vec<LineSource> {
+    let mut first = Vec::new();
+    let mut repeats = Vec::new();
+    for mut run in runs {
+        repeats.extend(run.split_off(run.len().min(MAX_LINES_IN_PLACE)));
+        first.extend(run);
+    }
+    first.extend(repeats);
+    first
 }

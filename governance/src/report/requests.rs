@@ -17,6 +17,7 @@ use crate::payload::Digest;
 use crate::people::Requesters;
 use crate::policy::Approval;
 use crate::state::{StateName, Verdict};
+use crate::wire::events::names_access;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
@@ -348,7 +349,9 @@ impl TrackedRequest {
             Happening::RequestReopened { .. } if self.ran_at.is_none() => (self.approved_at, self.basis) = (None, None),
             _ => {}
         }
-        self.has_failed |= happening.kind() == EventKind::RequestFailed && !happening.ends_access();
+        if happening.kind() == EventKind::RequestFailed {
+            self.has_failed = !(happening.ends_access() && names_access(&self.subject.target));
+        }
         if let Some(issued) = &mut self.details.credentials
             && issued.review.is_for_person()
             && self.state.is_final()

@@ -83,6 +83,12 @@ impl Report {
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
+    /// Says why the report isn't [ok](Self::is_ok).
+    pub fn failure(&self) -> Option<String> {
+        let count = self.count(CheckResult::Failed);
+        self.problem.clone().or_else(|| (count > 0).then(|| t!(report.verdict_failed, count)))
+    }
+
     pub(super) fn change_counts(&self) -> ChangeCounts {
         let mut counts = ChangeCounts::default();
         for request in self.requests.iter().filter(|request| request.ran_at.is_some()) {

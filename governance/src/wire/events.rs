@@ -191,9 +191,14 @@ impl EventView {
     }
 }
 
+/// Whether a logged target is that of a request for access.
+pub(crate) fn names_access(target: &str) -> bool {
+    target.contains(&format!(" ({} ", t!(access.mark)))
+}
+
 /// Names a request by its action's verb and its logged target. `None` for an unknown action, and for a start of break-glass.
 pub(crate) fn request_title(number: u64, action: Action, target: &str, actions: &Actions) -> Option<String> {
-    if target.contains(&format!(" ({} ", t!(access.mark))) {
+    if names_access(target) {
         return Some(t!(access.subject, number, target));
     }
     if action == Action::BreakGlassInitiate {

@@ -152,3 +152,30 @@ async fn a_narrowed_doubt_costs_at_most_two_more_statements() {
     assert_eq!(read["possibleDangers"], json!(["destroy"]));
     assert!(narrowed <= plain + 2, "{narrowed} statements against {plain}");
 }
+
+#[tokio::test]
+async fn first_page_of_the_log_is_small_and_has_its_titles_without_a_statement_for_each() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let pipeline = api.pipeline().await;
+    api.bind_policy(&di, simple_policy("Light")).await;
+    let TestAuth::Person(cookie) = &di else { panic!("Di is a person") };
+    let store = &api.world.system.store;
+    let approver = api.person("ana").await;
+    for _ in 0..31 {
+        let request = api.deploy(&pipeline).await;
+        let path = format!("/requests/{}", id(&request));
+        api.post(&approver, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.expect(201);
+        let digest = json!({ "payloadDigest": request["payload"]["digest"] });
+        let claimed = api.post(&pipeline, &format!("{path}/claim"), digest).await.expect(200);
+        let success = json!({ "claimId": claimed["claimId"], "status": "succeeded" });
+        api.post(&pipeline, &format!("{path}/result"), success).await.expect(200);
+    }
+    // The first call warms the caches.
+    api.server.get("/audit").add_header("cookie", cookie).await.assert_status_ok();
+    let before = store.statement_count();
+    let page = api.server.get("/audit").add_header("cookie", cookie).await.text();
+    let statements = store.statement_count() - before;
+    assert!(page.matches("Fix checkout").count() >= 25 && page.len() <= 200_000, "{} bytes", page.len());
+    assert!(statements <= 1, "the log takes {statements} statements");
+}

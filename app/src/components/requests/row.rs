@@ -153,7 +153,9 @@ fn describe_payload(request: &RequestView) -> Option<String> {
     let counts = summary.counts;
     let count = match summary.format {
         // A plan's page counts its resources, and not their fields.
-        PayloadFormat::Plan | PayloadFormat::PlanJson => (counts.destroy + counts.add + counts.change).saturating_sub(1),
+        PayloadFormat::Plan | PayloadFormat::PlanJson => {
+            (counts.destroy + counts.add + counts.change).saturating_sub(1)
+        }
         _ => summary.truncated(1).more,
     };
     Some(if count == 0 { first.text.clone() } else { t!(release.row_and_more, first = first.text, count) })

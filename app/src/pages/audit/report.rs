@@ -116,11 +116,10 @@ pub fn ReportPage() -> impl IntoView {
 }
 
 fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment: Moment) -> AnyView {
-    let overview = match report.overview() {
-        Some(overview) => render_overview(overview, moment),
-        None => view! { <Notice tone=Tone::Danger title=reveal_hidden(&report.verdict()).0>{t!(audit.report_failed)}</Notice> }
-            .into_any(),
-    };
+    let failure = report.failure().map(|why| {
+        view! { <Notice tone=Tone::Danger title=reveal_hidden(&why).0>{t!(audit.report_failed)}</Notice> }
+    });
+    let overview = report.overview().map(|overview| render_overview(overview, moment));
     let left_out = report.left_out().map(|sentence| {
         let href = query.url_without(1);
         view! { <Notice tone=Tone::Warn title=reveal_hidden(sentence).0><a class="link" href=href>{t!(audit.report_all_environments)}</a></Notice> }
@@ -134,6 +133,7 @@ fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment:
             {ignored_filters_notice(&query.warnings, query.page_url(query.days))}
             <FilterChips filters clear />
             {unknown_name_notices(report.warnings())}
+            {failure}
             {left_out}
             {overview}
             {report.access_section().map(render_section)}

@@ -134,6 +134,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     let first = Vec::from_iter(lines.iter().take(3).map(|line| line.standing));
     assert_eq!(first, [Standing::Doubtful, Standing::Unapproved, Standing::Weaker]);
     assert!(lines[0].explanation.ends_with(endings[0]) && lines[2].explanation.ends_with(endings[2]));
+    assert_eq!(lines[3 + 5].why, "Approved with a new right", "13 repeats don't hide the milder entry");
     let listed = BTreeSet::from_iter(lines.iter().map(|line| line.request));
     assert_eq!(listed.len(), lines.len(), "each change stands once");
     assert_eq!(lines.len(), report.changes_section().unwrap().count + 1);

@@ -170,7 +170,7 @@ for (const database of ["SQLite", "PostgreSQL"] satisfies Database[]) {
         await slack.send(slack.click(message, "reject"));
         await expect.poll(() => slack.views.length).toBe(1);
         // On a busy machine, the refusal can miss the modal.
-        const refusal = JSON.stringify(await slack.send(slack.submit("Ana", "x".repeat(5000))));
+        const refusal = JSON.stringify(await slack.send(slack.submit("Ana", "x".repeat(10_001))));
         await expect.poll(() => refusal ?? slack.noticesTo("Ana").at(-1)).toContain("The reason");
         expect(await slack.send(slack.submit("Ana", "Not today"))).toBeUndefined();
         await expect.poll(state).toBe("rejected");

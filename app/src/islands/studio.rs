@@ -145,9 +145,13 @@ fn switch_to_either(click: &Event) {
         && let Some(either) = find_element("[name='conditions.timeMatch'][value='any']")
     {
         click.prevent_default();
-        either.click();
-        // The button is about to disappear.
-        let _ = either.focus();
+        let choose = move || {
+            either.click();
+            // The button is about to disappear.
+            let _ = either.focus();
+        };
+        // Another click would call this listener while it still runs, which wasm refuses.
+        set_timeout(choose, Duration::ZERO);
     }
 }
 

@@ -72,7 +72,7 @@ fn policy_row(
     view! {
         <Row>
             <Cell>
-                <div class="grid gap-1 md:max-w-56">
+                <div class="grid gap-1 md:max-w-56 xl:w-56">
                     <p><a class="cell-title" href=format!("/approval-policies/{id}")>{body.name}</a></p>
                     {infeasible}
                     <FindingLines findings />

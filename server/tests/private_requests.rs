@@ -111,10 +111,8 @@ impl Scene {
             let request = self.open(insider, environment, None).await;
             let (path, digest) = (format!("/requests/{}", id(&request)), &request["payload"]["digest"]);
             if request["state"] == "pending" {
-                self.api
-                    .post(&self.owner, &format!("{path}/reviews"), json!({ "verdict": "approve" }))
-                    .await
-                    .expect(201);
+                let approver = self.api.person("bo").await;
+                self.api.post(&approver, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.expect(201);
             }
             let claim = self.api.post(insider, &format!("{path}/claim"), json!({ "payloadDigest": digest })).await.body;
             let result = json!({ "claimId": claim["claimId"], "status": status, "detail": MARKER });

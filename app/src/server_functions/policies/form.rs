@@ -17,6 +17,7 @@ use crate::form::FormState;
 
 pub const ANY_TEAM: &str = "any";
 pub const NEW_TEAM: &str = "new";
+#[cfg(feature = "ssr")]
 pub(crate) const BIND_IN_TEST_MODE: &str = "observe";
 pub(crate) const BIND_LATER: &str = "later";
 

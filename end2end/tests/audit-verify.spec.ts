@@ -39,7 +39,7 @@ test("the browser agrees with the command on each release's export, intact and t
   await visit(owner, "/audit/verify");
   const uploads: string[] = [];
   owner.on("request", (request) => request.method() !== "GET" && uploads.push(request.url()));
-  for (const format of [1, 2, 3, 4, 5]) {
+  for (const format of [1, 2, 3, 4, 5, 6, 7]) {
     const [original, key] = [released(format, "export.jsonl"), released(format, "key.pem")];
     const otherKey = String(generateKeyPairSync("ed25519").publicKey.export({ type: "spki", format: "pem" }));
     const cases = [...Object.entries(variantsOf(original)).map(([name, text]) => ({ name, text, key })), { name: "other key", text: original, key: otherKey }];

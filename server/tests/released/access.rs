@@ -16,7 +16,7 @@ pub(super) struct Demo {
     pub webhook_url: &'static str,
 }
 
-pub(super) const DEMOS: [Demo; 3] = [
+pub(super) const DEMOS: [Demo; 4] = [
     Demo {
         release: &RELEASES[3],
         private_request: "01a2cb3b-cbfd-73b1-b4b8-e6c01e519a58",
@@ -40,6 +40,14 @@ pub(super) const DEMOS: [Demo; 3] = [
         gate_request: "01a2dbcd-32ab-75c6-bc50-5cb7aa461ca8",
         limited_webhook: "01a2dbcd-3354-71a8-b59f-15d78474f14d",
         webhook_url: "http://127.0.0.1:34987/api",
+    },
+    Demo {
+        release: &RELEASES[6],
+        private_request: "01a2e107-8dd8-7207-a1df-9eb9121001b4",
+        access_request: "01a2e107-a4e6-711d-afb9-ef398a0d63ba",
+        gate_request: "01a2e107-983e-7661-a3ce-8d3da32ade40",
+        limited_webhook: "01a2e107-a4d4-75a7-8f17-336b20f29e9d",
+        webhook_url: "http://127.0.0.1:51459/api",
     },
 ];
 

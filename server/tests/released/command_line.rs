@@ -57,7 +57,7 @@ fn required_arguments(help: &str) -> Vec<&str> {
     needed.skip(2).collect()
 }
 
-fn assert_backward_compatible(released: [&str; 6], help: impl Fn(&[&str]) -> String) {
+fn assert_backward_compatible(released: [&str; 7], help: impl Fn(&[&str]) -> String) {
     let commands: Vec<_> = released.into_iter().flat_map(parse_commands).collect();
     assert!(commands.len() > 14, "{}", commands.len());
     for (arguments, before) in commands {
@@ -86,6 +86,7 @@ fn cli_accepts_all_released_arguments() {
         include_str!("4/command-line.txt"),
         include_str!("5/command-line.txt"),
         include_str!("6/command-line.txt"),
+        include_str!("7/command-line.txt"),
     ];
     assert_backward_compatible(released, |arguments| {
         let (mut out, mut err) = (Vec::new(), Vec::new());
@@ -108,6 +109,7 @@ fn server_accepts_all_released_arguments() {
         include_str!("4/server.txt"),
         include_str!("5/server.txt"),
         include_str!("6/server.txt"),
+        include_str!("7/server.txt"),
     ];
     assert_backward_compatible(released, |arguments| {
         // The program's help hides the settings that a command only accepts. This one has them all.

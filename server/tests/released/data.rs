@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 /// A release's fixture folder and the expected contents of its databases.
 pub(super) struct ReleaseFixture {
-    folder: &'static str,
+    pub(super) folder: &'static str,
     /// The offset from the test clock's start to a few hours after the databases were created.
     clock_offset: TimeDelta,
     pub(super) sqlite: DatabaseContents,
@@ -50,8 +50,9 @@ const DEMO_3: DatabaseContents = DatabaseContents { requests: 57, events: 332, .
 const DEMO_4: DatabaseContents = DatabaseContents { requests: 58, events: 340, has_evidence: true, ..DEMO_3 };
 const DEMO_5: DatabaseContents = DatabaseContents { requests: 60, events: 355, ..DEMO_4 };
 const DEMO_6: DatabaseContents = DatabaseContents { requests: 64, events: 373, ..DEMO_5 };
+const DEMO_7: DatabaseContents = DatabaseContents { requests: 66, events: 382, ..DEMO_6 };
 
-pub(super) const RELEASES: [ReleaseFixture; 6] = [
+pub(super) const RELEASES: [ReleaseFixture; 7] = [
     ReleaseFixture {
         folder: "1",
         clock_offset: TimeDelta::days(345),
@@ -77,10 +78,17 @@ pub(super) const RELEASES: [ReleaseFixture; 6] = [
     ReleaseFixture { folder: "5", clock_offset: TimeDelta::days(359), sqlite: DEMO_5, postgres: DEMO_5 },
     ReleaseFixture {
         folder: "6",
-        // Within the 30 minutes of the access that has started.
+        // In the last 17 minutes of the access that has started.
         clock_offset: TimeDelta::hours(361 * 24 + 2),
         sqlite: DEMO_6,
         postgres: DEMO_6,
+    },
+    ReleaseFixture {
+        folder: "7",
+        // In the last 17 minutes of the access that has started.
+        clock_offset: TimeDelta::minutes((362 * 24 + 2) * 60 + 22),
+        sqlite: DEMO_7,
+        postgres: DEMO_7,
     },
 ];
 

@@ -25,9 +25,10 @@ fn assert_includes(current: &Value, released: &Value, path: &str) {
 
 fn released_report(release: &ReleaseFixture) -> Value {
     let mut report: Value = serde_json::from_str(&release.read_file("report.json")).unwrap();
-    // Release 0.6.0 counted a person's access as a change. Each in these reports was approved, and in production.
-    let accesses = report["requests"].as_array().unwrap().iter().filter(|row| row["accessUntil"].is_string()).count();
-    if accesses > 0 {
+    // Release 0.6.0 counted a person's access as a change. Each in its report was approved, and in production.
+    if release.folder == "6" {
+        let rows = report["requests"].as_array().unwrap();
+        let accesses = rows.iter().filter(|row| row["accessUntil"].is_string()).count();
         for name in ["production", "approved"] {
             let count = &mut report["counts"]["changes"][name];
             *count = (count.as_u64().unwrap() - accesses as u64).into();
@@ -84,7 +85,16 @@ async fn every_stored_approval_still_passes() {
     for release in &RELEASES[3..] {
         let (_site, owner, _) = open_release(release).await;
         let report = get(&owner, "/audit-events/report").await;
-        let released = released_report(release);
+        let mut released = released_report(release);
+        if release.folder == "7" {
+            // This database has one event more than its export: the review of request 24's session became overdue.
+            let rows = released["requests"].as_array_mut().unwrap();
+            let row = rows.iter_mut().find(|row| row["number"] == 24).unwrap();
+            let exception = row["exceptions"][0].as_str().unwrap();
+            let exception = exception.replace("which no one has reviewed yet", "whose review is overdue");
+            row["exceptions"][0] = exception.into();
+            row["sessionReviewOverdue"] = true.into();
+        }
         for field in ["ok", "counts", "evidenceSince", "requests"] {
             assert_includes(&report[field], &released[field], field);
         }

@@ -6,10 +6,16 @@ use serde_json::json;
 use super::data::{RELEASES, get, list_all, log_in_as, open_release};
 
 /// These have one ID for each release.
-const COMPARED_REQUESTS: [&str; RELEASES.len() - 4] =
-    ["01a2d00e-8e23-7531-bc6f-74448ccdcc2c", "01a2dbcc-b41a-7661-837c-f971ca9fad96"];
-const DOUBTFUL_REQUESTS: [&str; RELEASES.len() - 4] =
-    ["01a2d00e-f4c8-7075-933d-e859d4cafb1e", "01a2dbcd-373e-73e9-9620-500139370f26"];
+const COMPARED_REQUESTS: [&str; RELEASES.len() - 4] = [
+    "01a2d00e-8e23-7531-bc6f-74448ccdcc2c",
+    "01a2dbcc-b41a-7661-837c-f971ca9fad96",
+    "01a2e107-91ea-73d9-9141-6a7350c5748d",
+];
+const DOUBTFUL_REQUESTS: [&str; RELEASES.len() - 4] = [
+    "01a2d00e-f4c8-7075-933d-e859d4cafb1e",
+    "01a2dbcd-373e-73e9-9620-500139370f26",
+    "01a2e107-a507-7537-beef-385a9fb12423",
+];
 
 #[tokio::test]
 async fn a_release_is_still_compared_with_its_last_deployment() {

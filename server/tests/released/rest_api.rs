@@ -4,13 +4,14 @@ use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
 
-const RELEASED_DOCUMENTS: [&str; 6] = [
+const RELEASED_DOCUMENTS: [&str; 7] = [
     include_str!("1/openapi.json"),
     include_str!("2/openapi.json"),
     include_str!("3/openapi.json"),
     include_str!("4/openapi.json"),
     include_str!("5/openapi.json"),
     include_str!("6/openapi.json"),
+    include_str!("7/openapi.json"),
 ];
 
 #[derive(Clone, Copy, PartialEq)]

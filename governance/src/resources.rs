@@ -5,6 +5,7 @@
 //! is limited to.
 
 mod cluster_gate;
+mod deleted;
 mod environment_names;
 mod labels;
 mod lookup;
@@ -123,6 +124,8 @@ struct Resources {
     queued: Option<(RequestId, QueuePosition)>,
     /// For those of the requests at hand whose doubt is about only some dangers, the other ones.
     ruled_out: Shared<BTreeMap<RequestId, Dangers>>,
+    /// `None` unless they were loaded.
+    deleted: Option<Directory>,
 }
 
 impl Directory {
@@ -145,6 +148,7 @@ impl Directory {
             restore: None,
             queued: None,
             ruled_out: Shared::default(),
+            deleted: None,
         };
         Self(Shared::from(resources), Shared::default())
     }
@@ -273,7 +277,7 @@ impl Directory {
 
     /// Returns the cluster that the target names, or else the cluster that hosts its environment.
     pub fn cluster_of(&self, target: &Target) -> Option<ClusterId> {
-        target.cluster.or_else(|| self.environment(target.environment?)?.cluster)
+        target.cluster.or_else(|| self.environment_or_deleted(target.environment?)?.cluster)
     }
 
     /// Returns whether the target redundantly names the cluster that hosts its environment.
@@ -291,8 +295,8 @@ impl Directory {
     /// a name, use [`Self::has_environment_name`].
     pub fn environment_name(&self, target: &Target) -> Option<&str> {
         match target.environment {
-            Some(id) => self.environment(id).map(|environment| environment.name.as_str()),
-            None => self.cluster(self.cluster_of(target)?)?.environment.as_deref(),
+            Some(id) => self.environment_or_deleted(id).map(|environment| environment.name.as_str()),
+            None => self.cluster_or_deleted(self.cluster_of(target)?)?.environment.as_deref(),
         }
     }
 
@@ -307,14 +311,17 @@ impl Directory {
     pub fn name(&self, target: &Target) -> String {
         let mut parts = Vec::new();
         if let Some(project) = target.project {
-            parts.push(self.project(project).map_or(t!(resources.deleted_project), |project| project.slug.as_str()));
+            let project = self.project_or_deleted(project);
+            parts.push(project.map_or(t!(resources.deleted_project), |project| project.slug.as_str()));
         }
         if let Some(environment) = target.environment {
-            parts.push(self.environment(environment).map_or(t!(resources.deleted_environment), |e| e.name.as_str()));
+            let environment = self.environment_or_deleted(environment);
+            parts.push(environment.map_or(t!(resources.deleted_environment), |e| e.name.as_str()));
         }
         let mut name = parts.join(" / ");
         if let Some(cluster) = target.cluster {
-            let cluster = self.cluster(cluster).map_or(t!(resources.deleted_cluster), |cluster| cluster.slug.as_str());
+            let cluster = self.cluster_or_deleted(cluster);
+            let cluster = cluster.map_or(t!(resources.deleted_cluster), |cluster| cluster.slug.as_str());
             name = if name.is_empty() { cluster.to_owned() } else { t!(resources.on_cluster, target = name, cluster) };
         }
         if name.is_empty() { t!(resources.organization).to_owned() } else { name }

@@ -3,40 +3,101 @@
 use super::schedules::affected_places;
 use crate::action::Action;
 use crate::facts::Facts;
-use crate::policy::{Change, ChangeSet, Place, Policy};
+use crate::ids::TemplateId;
+use crate::policy::{Change, ChangeSet, Mode, Place, Policy};
 use crate::request::Request;
 use crate::resources::{Directory, Target};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl ChangeSet {
-    /// Returns the targets whose approval rules these changes affect.
+    /// Returns the targets whose approval rules these changes affect. Saving an identical version affects nothing.
     ///
     /// These are the environments within each resource where a changed policy is bound, or where a binding changes. A
-    /// resource without environments counts as a target itself, as does such a cluster within the organization. Saving an identical version affects nothing.
+    /// resource without environments counts as a target itself, as does such a cluster within the organization. Further
+    /// targets ensure that no one avoids an approval by deleting or adding an environment first.
     pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
-        let places: BTreeSet<Place> = self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
-        let behind_gates = self.changes.iter().flat_map(|change| match change {
-            Change::SetGate { cluster, settings, .. } => {
-                super::cluster_gate::affected_targets(*cluster, settings, &facts.directory)
+        let directory = &facts.directory;
+        let mut places: BTreeSet<Place> =
+            self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
+        let mut affected: BTreeSet<Target> = places.iter().flat_map(|place| targets_within(place, directory)).collect();
+
+        for change in &self.changes {
+            if let Change::SetGate { cluster, settings, .. } = change {
+                let behind_gate = super::cluster_gate::affected_targets(*cluster, settings, directory);
+                if !behind_gate.is_empty() {
+                    places.insert(Place::Cluster(*cluster));
+                }
+                affected.extend(behind_gate);
             }
-            _ => BTreeSet::new(),
-        });
-        places.iter().flat_map(|place| targets_within(place, &facts.directory)).chain(behind_gates).collect()
+        }
+
+        let guards = Guards::new(facts);
+        let is_within = |target: &Target| Place::for_target(target, directory).any(|place| places.contains(&place));
+        let clusters = directory.clusters().map(|cluster| Place::Cluster(cluster.id).target(directory));
+        affected.extend(guards.with_further_guard(clusters.filter(is_within), &affected));
+        affected.extend(guards.one_for_each_set(directory.deleted_targets().filter(is_within)));
+        affected
     }
 
     /// Returns a target that these changes affect now, and that their request's approval doesn't cover.
     ///
-    /// Before 0.5.0, a request for the organization left out the clusters without environments. So it covers a cluster
-    /// unless that has a further policy for changes.
+    /// A new environment is never covered. A cluster, a deleted target, or a resource that has lost its environments is,
+    /// unless it has a further policy for changes. Before 0.5.0, a request for the organization left out clusters.
     pub fn target_beyond(&self, request: &Request, facts: &Facts) -> Option<Target> {
-        let is_asked = |policy: &&Policy| request.enforced().any(|matched| matched.policy.id == policy.id);
-        let is_covered_cluster = |target: &Target| {
-            let enforced = facts.policies.enforced_at(target, &facts.directory).into_iter();
-            let mut guards = enforced.filter(|policy| policy.template.protects(Action::EnvironmentPolicyUpdate));
-            target.cluster.is_some() && target.project.is_none() && guards.all(|policy| is_asked(&policy))
+        let directory = &facts.directory;
+        let guards = Guards::new(facts);
+        let asked: BTreeSet<TemplateId> = request.enforced().map(|matched| matched.policy.id).collect();
+        let own_places = request.places(directory);
+
+        let is_new_resource = |target: &Target| match target.narrowest_place() {
+            Place::Environment(id) => directory.environment(id).is_some(),
+            place @ Place::Project(_) => !own_places.contains(&place),
+            Place::Organization | Place::Cluster(_) => false,
         };
-        let is_covered = |target: &Target| request.touches.contains(target) || request.target == *target;
-        self.affected_targets(facts).into_iter().find(|target| !is_covered(target) && !is_covered_cluster(target))
+        let mut others = self.affected_targets(facts).into_iter().filter(|target| !request.has_target(target));
+        others.find(|target| is_new_resource(target) || !guards.at(target).is_subset(&asked))
+    }
+}
+
+/// The enforced policies that protect policy changes, by the place that they're bound to.
+struct Guards<'a> {
+    by_place: BTreeMap<Place, Vec<&'a Policy>>,
+    directory: &'a Directory,
+}
+
+impl<'a> Guards<'a> {
+    fn new(Facts { policies, directory, .. }: &'a Facts) -> Self {
+        let mut by_place = BTreeMap::<Place, Vec<&Policy>>::new();
+        for policy in policies.policies.iter().filter(|one| one.template.protects(Action::EnvironmentPolicyUpdate)) {
+            for binding in policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce) {
+                by_place.entry(binding.place).or_default().push(policy);
+            }
+        }
+        Self { by_place, directory }
+    }
+
+    /// Returns those that can apply to a target, at any time.
+    fn at(&self, target: &Target) -> BTreeSet<TemplateId> {
+        let bound = Place::for_target(target, self.directory).filter_map(|place| self.by_place.get(&place)).flatten();
+        let matching = bound.filter(|policy| policy.template.conditions.matches_target(target, self.directory));
+        matching.map(|policy| policy.id).collect()
+    }
+
+    /// Returns the candidates with a guard that none of the `known` targets has, such as a production cluster that hosts
+    /// only staging.
+    fn with_further_guard(&self, candidates: impl Iterator<Item = Target>, known: &BTreeSet<Target>) -> Vec<Target> {
+        let known: BTreeSet<TemplateId> = known.iter().flat_map(|target| self.at(target)).collect();
+        candidates.filter(|target| !self.at(target).is_subset(&known)).collect()
+    }
+
+    /// Returns the first candidate for each set of guards, so that a thousand deleted previews count as one.
+    fn one_for_each_set(&self, candidates: impl Iterator<Item = Target>) -> Vec<Target> {
+        let mut first = BTreeMap::new();
+        for target in candidates {
+            first.entry(self.at(&target)).or_insert(target);
+        }
+        first.remove(&BTreeSet::new());
+        first.into_values().collect()
     }
 }
 

@@ -67,7 +67,10 @@ impl<'a> LossJudge<'a> {
             Change::SaveSchedule { ref next } => self.losing_schedule(next.id, set),
             Change::ArchiveSchedule { schedule } => self.losing_schedule(schedule, set),
             Change::SetGate { .. } if evidence.gate.as_deref().is_some_and(is_only_tuned) => Vec::new(),
-            _ => Vec::from_iter(ChangeSet::from(change.clone()).affected_targets(before)),
+            _ => {
+                let affected = ChangeSet::from(change.clone()).affected_targets(before).into_iter();
+                affected.filter(|target| before.directory.has_target(target)).collect()
+            }
         };
         evidence.loss = Some(TargetNames::new(&targets, &before.directory));
     }

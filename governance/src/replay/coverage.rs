@@ -21,15 +21,8 @@ impl Coverage<'_> {
     /// The `changes` condition is left to [`super::Replay::add_assessed`].
     pub fn applies_to_request(&self, past: &PastRequest) -> Option<bool> {
         let targets = targets(past.target, &past.touches);
-        let known: Vec<&Target> = targets.iter().filter(|target| self.target_exists(target)).collect();
+        let known: Vec<&Target> = targets.iter().filter(|target| self.facts.directory.has_target(target)).collect();
         (!known.is_empty()).then(|| known.iter().any(|target| self.applies_to_target(past, target)))
-    }
-
-    fn target_exists(&self, target: &Target) -> bool {
-        let directory = &self.facts.directory;
-        target.project.is_none_or(|id| directory.project(id).is_some())
-            && target.environment.is_none_or(|id| directory.environment(id).is_some())
-            && target.cluster.is_none_or(|id| directory.cluster(id).is_some())
     }
 
     fn applies_to_target(&self, past: &PastRequest, target: &Target) -> bool {

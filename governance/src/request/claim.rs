@@ -3,6 +3,7 @@
 use super::open::pending_state;
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
+use crate::action::Action;
 use crate::event::{Actor, Happening};
 use crate::execution::GiveUpReason;
 use crate::facts::Facts;
@@ -219,11 +220,8 @@ impl Request {
         if digest != self.digest {
             violations.push(Violation::payload_mismatch());
         }
-        let directory = &facts.directory;
-        let gone = self.target.project.is_some_and(|id| directory.project(id).is_none())
-            || self.target.environment.is_some_and(|id| directory.environment(id).is_none())
-            || self.target.cluster.is_some_and(|id| directory.cluster(id).is_none());
-        if gone {
+        // A change of policies only affects its target. If it needs that target, applying it fails.
+        if self.action != Action::EnvironmentPolicyUpdate && !facts.directory.has_target(&self.target) {
             violations.push(Violation::target_gone());
         }
         violations

@@ -37,7 +37,7 @@ impl Directory {
     }
 
     pub fn counts_as(&self, id: EnvironmentId) -> Option<&str> {
-        self.0.counts_as.get(&id).map(String::as_str)
+        self.0.counts_as.get(&id).map(String::as_str).or_else(|| self.deleted()?.counts_as(id))
     }
 
     pub(crate) fn environment_names(&self, target: &Target) -> EnvironmentNames<'_> {

@@ -19,7 +19,7 @@ impl Directory {
     /// Returns an environment's or a cluster's own labels.
     pub fn labels(&self, place: Place) -> &Labels {
         static NONE: Labels = Labels::new();
-        self.0.labels.get(&place).unwrap_or(&NONE)
+        self.0.labels.get(&place).or_else(|| self.deleted()?.0.labels.get(&place)).unwrap_or(&NONE)
     }
 
     /// Returns the labels that an environment inherits from its cluster, except for keys that it sets itself.

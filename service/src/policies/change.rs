@@ -105,6 +105,7 @@ pub(super) async fn change_in_transaction(
     if applied.steps.is_empty() {
         return Ok(None);
     }
+    let facts = facts::add_deleted_for(tx, caller.organization, Action::EnvironmentPolicyUpdate, facts).await?;
     check_no_lockout(caller, &facts, &applied, change_reason.confirmed, system.now())?;
     let affected_targets = set.affected_targets(&facts);
     if affected_targets.is_empty() {

@@ -171,13 +171,23 @@ pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Ve
 /// resource, or the names that [`encode_released_names`] stored.
 fn decode_released_names(row_id: Uuid, name: &str, aliases: Option<&str>) -> Result<(Uuid, Vec<String>), Error> {
     let mut names: Vec<String> = aliases.map(json::deserialize).transpose()?.unwrap_or_default();
-    // A name never looks like an id, so a leading id marks the row of a renamed resource.
-    if let Some(id) = names.first().and_then(|first| first.parse().ok()) {
+    if let Some(id) = renamed_id(&names) {
         names.remove(0);
         return Ok((id, names));
     }
     names.push(name.to_owned());
     Ok((row_id, names))
+}
+
+/// A name never looks like an id, so a leading id marks the row of a renamed resource.
+fn renamed_id(aliases: &[String]) -> Option<Uuid> {
+    aliases.first()?.parse().ok()
+}
+
+/// Whether a deleted row with these `aliases` stands for a rename, and not for a deletion.
+pub(super) fn records_rename(aliases: Option<&str>) -> bool {
+    let aliases = aliases.and_then(|text| json::deserialize::<Vec<String>>(text).ok());
+    aliases.is_some_and(|aliases| renamed_id(&aliases).is_some())
 }
 
 /// Builds the `aliases` value of a row that records released names: the resource's id, followed by the names.

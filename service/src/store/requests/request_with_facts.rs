@@ -52,7 +52,10 @@ impl RequestWithFacts {
 
     /// Completes a request that was just inserted or read, or whose facts have changed.
     pub async fn new(tx: &Tx, loaded: LoadedRequest, facts: Facts, now: Timestamp) -> Result<Self, Error> {
-        let facts = loaded.add_own_facts(facts);
+        let mut facts = loaded.add_own_facts(facts);
+        if loaded.request.state.name().is_open() {
+            facts = facts::add_deleted_for(tx, loaded.organization, loaded.request.action, facts).await?;
+        }
         let in_queue = queue::position(tx, &loaded, &facts, now).await?;
         let position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
         let directory = facts.directory.with_queue_position(loaded.request.id, position);

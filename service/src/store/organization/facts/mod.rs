@@ -14,7 +14,7 @@ use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::break_glass::{Limits, Sessions};
 use governance::ids::OrganizationId;
-use governance::{Directory, Facts, PolicySet, Roster, Settings, Shared};
+use governance::{Action, Directory, Facts, PolicySet, Roster, Settings, Shared};
 
 /// Loads an organization's facts, from the cache if it's current.
 pub async fn load(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
@@ -35,6 +35,21 @@ pub async fn load_and_pin_for_change(tx: &Tx, organization: OrganizationId) -> R
     };
     tx.cache_snapshot(&snapshot);
     facts_from_snapshot(&snapshot)
+}
+
+/// Adds the deleted resources, if the policies of `action` depend on them. They aren't cached, because old previews
+/// would slow down every change of the facts.
+#[boxed]
+pub(crate) async fn add_deleted_for(
+    tx: &Tx,
+    organization: OrganizationId,
+    action: Action,
+    mut facts: Facts,
+) -> Result<Facts, Error> {
+    if facts.directory.lacks_deleted_for(action) {
+        facts.directory = facts.directory.with_deleted(queries::load_deleted(tx, organization).await?);
+    }
+    Ok(facts)
 }
 
 fn facts_from_snapshot(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Error> {

@@ -5,6 +5,7 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
 use crate::store::identity::service_accounts;
+use crate::store::organization::resources::records_rename;
 use crate::store::organization::{actions, delegations, resource_access};
 use crate::store::policies::{self, schedules};
 use crate::store::requests::co_requesters;
@@ -89,6 +90,41 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
     let projects = projects.all(&**tx).await?;
     let environments = environments.all(&**tx).await?;
     let clusters = clusters.all(&**tx).await?;
+    let directory = directory_from_rows(projects, environments, clusters)?;
+
+    let directory = directory.with_actions(actions::read(tx, organization).await?);
+    let directory = directory.with_restore(crate::store::database::restores::find(tx, organization).await?);
+    let current = schedules::current(tx, organization).await?;
+    let directory = schedules::with_limits(directory, &current);
+    Ok(directory.with_schedules(current.into_iter().map(|version| version.content).collect()))
+}
+
+/// Loads the deleted resources, without the rows that only record a former name.
+pub(super) async fn load_deleted(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
+    let projects = projects::Entity::find()
+        .filter(projects::Column::OrganizationId.eq(organization.0))
+        .filter(projects::Column::DeletedAt.is_not_null());
+    let environments = environments::Entity::find()
+        .filter(environments::Column::OrganizationId.eq(organization.0))
+        .filter(environments::Column::DeletedAt.is_not_null());
+    let clusters = clusters::Entity::find()
+        .filter(clusters::Column::OrganizationId.eq(organization.0))
+        .filter(clusters::Column::DeletedAt.is_not_null());
+
+    let mut projects = projects.all(&**tx).await?;
+    let mut environments = environments.all(&**tx).await?;
+    let mut clusters = clusters.all(&**tx).await?;
+    projects.retain(|row| !records_rename(row.aliases.as_deref()));
+    environments.retain(|row| !records_rename(row.aliases.as_deref()));
+    clusters.retain(|row| !records_rename(row.aliases.as_deref()));
+    directory_from_rows(projects, environments, clusters)
+}
+
+fn directory_from_rows(
+    projects: Vec<projects::Model>,
+    environments: Vec<environments::Model>,
+    clusters: Vec<clusters::Model>,
+) -> Result<Directory, Error> {
     let mut aliases = Vec::new();
     let mut add_aliases = |place: Place, text: &Option<String>| -> Result<(), Error> {
         if let Some(text) = text {
@@ -124,11 +160,6 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
             environment: row.environment,
         }),
     );
-    let directory = directory.with_actions(actions::read(tx, organization).await?);
-    let directory = directory.with_restore(crate::store::database::restores::find(tx, organization).await?);
-    let current = schedules::current(tx, organization).await?;
-    let directory = schedules::with_limits(directory, &current);
-    let directory = directory.with_schedules(current.into_iter().map(|version| version.content).collect());
     let directory = counting.into_iter().fold(directory, |directory, (id, name)| directory.with_counts_as(id, name));
     let directory = gates.into_iter().fold(directory, |directory, (cluster, gate)| directory.with_gate(cluster, gate));
     let directory =

@@ -51,7 +51,10 @@ pub async fn simulate_with_options(
     let tx = system.store.read_autocommit().await?;
     authorize(&tx, caller).await?;
     // Ignore break-glass sessions: the current ones don't apply to a simulated time.
-    let facts = Facts { sessions: Sessions::default(), ..facts::load(&tx, caller.organization).await? };
+    let mut facts = Facts { sessions: Sessions::default(), ..facts::load(&tx, caller.organization).await? };
+    if let Ok(action) = facts.directory.actions().find(&body.action) {
+        facts = facts::add_deleted_for(&tx, caller.organization, action, facts).await?;
+    }
     drop(tx);
     let (member, now, roster) = (caller.member, system.now(), facts.roster.clone());
     let is_light = body.payload.is_none() && body.reviews.is_empty();

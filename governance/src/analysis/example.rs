@@ -67,7 +67,11 @@ impl<'a> ExampleBuilder<'a> {
     }
 
     /// Builds the example. `old` and `new` describe the outcome under each version.
-    pub(super) fn build(&self, cell: Cell, scenario: ExampleScenario, old: &str, new: &str) -> Example {
+    pub(super) fn build(&self, mut cell: Cell, scenario: ExampleScenario, old: &str, new: &str) -> Example {
+        // An example is a request, and a deletion names the whole project.
+        if cell.action == Action::ProjectDelete {
+            cell.target.environment = None;
+        }
         let roster = &self.facts.roster;
         let requester =
             self.choose_requester(&cell, &scenario.approvals, scenario.requester).filter(|_| scenario.job.is_none());

@@ -97,7 +97,7 @@ fn check_protects_nothing(policy: &Policy, actions: &Actions) -> Option<PolicyFi
         return Some(PolicyFinding::new(PolicyFlaw::ProtectsNothing, policy, says, advice.to_owned()));
     }
     // Report an action that the conditions rule out only if the policy lists it, or if they rule out all actions.
-    // "Every action in production" isn't expected to cover deleting a project.
+    // "Every action in production" isn't expected to cover an action on the organization.
     let is_useless = template.can_never_apply(actions);
     let excluded = actions.all().filter(|definition| {
         (is_useless || template.actions.contains(&definition.action))

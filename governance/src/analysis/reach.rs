@@ -20,5 +20,5 @@ pub fn protected_actions(template: &Template, places: &BTreeSet<Place>, director
         Place::for_target(target, directory).any(|place| places.contains(&place))
             && template.conditions.matches_target(target, directory)
     });
-    possible.filter(|action| covered.iter().any(|target| directory.check(*action, target).is_ok())).collect()
+    possible.filter(|action| covered.iter().any(|target| directory.can_act_on(*action, target))).collect()
 }

@@ -2,7 +2,8 @@
 //!
 //! Whether a policy matches depends only on a request's action, the resources that contain its target (places), the
 //! target's environment name and labels, and the local weekday and hour. A few thousand points therefore represent
-//! every request in a year, and can be searched exhaustively. Every point is a valid request.
+//! every request in a year, and can be searched exhaustively. Every point is a valid request, or one environment of a
+//! project that is being deleted.
 //!
 //! The conditions `changes` and `during` aren't dimensions. Every point stands for a request that meets any such
 //! condition. `compare` and `findings` compare these conditions separately.
@@ -53,9 +54,14 @@ pub(super) struct ActionGroup {
     pub targets: BitSet,
 }
 
+/// Deleting a project has a group of its own, because it also acts on environments.
+fn group_key(definition: &Definition) -> (&[Scope], bool) {
+    (&definition.targets, definition.action == Action::ProjectDelete)
+}
+
 impl<'a> Space<'a> {
-    /// Builds the space for these templates and places. It spans one year from `now`, and every target that
-    /// [`Directory::check`] accepts for an action.
+    /// Builds the space for these templates and places. It spans one year from `now`, and every target that an action
+    /// can act on.
     pub fn new<'t>(
         templates: impl Iterator<Item = &'t Template> + Clone,
         places: &BTreeSet<Place>,
@@ -75,11 +81,11 @@ impl<'a> Space<'a> {
         let actions =
             |predicate: &dyn Fn(&Definition) -> bool| BitSet::from_fn(known.len(), |action| predicate(known[action]));
         // One action represents each group.
-        let kinds: BTreeMap<&[Scope], Action> =
-            known.iter().map(|definition| (&*definition.targets, definition.action)).collect();
-        let group = |(kinds, action): (&[Scope], Action)| ActionGroup {
-            actions: actions(&|definition| *definition.targets == *kinds),
-            targets: targets_where(&|target| directory.check(action, target).is_ok()),
+        let kinds: BTreeMap<_, Action> =
+            known.iter().map(|definition| (group_key(definition), definition.action)).collect();
+        let group = |(key, action): (_, Action)| ActionGroup {
+            actions: actions(&|definition| group_key(definition) == key),
+            targets: targets_where(&|target| directory.can_act_on(action, target)),
         };
         let needs: BTreeSet<&'static [Permission]> =
             known.iter().map(|definition| definition.action.required_permissions()).collect();

@@ -7,10 +7,10 @@ use crate::facts::Facts;
 use crate::ids::{MemberId, OrgRoleId, OrganizationId, Ref, TeamId, TemplateId};
 use crate::names;
 use crate::people::Roster;
-use crate::policy::production::hosted_production;
+use crate::policy::production::{hosted_production, is_production};
 use crate::policy::{Approval, Place, Policy};
 use crate::request::{Outcome, Request, targets};
-use crate::resources::{Directory, Target};
+use crate::resources::Directory;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
@@ -97,9 +97,11 @@ impl Opening {
             environments.extend(hosted_production(&target, directory).into_iter().map(str::to_owned));
         }
         // A report for production must show the deletion of a project that had it.
-        if request.action == Action::ProjectDelete {
-            let own = directory.environments().filter(|one| Some(one.project) == request.target.project);
-            let names = own.flat_map(|one| directory.environment_names(&Target::for_environment(one)).all());
+        if let (Action::ProjectDelete, Some(project)) = (request.action, request.target.project) {
+            // Old previews would bloat the event.
+            let all = directory.environments_ever_in(project);
+            let own = all.filter(|one| directory.has_target(one) || is_production(one, directory));
+            let names = own.flat_map(|one| directory.environment_names(&one).all());
             environments.extend(names.map(str::to_owned));
         }
         Self {

@@ -16,6 +16,7 @@ mod off_hours;
 mod place;
 pub mod presets;
 pub mod production;
+mod project_deletion;
 pub mod protects;
 pub mod quorum;
 pub mod reminders;

@@ -16,7 +16,8 @@ impl Template {
     }
 
     /// Whether the policy could apply to any request for the action. Projects and the organization have no environment
-    /// or labels, and bindings to clusters and environments don't cover them.
+    /// or labels, and bindings to clusters and environments don't cover them. But deleting a project acts on its
+    /// environments.
     pub fn can_apply_to(&self, definition: &Definition) -> bool {
         let reaches = |kind: &Scope| match kind {
             Scope::Environment | Scope::Cluster => true,
@@ -24,7 +25,8 @@ impl Template {
                 !self.conditions.limits_targets() && (self.scope == Scope::Organization || self.scope == *kind)
             }
         };
-        self.protects(definition.action) && definition.targets.iter().any(reaches)
+        let action = definition.action;
+        self.protects(action) && (action == Action::ProjectDelete || definition.targets.iter().any(reaches))
     }
 
     /// Whether the policy can't apply to any of the organization's actions.

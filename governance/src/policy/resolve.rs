@@ -4,7 +4,7 @@
 //! conditions match. Policies never override each other and are never merged.
 
 use super::protects::every_action;
-use super::{Binding, Conditions, Mode, Place, Policy, PolicySet};
+use super::{Binding, Conditions, Mode, Place, Policy, PolicySet, Template};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::danger::{Assessment, NarrowedAssessment};
@@ -102,11 +102,14 @@ fn resolve_narrowed(
     let assessment = assessment.for_action(action);
     let mut resolution = Resolution::default();
     let bound = BindingIndex::new(set);
-    let contexts = targets.iter().map(|target| TargetContext {
-        noun: target_noun(target),
-        environment: directory.environment_names(target),
-        labels: directory.labels_at(target),
-        places: Place::for_target(target, directory).collect(),
+    let named = targets.iter().map(|target| (action, *target));
+    let implied = targets.iter().flat_map(|target| set.implied_by(action, target, directory));
+    let contexts = named.chain(implied).map(|(action, target)| TargetContext {
+        action,
+        noun: target_noun(&target),
+        environment: directory.environment_names(&target),
+        labels: directory.labels_at(&target),
+        places: Place::for_target(&target, directory).collect(),
     });
     let contexts: Vec<TargetContext<'_>> = contexts.collect();
     let Some(first) = contexts.first() else { return resolution };
@@ -114,12 +117,10 @@ fn resolve_narrowed(
         let Policy { id, template, .. } = policy;
         let assessment = assessment.for_condition(template.conditions.changes, ruled_out);
         let in_schedule = template.conditions.matches_schedule(at, directory);
-        let can_match = in_schedule
-            && template.protects(action)
-            && template.conditions.matches_time(at, zone)
-            && assessment.meets(template.conditions.changes);
+        let can_match =
+            in_schedule && template.conditions.matches_time(at, zone) && assessment.meets(template.conditions.changes);
         let (mut causes, mut first_match) = (BTreeMap::new(), None);
-        for context in contexts.iter().filter(|context| can_match && context.satisfies(&template.conditions)) {
+        for context in contexts.iter().filter(|context| can_match && context.satisfies(template)) {
             causes
                 .extend(bound.bindings_at(*id, context).map(|binding| ((binding.place.scope(), binding.id), binding)));
             first_match = first_match.or((!causes.is_empty()).then_some(context));
@@ -127,7 +128,7 @@ fn resolve_narrowed(
         let context = first_match.unwrap_or(first);
         let mut why = vec![
             binding_finding(bound.bindings_at(*id, context), directory),
-            action_finding(policy, action, directory),
+            action_finding(policy, context.action, directory),
         ];
         why.extend(template.conditions.labels.check(&context.labels, context.noun));
         why.extend(template.conditions.check_with_names(at, context.environment, zone));
@@ -240,8 +241,9 @@ fn quarter_hours(period: Period) -> impl Iterator<Item = Timestamp> {
     successors(Some(period.start), |at| (*at + STEP).duration_trunc(STEP).ok()).take_while(move |at| *at < period.end)
 }
 
-/// The attributes of a target that resolution needs, looked up once for all policies.
+/// An action with the attributes of its target that resolution needs, looked up once for all policies.
 struct TargetContext<'d> {
+    action: Action,
     /// The phrase for the target in findings, such as "this environment".
     noun: &'static str,
     environment: EnvironmentNames<'d>,
@@ -250,8 +252,8 @@ struct TargetContext<'d> {
 }
 
 impl TargetContext<'_> {
-    fn satisfies(&self, conditions: &Conditions) -> bool {
-        conditions.matches_attributes(self.environment, || &self.labels)
+    fn satisfies(&self, template: &Template) -> bool {
+        template.protects(self.action) && template.conditions.matches_attributes(self.environment, || &self.labels)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Checks whether a policy version applies to a past request.
 
 use super::PastRequest;
+use crate::action::Action;
 use crate::facts::Facts;
 use crate::policy::{Place, Template};
 use crate::request::targets;
@@ -27,9 +28,13 @@ impl Coverage<'_> {
 
     fn applies_to_target(&self, past: &PastRequest, target: &Target) -> bool {
         let Self { template, places, facts } = self;
-        template.protects(past.action)
-            && places.iter().any(|place| place.contains_target(target, &facts.directory))
-            && template.conditions.matches_target(target, &facts.directory)
+        let covers = |(action, target): (Action, Target)| {
+            template.protects(action)
+                && places.iter().any(|place| place.contains_target(&target, &facts.directory))
+                && template.conditions.matches_target(&target, &facts.directory)
+        };
+        let implied = facts.policies.implied_by(past.action, target, &facts.directory);
+        (covers((past.action, *target)) || implied.into_iter().any(covers))
             && template.conditions.matches_time(past.opened_at, facts.settings.timezone)
             && template.conditions.matches_schedule(past.opened_at, &facts.directory)
     }

@@ -72,7 +72,9 @@ impl TrackedRequest {
     }
 
     fn ran_in_production(&self) -> bool {
-        self.ran_at.is_some() && self.subject.is_production && !self.is_own_action()
+        // Countersign's other actions change only its own rules.
+        let changes_target = !self.is_own_action() || self.subject.action == Some(Action::ProjectDelete);
+        self.ran_at.is_some() && self.subject.is_production && changes_target
     }
 
     pub fn is_change_in_production(&self) -> bool {

@@ -204,8 +204,7 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     let place = Place::Environment(id);
     policy_guards::check_unbound(&tx, caller, place, &directory).await?;
     policy_guards::check_unmapped(id, &directory)?;
-    // Store the inherited labels too, because a later environment with this name is checked against all of them.
-    resources::set_labels(&tx, place, &directory.all_labels(place)).await?;
+    resources::keep_inherited_labels(&tx, id, &directory).await?;
     resources::delete_environment(&tx, id, system.now()).await?;
     let about = EventSubject::for_environment(environment, &directory);
     events::record(&tx, system, caller, about, Happening::EnvironmentDeleted).await?;

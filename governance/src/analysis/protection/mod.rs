@@ -191,6 +191,9 @@ impl<'a> ProtectionAnalysis<'a> {
         let mut own = all.clone();
         own.policies.retain(|index, _| policies.policies[*index].template.protects(action));
         own.schedules.retain(|index| directory.schedules()[*index].schedule.covers(action, is_blocked));
+        for (implied, within) in policies.implied_by(action, &target, directory) {
+            self.profile(implied, within).policies.into_iter().for_each(|(index, mode)| own.add_policy(index, mode));
+        }
         own.ignores_dangers = Assessment::certain(Dangers::NONE).for_action(action).doubt.is_some();
         if roster.has_restrictions()
             && own.policies.keys().any(|index| policies.policies[*index].template.approvers.is_none())

@@ -439,8 +439,9 @@ pub(crate) async fn open_in_transaction(
     system: &System,
     caller: &Caller,
     new: NewRequest,
-    mut facts: Facts,
+    facts: Facts,
 ) -> Result<RequestWithFacts, Error> {
+    let mut facts = facts::add_deleted_for(tx, caller.organization, new.action, facts).await?;
     let number = events::next_request_number(tx, caller.organization).await?;
     let people =
         RequesterAttribution::resolve(system, caller, new.job.as_ref(), new.triggered_by.as_deref(), &facts.roster)?

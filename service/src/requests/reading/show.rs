@@ -281,6 +281,7 @@ pub async fn preview_with_options(
     let action = action.map_err(|unknown| Error::field("action", unknown.to_string()))?;
     let target = target.resolve(&facts.directory)?;
     facts.directory.check(action, &target)?;
+    let facts = facts::add_deleted_for(&tx, caller.organization, action, facts).await?;
     let executors = executors::list(&tx, caller.organization).await?;
     drop(tx);
     let executor = executors::find_for_action(&executors, action, &target, &facts.directory);

@@ -9,7 +9,7 @@ use super::waits;
 use crate::policies::change::{ChangeAuthor, write_changes};
 use crate::requests::opening::gated::frozen_environment;
 use crate::store::audit::events;
-use crate::store::organization::{effects, facts};
+use crate::store::organization::{effects, facts, resources};
 use crate::store::policies::{self, schedules};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, requests};
@@ -120,7 +120,11 @@ impl ActionRunner<'_> {
             return Ok(Err(t!(requests.result_project_frozen, environment = frozen)));
         }
         let environments = directory.environments().filter(|environment| environment.project == project.id);
-        let resource_ids: Vec<_> = environments.map(|environment| environment.id.0).chain([project.id.0]).collect();
+        let mut resource_ids = vec![project.id.0];
+        for environment in environments {
+            resources::keep_inherited_labels(self.tx, environment.id, directory).await?;
+            resource_ids.push(environment.id.0);
+        }
         policies::unbind_all(self.tx, resource_ids).await?;
         if effects::delete_project(self.tx, project.id, self.system.now()).await? {
             self.record_event(t!(subjects.project_executor, project = project.slug), Happening::ExecutorDeleted)

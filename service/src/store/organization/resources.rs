@@ -87,6 +87,12 @@ pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Er
     Ok(())
 }
 
+/// Gives an environment the labels of its cluster as its own, so that they still count once it's deleted.
+pub(crate) async fn keep_inherited_labels(tx: &Tx, id: EnvironmentId, directory: &Directory) -> Result<(), Error> {
+    let place = Place::Environment(id);
+    set_labels(tx, place, &directory.all_labels(place)).await
+}
+
 /// A snapshot of a resource at the time when it released names: it was deleted or renamed, so others can use them.
 #[derive(Clone, Debug)]
 pub struct FormerResource<T> {

@@ -8,7 +8,7 @@ use crate::store::organization::{facts, resources};
 use crate::store::{Tx, policies};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
-use governance::resources::{Cluster, Directory, Environment, Project};
+use governance::resources::{BoundSchedule, Cluster, Directory, Environment, Project};
 use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp, labels};
 
 /// Checks that a project, environment or cluster that gets a previously used name is covered by the policies that
@@ -160,7 +160,7 @@ impl NameChange<'_> {
             let Some(project_names) = project_names.iter().find(|project_names| project.had_name(project_names)) else {
                 continue;
             };
-            if id == new_holder.project || self.after.project(id).is_none() {
+            if id == new_holder.project {
                 continue;
             }
             let mut candidates = resources::former_environments(self.tx, id).await?;
@@ -194,7 +194,10 @@ impl NameChange<'_> {
 
     fn former_environment_holder(&self, former: &FormerResource<Environment>) -> FormerHolder {
         let place = Place::Environment(former.resource.id);
-        let directory = self.after.clone().with_environment(former.resource.clone());
+        // A schedule still lists its bindings to a deleted project, although they have ended.
+        let live = |bound: &BoundSchedule| BoundSchedule { bindings: bound.live_bindings(self.after), ..bound.clone() };
+        let directory = self.after.clone().with_schedules(self.after.schedules().iter().map(live).collect());
+        let directory = directory.with_environment(former.resource.clone());
         let directory = directory.with_counts_as(former.resource.id, former.counts_as.clone());
         FormerHolder { place, directory: directory.with_labels(place, former.labels.clone()), until: former.until }
     }

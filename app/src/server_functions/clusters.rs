@@ -2,6 +2,7 @@
 
 use governance::ids::ClusterId;
 use governance::labels::parse_labels;
+use governance::policy::production::preset_cluster_environment;
 use governance::wire::directory::ClusterBody;
 use leptos::prelude::*;
 use service::Idempotency;
@@ -10,7 +11,8 @@ use service::directory::clusters;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Creates a cluster. `labels` and `aliases` have one entry per line. `once` is the form's idempotency key.
+/// Creates a cluster. An empty `environment` follows the name. `labels` and `aliases` have one entry per line. `once` is
+/// the form's idempotency key.
 #[server(endpoint = "clusters/create")]
 pub async fn create_cluster(
     #[server(default)] name: String,
@@ -20,10 +22,15 @@ pub async fn create_cluster(
     #[server(default)] aliases: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
+    let environment = match environment.trim() {
+        "" => preset_cluster_environment(&slug, &name).unwrap_or_default(),
+        _ => environment,
+    };
     let body = cluster_body(name, slug, environment, &labels, &aliases);
     let key = Idempotency::for_form(&once, "clusters", &body)?;
     let cluster = clusters::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::redirect_with_notice("/settings/clusters", &t!(clusters.created, name = cluster.name));
+    let note = cluster.environment.map(|counts_as| t!(environments.counts_as_note, counts_as)).unwrap_or_default();
+    form::redirect_with_notice("/settings/clusters", &t!(clusters.created, name = cluster.name, note));
     Ok(())
 }
 

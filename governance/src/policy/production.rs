@@ -3,7 +3,7 @@
 use super::{Mode, Place, PolicySet};
 use crate::ids::Ref;
 use crate::names;
-use crate::resources::{Directory, Scope, Target};
+use crate::resources::{Cluster, Directory, Scope, Target};
 use std::collections::BTreeSet;
 
 /// The default name if no production environment exists yet.
@@ -36,9 +36,19 @@ pub fn not_covering_any<'a>(set: &'a PolicySet, own_names: &[&str]) -> Vec<&'a s
     missing.map(|template| template.name.as_str()).collect()
 }
 
-/// Whether the target has or counts as a name that means production, or is a cluster that hosts production.
+/// Whether the target has or counts as a name that means production, or is a cluster that hosts production or is named
+/// like it.
 pub fn is_production(target: &Target, directory: &Directory) -> bool {
-    directory.environment_names(target).all().any(means_production) || !hosted_production(target, directory).is_empty()
+    directory.environment_names(target).all().any(means_production)
+        || !hosted_production(target, directory).is_empty()
+        || is_cluster_named_like_production(target, directory)
+}
+
+/// A cluster's own name says nothing once it counts as an environment.
+fn is_cluster_named_like_production(target: &Target, directory: &Directory) -> bool {
+    let (None, Some(id)) = (target.environment, target.cluster) else { return false };
+    let Some(Cluster { slug, name, environment: None, .. }) = directory.cluster(id) else { return false };
+    preset_cluster_environment(slug, name).is_some()
 }
 
 /// Returns the names for production among the environments that a whole cluster hosts, or that its gate maps a
@@ -68,6 +78,11 @@ pub(crate) fn names_only_other_environments(environments: &BTreeSet<String>) -> 
 /// Returns what forms and the import let a new environment count as: `production` for `prod-eu` and `prod2`.
 pub fn preset_counts_as(name: &str) -> Option<String> {
     (means_production(name) && !names::same(name, PRODUCTION)).then(|| PRODUCTION.to_owned())
+}
+
+/// Returns what the form lets a new cluster count as: `production` for `prod-us`.
+pub fn preset_cluster_environment(slug: &str, name: &str) -> Option<String> {
+    (means_production(slug) || means_production(name)).then(|| PRODUCTION.to_owned())
 }
 
 impl Directory {

@@ -17,7 +17,7 @@ pub struct BindingOptions {
     pub policies: Vec<BindingOption>,
     /// The environments whose gap closes if they count as production.
     pub protected_as_production: BTreeSet<EnvironmentId>,
-    /// The clusters with a gap that host production, and count as no environment.
+    /// The clusters with a gap that host production or are named like it, and count as no environment.
     pub hosts_of_production: BTreeSet<ClusterId>,
     /// The actions that would still need no approval on one of those, if it counted as production.
     pub open_on_hosts: Vec<Action>,

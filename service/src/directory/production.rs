@@ -20,7 +20,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<String>, Erro
     Ok(facts::directory(&tx, caller.organization).await?.production_names())
 }
 
-/// Whether a cluster hosts production, or counts as it.
+/// Whether a cluster hosts production, counts as it, or is named like it.
 #[operation]
 pub async fn has_cluster(system: &System, caller: &Caller, id: ClusterId) -> Result<bool, Error> {
     let tx = begin_read(system, caller).await?;

@@ -157,7 +157,10 @@ pub fn ClusterFields(
     #[prop(optional)] stored: ClusterBody,
     #[prop(optional)] is_production: bool,
 ) -> impl IntoView {
+    let is_new = stored.slug.is_empty();
+    let placeholder = if is_new { t!(clusters.counts_as_from_name) } else { PRODUCTION };
     let (preset, hint) = match stored.environment.as_deref() {
+        None if is_new => ("", t!(clusters.counts_as_new)),
         None if is_production => (PRODUCTION, t!(clusters.counts_as_preset)),
         Some(name) if is_production && !means_production(name) => (name, t!(clusters.counts_as_other)),
         name => (name.unwrap_or_default(), t!(clusters.counts_as_hint)),
@@ -185,7 +188,7 @@ pub fn ClusterFields(
             hint
             error=form.error("environment")
         >
-            <TextInput value=environment placeholder="production" />
+            <TextInput value=environment placeholder />
         </Field>
     }
 }

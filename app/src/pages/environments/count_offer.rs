@@ -8,7 +8,7 @@ use crate::kit::{Button, Card, CheckboxGroup, Choice, ErrorSummary, Form, Varian
 use crate::server_functions::environments::CountAsProduction;
 use crate::{actions, form};
 
-/// Offers the environments for which that is enough, and the clusters that host production.
+/// Offers the environments for which that is enough, and the production clusters that count as nothing yet.
 pub(super) fn count_offer(options: &BindingOptions) -> Option<AnyView> {
     let mut environments = Vec::new();
     let mut clusters = Vec::new();

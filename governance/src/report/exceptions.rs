@@ -8,7 +8,7 @@ use super::requests::TrackedRequest;
 use super::selection::Subjects;
 use super::{CheckResult, Report, WeakerPeriod};
 use crate::Timestamp;
-use crate::action::Executor;
+use crate::action::{Action, Executor};
 use crate::evidence::ApprovalBasis;
 use crate::ids::MemberId;
 use crate::letters::capital;

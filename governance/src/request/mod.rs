@@ -20,6 +20,7 @@ mod chat;
 mod claim;
 mod comment;
 mod credentials;
+mod deleted_target;
 mod empty_names;
 mod empty_plan;
 mod expire;

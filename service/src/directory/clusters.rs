@@ -5,6 +5,7 @@
 use super::coverage_loss::Consent;
 use super::naming::RequestedNames;
 use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
+use crate::requests::deleted_target;
 use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
@@ -149,8 +150,8 @@ async fn update_with_consent(
     Ok(views::cluster_view(&after, &changed))
 }
 
-/// Deletes a cluster. Fails with [`Error::Conflict`] if it hosts an environment, a policy is bound to it, or its gate
-/// is on.
+/// Deletes a cluster, and cancels its open requests. Fails with [`Error::Conflict`] if it hosts an environment, a policy
+/// is bound to it, or its gate is on.
 #[operation]
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -166,6 +167,7 @@ pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(
     if directory.gate(id).is_some_and(|gate| gate.mode != GateMode::Off) {
         return Err(Error::Conflict(t!(cluster_gate.still_on, cluster = cluster.slug)));
     }
+    deleted_target::cancel_requests(&tx, caller.organization, Place::Cluster(id), caller.actor(), system.now()).await?;
     if resources::delete_cluster(&tx, id, system.now()).await? {
         let executor = EventSubject::for_executor(Place::Cluster(id), &directory);
         events::record(&tx, system, caller, executor, Happening::ExecutorDeleted).await?;

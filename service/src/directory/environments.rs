@@ -6,6 +6,7 @@
 use super::coverage_loss::Consent;
 use super::naming::RequestedNames;
 use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
+use crate::requests::deleted_target;
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
@@ -189,8 +190,8 @@ pub async fn update_input(
     Ok(views::environment_view(&after, &changed))
 }
 
-/// Deletes an environment. Fails with [`Error::Conflict`] while it's frozen or has bindings, because unfreezing and
-/// unbinding must go through the gate.
+/// Deletes an environment, and cancels its open requests. Fails with [`Error::Conflict`] while it's frozen or has
+/// bindings, because unfreezing and unbinding must go through the gate.
 #[operation]
 pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -204,6 +205,7 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     let place = Place::Environment(id);
     policy_guards::check_unbound(&tx, caller, place, &directory).await?;
     policy_guards::check_unmapped(id, &directory)?;
+    deleted_target::cancel_requests(&tx, caller.organization, place, caller.actor(), system.now()).await?;
     resources::keep_inherited_labels(&tx, id, &directory).await?;
     resources::delete_environment(&tx, id, system.now()).await?;
     let about = EventSubject::for_environment(environment, &directory);

@@ -3,6 +3,7 @@
 //! The folders follow a request's life. `transition` has the steps that they share, and `upkeep` what time changes.
 
 pub(crate) mod deciding;
+pub(crate) mod deleted_target;
 pub(crate) mod lists;
 pub(crate) mod opening;
 pub(crate) mod reading;

@@ -3,7 +3,7 @@
 use governance::gate::Gate;
 use governance::ids::BreakGlassSessionId;
 use governance::request::{Access, Basis, Verdict};
-use governance::wire::requests::{RequestView, ReviewView};
+use governance::wire::requests::{RequestView, ReviewView, TargetView};
 use governance::{Action, Executor, StateName, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;
@@ -106,9 +106,12 @@ pub fn OutcomeCard(
         (Some(text), _) => Some(view! { <PlainText text /> }.into_any()),
         (None, comment) => comment.map(|text| view! { <Markdown text /> }.into_any()),
     };
+    let TargetView { project, cluster, resource, .. } = &request.target;
+    let is_target_deleted = resource.is_none() && (project.is_some() || cluster.is_some());
     let can_resubmit =
         matches!(state, StateName::Rejected | StateName::Cancelled | StateName::Expired | StateName::Failed)
             && can_open_requests
+            && !is_target_deleted
             && request.admission.is_none()
             && super::is_in_request_form(request.action);
     let from = format!("/requests/new?from={}", request.id);

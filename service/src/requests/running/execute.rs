@@ -7,6 +7,7 @@
 
 use super::waits;
 use crate::policies::change::{ChangeAuthor, write_changes};
+use crate::requests::deleted_target;
 use crate::requests::opening::gated::frozen_environment;
 use crate::store::audit::events;
 use crate::store::organization::{effects, facts, resources};
@@ -19,7 +20,7 @@ use governance::ids::{ClaimId, OrganizationId};
 use governance::policy::ChangeSet;
 use governance::request::{Request, StateName};
 use governance::resources::{Environment, Target};
-use governance::{Action, Executor, Facts, Payload, payload};
+use governance::{Action, Executor, Facts, Payload, Place, payload};
 
 /// Records whether an approved request has to wait. If it doesn't and Countersign is its executor, runs it.
 #[boxed]
@@ -119,6 +120,11 @@ impl ActionRunner<'_> {
         if let Some(frozen) = frozen_environment(self.facts, project.id) {
             return Ok(Err(t!(requests.result_project_frozen, environment = frozen)));
         }
+
+        let place = Place::Project(project.id);
+        deleted_target::cancel_requests(self.tx, self.organization, place, self.request.opener(), self.system.now())
+            .await?;
+
         let environments = directory.environments().filter(|environment| environment.project == project.id);
         let mut resource_ids = vec![project.id.0];
         for environment in environments {

@@ -62,12 +62,12 @@ use governance::ids::{
 use governance::payload::{Digest, Payload};
 use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
 use governance::resources::Target;
-use governance::{Facts, Timestamp};
+use governance::{Action, Facts, Place, Timestamp};
 pub use neighbours::select_with_probes;
 use related::{RelatedRowHints, RequestRelations};
 pub(crate) use request_with_facts::load_for_gate;
 use request_with_facts::with_newer_run;
-use sea_orm::sea_query::{Expr, LockType};
+use sea_orm::sea_query::{Expr, ExprTrait, LockType};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect, QueryTrait, Select, Set};
 use search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
 use std::collections::{BTreeMap, BTreeSet};
@@ -632,6 +632,28 @@ pub async fn media_types(
 /// Returns the requests whose deadline has passed, in all organizations, the earliest deadline first.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     fetch_ids(tx, select_due(now, limit)).await
+}
+
+/// Returns the pending and approved requests that name a resource in their target, or that change policies. The oldest
+/// comes first.
+pub(crate) async fn open_for_resource(
+    tx: &Tx,
+    organization: OrganizationId,
+    resource: Place,
+) -> Result<Vec<RequestId>, Error> {
+    let names_it = match resource {
+        Place::Organization => return Ok(Vec::new()),
+        Place::Project(id) => requests::Column::ProjectId.eq(id.0),
+        Place::Environment(id) => requests::Column::EnvironmentId.eq(id.0),
+        Place::Cluster(id) => requests::Column::ClusterId.eq(id.0),
+    };
+    let query = requests::Entity::find()
+        .filter(requests::Column::OrganizationId.eq(organization.0))
+        .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(names_it.or(requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key())));
+    let mut ids = Vec::from_iter(fetch_ids(tx, query).await?.into_iter().map(|(_, id)| id));
+    ids.sort();
+    Ok(ids)
 }
 
 /// Runs a query, and returns the organization and id of each request that it finds.

@@ -26,7 +26,8 @@ pub(super) fn step(facts: &CheckFacts) -> Option<Step> {
         {job_remark(facts).map(|remark| view! { <p>{remark}</p> })}
         {latest.map(|text| view! { <p>{text}</p> })}
     };
-    let environment = request.target.environment.as_ref();
+    // A deleted environment has only its ID there.
+    let environment = request.target.resource.and(request.target.environment.as_ref());
     let title = environment.map_or_else(|| t!(checks.run).to_owned(), |name| capital(&reveal_hidden(name).0));
     Some(Step { id: "start", tone: Tone::Neutral, glyph: Glyph::Play, title, body: body.into_any() })
 }

@@ -1,0 +1,67 @@
+//! Cancelling a request whose target is deleted (docs/rules.md, section 7).
+
+use super::{Outcome, Request, State};
+use crate::Timestamp;
+use crate::action::Action;
+use crate::event::{Actor, Happening};
+use crate::facts::Facts;
+use crate::payload::Payload;
+use crate::policy::{Change, Place};
+
+impl Request {
+    /// Cancels an open request that could never run without the resource that `by` deletes. `facts` are those before the
+    /// deletion. Only a change of policies needs its `payload`.
+    ///
+    /// Such a change is cancelled if it names the resource, as a binding to it does. If it merely affects the resource, it
+    /// stays open.
+    pub fn cancel_with_resource(
+        mut self,
+        deleted: Place,
+        payload: Option<&Payload>,
+        facts: &Facts,
+        by: Actor,
+        now: Timestamp,
+    ) -> Option<Outcome> {
+        if !self.state_at(now).is_open() {
+            return None;
+        }
+        let named = match self.action {
+            Action::EnvironmentPolicyUpdate => {
+                let set = self.requested_changes(payload?, now)?;
+                set.changes.iter().flat_map(|change| named_places(change, facts)).collect()
+            }
+            _ => Vec::from_iter(Place::for_target(&self.target, &facts.directory)),
+        };
+        // A project's environments end with it.
+        let ends = |place: &Place| {
+            *place == deleted || place.target(&facts.directory).project.map(Place::Project) == Some(deleted)
+        };
+        if !named.iter().any(ends) {
+            return None;
+        }
+
+        self.state = State::Cancelled { at: now, by: by.member_id()? };
+        let comment = t!(requests.deleted_target_comment, resource = deleted.describe(&facts.directory));
+        Some(Outcome::new(self, by, now, Happening::RequestCancelled { comment }))
+    }
+}
+
+/// Returns the resources that must exist for a change to apply.
+fn named_places(change: &Change, facts: &Facts) -> Vec<Place> {
+    match change {
+        Change::Bind { place, .. } => vec![*place],
+        Change::SetMode { binding, .. } | Change::Unbind { binding } => {
+            facts.policies.bindings.iter().filter(|known| known.id == *binding).map(|known| known.place).collect()
+        }
+        Change::SaveSchedule { next } => next.bindings.iter().map(|binding| binding.place).collect(),
+        Change::SetGate { cluster, .. } => vec![Place::Cluster(*cluster)],
+        Change::Create { .. }
+        | Change::Save { .. }
+        | Change::Archive { .. }
+        | Change::CreateAction { .. }
+        | Change::ChangeAction { .. }
+        | Change::ArchiveAction { .. }
+        | Change::RestoreAction { .. }
+        | Change::ArchiveSchedule { .. } => Vec::new(),
+    }
+}

@@ -862,6 +862,13 @@ impl crate::wire::requests::GateAnswer {
     #[deprecated = "use `new`"] pub fn of(state: crate::StateName, violations: Vec<crate::Violation>) -> Self { Self::new(state, violations) }
 }
 
+impl crate::wire::requests::PolicyChangeSummary {
+    #[deprecated = "use `new`, with `ChangeSet::headlines_only`"] pub fn names_only(changes: &[crate::policy_file::Planned]) -> Option<Self> {
+        let names = std::collections::BTreeSet::from_iter(changes.iter().map(|change| change.policy.clone()));
+        (!names.is_empty()).then(|| Self { text: crate::list::abridge(names.into_iter()), effect: None })
+    }
+}
+
 impl crate::wire::requests::RequestView {
     #[deprecated = "use `new`"] pub fn of(request: &crate::Request, media_type: Option<String>, facts: &crate::Facts, viewer: crate::wire::requests::Viewer, base_url: &str, now: crate::Timestamp) -> Self { Self::new(request, media_type, facts, viewer, base_url, now) }
 }

@@ -163,10 +163,16 @@ impl Person {
         for member in items(evidence.get_mut("changes")).filter(|change| reference_id(change) == Some(self.member)) {
             member["name"] = self.alias().into();
         }
-        redact(evidence.pointer_mut("/summary/says"));
-        for field in items(evidence.pointer_mut("/summary/fields")) {
-            ["field", "was", "is"].into_iter().for_each(|part| redact(field.get_mut(part)));
+        let redact_policy_change = |change: &mut Value| {
+            redact(change.get_mut("says"));
+            for field in items(change.get_mut("fields")) {
+                ["field", "was", "is"].into_iter().for_each(|part| redact(field.get_mut(part)));
+            }
+        };
+        if let Some(summary) = evidence.get_mut("summary") {
+            redact_policy_change(summary);
         }
+        items(evidence.get_mut("proposed")).for_each(redact_policy_change);
         for (list, field) in [("/changes", "labels"), ("/gate/targets", "labels"), ("/gate/targets", "clusterLabels")] {
             for labels in items(evidence.pointer_mut(list)).filter_map(|one| one.get_mut(field)?.as_object_mut()) {
                 let text = |text: &str| self.redact_generated_text(text, false);

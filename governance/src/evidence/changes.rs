@@ -120,8 +120,7 @@ impl Evidence {
         let set = ChangeSet { changes: applied.steps.iter().map(|step| step.change.clone()).collect() };
         let mut judge = LossJudge::new(facts, &applied.policies, &facts.directory, now);
         let for_change = |(change, planned): (&Change, Option<Planned>)| {
-            // Examples name people who have nothing to do with the change.
-            let summary = planned.map(|planned| Planned { examples: Vec::new(), ..planned });
+            let summary = planned.map(without_examples);
             let organization_wide = change.affected_places(facts).contains(&Place::Organization);
             let mut evidence = Self { organization_wide, summary, ..Self::default() };
             evidence.change_policies(change, facts, now);
@@ -165,11 +164,17 @@ impl Evidence {
         self.changes.push(StateChange::Policy { id, version, definition: definition(template) });
     }
 
+    /// Records the policy changes that a new request asks for.
+    pub fn propose(&mut self, changes: Vec<Planned>) {
+        self.proposed = changes.into_iter().map(without_examples).collect();
+    }
+
     /// Puts the changes of `earlier` before this event's own, with the rights that they give and the protection that they lose.
     pub fn prepend_changes(&mut self, earlier: Self) {
         self.changes.splice(..0, earlier.changes);
         self.rights.extend(earlier.rights);
         self.uncovered.extend(earlier.uncovered);
+        self.proposed.extend(earlier.proposed);
         self.loss = self.loss.take().or(earlier.loss);
     }
 
@@ -241,4 +246,9 @@ impl Evidence {
     pub fn revoke_role(&mut self, member: MemberId, role: OrgRoleId) {
         self.changes.push(StateChange::RoleRevoked { member, role });
     }
+}
+
+/// Examples name people who have nothing to do with the change.
+fn without_examples(planned: Planned) -> Planned {
+    Planned { examples: Vec::new(), ..planned }
 }

@@ -117,6 +117,9 @@ pub struct Evidence {
     /// A policy change in words.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) summary: Option<Planned>,
+    /// The policy changes that a request asks for, in words. They say what it meant even if it never runs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) proposed: Vec<Planned>,
     /// The targets that are less protected. Set for each change that could be weaker, and for each version of an enforced policy.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) loss: Option<TargetNames>,

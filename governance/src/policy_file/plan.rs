@@ -143,6 +143,19 @@ impl ChangeSet {
         self.plan_each(facts, now, budget).into_iter().flatten().collect()
     }
 
+    /// Like [`Self::planned`], for changes that never took effect, and whose request didn't record them. The policies
+    /// have moved on, so this leaves out all that compares with today's.
+    pub fn headlines_only(&self, facts: &Facts, now: Timestamp) -> Vec<Planned> {
+        let shorten = |planned: Planned| Planned {
+            version: if planned.change == Verb::Save { None } else { planned.version },
+            places: if planned.change == Verb::Archive { Vec::new() } else { planned.places },
+            mode: planned.mode,
+            action: planned.action,
+            ..new_entry(planned.change, &planned.policy, planned.level)
+        };
+        self.planned_within(facts, now, SearchBudget::new(0)).into_iter().map(shorten).collect()
+    }
+
     /// Returns one entry for each change, which is `None` if its subject doesn't exist.
     pub(crate) fn plan_each(&self, facts: &Facts, now: Timestamp, budget: SearchBudget) -> Vec<Option<Planned>> {
         // Describe policies with the action definitions as they will be after the changes.

@@ -232,9 +232,13 @@ impl Request {
     /// Returns the policy changes in the payload. Returns `None` for other actions, and unless the request is pending
     /// or approved, because only then can the changes be compared with the current policies.
     pub fn requested_changes(&self, payload: &Payload, now: Timestamp) -> Option<ChangeSet> {
-        let open = matches!(self.state_at(now), StateName::Pending | StateName::Approved);
+        if self.state_at(now).is_open() { self.policy_changes(payload) } else { None }
+    }
+
+    /// Like [`Self::requested_changes`], in any state.
+    pub fn policy_changes(&self, payload: &Payload) -> Option<ChangeSet> {
         match payload {
-            Payload::Json { json, .. } if open && self.action == Action::EnvironmentPolicyUpdate => json.read().ok(),
+            Payload::Json { json, .. } if self.action == Action::EnvironmentPolicyUpdate => json.read().ok(),
             _ => None,
         }
     }

@@ -89,6 +89,11 @@ impl EventView {
         self.evidence("summary")
     }
 
+    /// Returns the policy changes that an opened request asks for. Empty before 0.8.0, and if they needed no approval.
+    pub fn proposed_changes(&self) -> Vec<Planned> {
+        self.evidence("proposed").unwrap_or_default()
+    }
+
     /// Makes a binding's sentence say "production of api" instead of "api". `template` is the policy at that time.
     pub fn add_environments_to_place(&mut self, template: &Template) {
         let Some(mut happening) = self.happening() else { return };

@@ -281,9 +281,7 @@ async fn row_of_a_policy_change_names_the_policy_and_says_that_it_gets_weaker() 
     let bo = acme.join("Bo").await;
     let owner = acme.owner().await;
 
-    for (verdict, text, is_weaker) in
-        [("reject", "Two approvals", false), ("approve", "Save version 2 of Two approvals", true)]
-    {
+    for (verdict, is_weaker) in [("reject", false), ("approve", true)] {
         owner.open(&format!("/approval-policies/{policy}/edit")).await;
         owner.fill("Approvals", "1");
         owner.press("Save new version").await;
@@ -295,7 +293,7 @@ async fn row_of_a_policy_change_names_the_policy_and_says_that_it_gets_weaker() 
 
         bo.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": verdict, "comment": "Seen" })).await;
         bo.open("/approvals?view=decided").await;
-        assert_eq!(row.find(".row-changes").text(), text);
+        assert_eq!(row.find(".row-changes").text(), "Save version 2 of Two approvals");
         assert_eq!(row.text().contains("Weaker"), is_weaker);
     }
 }

@@ -4,7 +4,7 @@ use chrono::SecondsFormat;
 use governance::event::{EventKind, has_comment};
 use governance::policy::Scope;
 use governance::wire::events::EventView;
-use governance::wire::requests::ResourceRef;
+use governance::wire::requests::{PolicyChangeSummary, ResourceRef};
 use leptos::prelude::*;
 use words::view;
 
@@ -60,7 +60,10 @@ pub fn EventItem(
         view! { <p class="event-about"><a class="link" href=format!("/approvals/{}", request.id)>{subject}</a></p> }
     });
     let id = format!("event-{}", event.sequence);
-    let about = audit.then(|| (version_difference(&event), audit_footer(&event)));
+    let about = audit.then(|| {
+        let proposed = proposed_change(&event).map(|text| remark(&text));
+        (proposed, version_difference(&event), audit_footer(&event))
+    });
     let prominent = is_highlighted(&event);
     view! {
         <TimelineItem id icon tone prominent sentence time>
@@ -78,8 +81,17 @@ fn readable_subject(event: &EventView) -> String {
 /// Says how a new version of a policy differs: "Weaker. Approvals: 1 (was: 2)".
 pub fn version_difference(event: &EventView) -> Option<AnyView> {
     let change = event.policy_change().filter(|_| event.kind == Some(EventKind::PolicyChanged))?;
-    let text = reveal_hidden(change.line().strip_prefix(&change.headline())?.trim_start_matches(". ")).0;
-    Some(view! { <p class="text-sm text-muted wrap-anywhere">{text}</p> }.into_any())
+    Some(remark(change.line().strip_prefix(&change.headline())?.trim_start_matches(". ")))
+}
+
+/// Says what an opened request asks to change: "Unbind Production Deploy Gate from the organization".
+pub(crate) fn proposed_change(event: &EventView) -> Option<String> {
+    PolicyChangeSummary::new(&event.proposed_changes()).map(|summary| summary.text)
+}
+
+fn remark(text: &str) -> AnyView {
+    let text = reveal_hidden(text).0;
+    view! { <p class="text-sm text-muted wrap-anywhere">{text}</p> }.into_any()
 }
 
 /// Renders the audit log's extra line: an importance badge, the request's title, the subject and the details.

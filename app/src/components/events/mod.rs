@@ -5,5 +5,6 @@ mod item;
 mod titles;
 
 pub use icon::icon_and_tone;
+pub(crate) use item::proposed_change;
 pub use item::{EventItem, highlight_badge, version_difference};
 pub use titles::{provide_titles, request_title};

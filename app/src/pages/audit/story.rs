@@ -7,6 +7,7 @@ use governance::request::{Basis, Verdict};
 use governance::wire::events::EventView;
 
 use crate::actions;
+use crate::components::events::proposed_change;
 use crate::components::requests::badges::state_appearance;
 use crate::moment::Moment;
 
@@ -88,10 +89,10 @@ impl Story<'_> {
         approved.into_iter().chain(others).collect()
     }
 
-    /// Says what Countersign changed for the request. An important change has a line of its own.
+    /// Says what Countersign changed for the request, or else what it would change. An important change has a line of its own.
     fn changes(&self) -> Vec<String> {
         let changes = Vec::from_iter(self.events.iter().rev().filter(|event| is_change(event)));
-        let Some(first) = changes.first() else { return Vec::new() };
+        let Some(first) = changes.first() else { return self.events.iter().filter_map(proposed_change).collect() };
         let mut parts = Vec::new();
         if changes.iter().all(|change| !change.prominent) {
             parts.push(format!("{}: {}", first.readable_subject(&actions::known()), first.sentence));

@@ -33,10 +33,4 @@ impl PolicyChangeSummary {
         };
         Some(Self { text, effect })
     }
-
-    /// Like [`Self::new`], for changes that never took effect. The policies have moved on, so only their names are true.
-    pub fn names_only(changes: &[Planned]) -> Option<Self> {
-        let names = BTreeSet::from_iter(changes.iter().map(|change| change.policy.clone()));
-        (!names.is_empty()).then(|| Self { text: abridge(names.into_iter()), effect: None })
-    }
 }

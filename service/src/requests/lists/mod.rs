@@ -8,6 +8,6 @@ pub(crate) mod filter;
 pub(super) mod lines;
 pub(crate) mod list;
 pub(super) mod older_versions;
-mod policy_changes;
+pub(super) mod policy_changes;
 pub(super) mod summaries;
 pub(super) mod unknown_names;

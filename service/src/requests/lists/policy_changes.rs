@@ -4,13 +4,13 @@ use crate::Error;
 use crate::blocking::blocking;
 use crate::store::audit::log;
 use crate::store::{Tx, policies};
-use governance::evaluation::SearchBudget;
 use governance::event::EventKind;
 use governance::ids::{OrganizationId, RequestId};
 use governance::policy_file::Planned;
+use governance::wire::events::EventView;
 use governance::wire::requests::PolicyChangeSummary;
 use governance::{Action, Facts, Request, StateName, Timestamp};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Makes no query unless one of the requests changes policies.
 pub(super) async fn summarize(
@@ -21,46 +21,53 @@ pub(super) async fn summarize(
     now: Timestamp,
 ) -> Result<BTreeMap<RequestId, PolicyChangeSummary>, Error> {
     let changing = requests.iter().filter(|request| request.action == Action::EnvironmentPolicyUpdate);
-    let (applied, others): (Vec<_>, Vec<_>) =
-        changing.partition(|request| request.state_at(now) == StateName::Succeeded);
-    let applied = Vec::from_iter(applied.iter().map(|request| request.id));
-    let mut found = summarize_applied(tx, organization, &applied, facts).await?;
+    let states = BTreeMap::from_iter(changing.map(|request| (request.id, request.state_at(now))));
+
+    let ended = Vec::from_iter(states.keys().copied().filter(|id| !states[id].is_open()));
+    let mut found = summarize_recorded(tx, organization, &ended, facts).await?;
+    // A change that never ran has weakened nothing.
+    for (_, summary) in found.iter_mut().filter(|(id, _)| states[*id] != StateName::Succeeded) {
+        summary.effect = None;
+    }
+
+    let others = Vec::from_iter(states.keys().copied().filter(|id| !found.contains_key(id)));
     if others.is_empty() {
         return Ok(found);
     }
-    let open = others.iter().filter(|request| request.state_at(now).is_open());
-    let open = BTreeSet::from_iter(open.map(|request| request.id));
-    let proposed = policies::proposed_changes(tx, others.iter().map(|request| request.id)).await?;
+    let proposed = policies::proposed_changes(tx, others).await?;
     let facts = facts.clone();
     let plan = move || {
         for (id, set, payload) in proposed {
             let facts = set.facts_for_payload(&payload, &facts);
-            let summary = if open.contains(&id) {
-                PolicyChangeSummary::new(&set.planned(&facts, now))
-            } else {
-                PolicyChangeSummary::names_only(&set.planned_within(&facts, now, SearchBudget::new(0)))
-            };
-            found.extend(summary.map(|summary| (id, summary)));
+            let changes =
+                if states[&id].is_open() { set.planned(&facts, now) } else { set.headlines_only(&facts, now) };
+            found.extend(PolicyChangeSummary::new(&changes).map(|summary| (id, summary)));
         }
         found
     };
     blocking(plan).await
 }
 
-/// Reads the effects that the audit log recorded when the changes were made.
-async fn summarize_applied(
+async fn summarize_recorded(
     tx: &Tx,
     organization: OrganizationId,
     requests: &[RequestId],
     facts: &Facts,
 ) -> Result<BTreeMap<RequestId, PolicyChangeSummary>, Error> {
     let mut kinds = EventKind::ALL.to_vec();
-    kinds.retain(|kind| !kind.key().starts_with("request."));
-    let mut changes = BTreeMap::<RequestId, Vec<Planned>>::new();
+    kinds.retain(|kind| *kind == EventKind::RequestOpened || !kind.key().starts_with("request."));
+    let mut by_request = BTreeMap::<RequestId, Vec<EventView>>::new();
     for event in log::for_requests(tx, organization, requests, &kinds, &facts.roster).await? {
         if let Some(request) = &event.request {
-            changes.entry(request.id).or_default().extend(event.policy_change());
+            by_request.entry(request.id).or_default().push(event);
         }
     }
-    Ok(changes.into_iter().filter_map(|(id, all)| Some((id, PolicyChangeSummary::new(&all)?))).collect())
+    let summarize = |(id, events): (_, Vec<_>)| Some((id, PolicyChangeSummary::new(&recorded_changes(&events))?));
+    Ok(by_request.into_iter().filter_map(summarize).collect())
+}
+
+/// Returns the policy changes that a request has made, or else those that it asked for.
+pub(in crate::requests) fn recorded_changes(events: &[EventView]) -> Vec<Planned> {
+    let made = Vec::from_iter(events.iter().filter_map(EventView::policy_change));
+    if made.is_empty() { events.iter().flat_map(EventView::proposed_changes).collect() } else { made }
 }

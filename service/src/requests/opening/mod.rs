@@ -6,6 +6,7 @@ pub(super) mod empty_plan;
 pub mod gated;
 pub(crate) mod open;
 pub(super) mod payload_digest;
+mod proposed_changes;
 pub(super) mod requestable;
 pub(crate) mod summarize;
 pub(crate) mod superseding;

@@ -3,6 +3,7 @@
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::earlier_starters::Attempt;
 use super::gated::{authorize_end_of_bindings, authorize_unless_supplied};
+use super::proposed_changes;
 use super::summarize::{PayloadReading, summarize};
 use super::superseding::Arrival;
 use super::trigger::RequesterAttribution;
@@ -483,6 +484,7 @@ pub(crate) async fn open_in_transaction(
     let arrival = Arrival::find(tx, caller.organization, &outcome.request, lineage, system.now()).await?;
     outcome.request.ran_since = arrival.overtaken_by();
     facts.directory = facts.directory.with_lineages([(id, arrival.lineage())]);
+    proposed_changes::add_to_evidence(tx, &outcome.request, new.payload.as_ref(), &facts, system.now()).await?;
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, id, &new.bound).await?;

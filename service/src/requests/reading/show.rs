@@ -2,6 +2,7 @@
 
 use super::view::ViewContext;
 use crate::blocking::blocking;
+use crate::requests::lists::policy_changes::recorded_changes;
 use crate::store::Tx;
 use crate::store::audit::log;
 use crate::store::identity::tokens;
@@ -155,8 +156,7 @@ impl DetailParts {
     pub fn build(self, view_parts: ViewContext, current: &RequestWithFacts) -> RequestDetail {
         let Self { payload, bound, timeline, earlier, resubmissions, silent_since, .. } = self;
         RequestDetail {
-            changes: planned_policy_changes(&current.loaded.request, payload.as_ref(), &current.facts, view_parts.now)
-                .unwrap_or_else(|| timeline.iter().filter_map(EventView::policy_change).collect()),
+            changes: policy_changes(current, payload.as_ref(), &timeline, view_parts.now),
             request: view_parts.build_view(current),
             payload,
             bound,
@@ -209,17 +209,24 @@ pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<
     }
 }
 
-/// Returns the changes that a policy change request proposes, while they can still be compared with the current
-/// policies.
-fn planned_policy_changes(
-    request: &Request,
+/// Describes a request's policy changes. Those of an open request are compared with the current policies.
+fn policy_changes(
+    RequestWithFacts { loaded, facts }: &RequestWithFacts,
     payload: Option<&Payload>,
-    facts: &Facts,
+    timeline: &[EventView],
     now: Timestamp,
-) -> Option<Vec<Planned>> {
-    let payload = payload?;
-    let set = request.requested_changes(payload, now)?;
-    Some(set.planned(&set.facts_for_payload(payload, facts), now))
+) -> Vec<Planned> {
+    let request = &loaded.request;
+    let requested = payload.and_then(|payload| Some((request.policy_changes(payload)?, payload)));
+    if let Some((set, payload)) = &requested
+        && request.state_at(now).is_open()
+    {
+        return set.planned(&set.facts_for_payload(payload, facts), now);
+    }
+    match (recorded_changes(timeline), requested) {
+        (recorded, Some((set, _))) if recorded.is_empty() => set.headlines_only(facts, now),
+        (recorded, _) => recorded,
+    }
 }
 
 /// The predicted result of opening a request.

@@ -10,7 +10,7 @@ use governance::analysis::{Cell, Change, Example, PolicyFlaw, Space, compare, fi
 use governance::ids::MemberId;
 use governance::labels::{EffectiveLabels, Labels};
 use governance::policy::{Conditions, resolve};
-use governance::{Facts, Mode, Permission, Place, Policy, Scope, Template, Timestamp};
+use governance::{Action, Facts, Mode, Permission, Place, Policy, Scope, Target, Template, Timestamp};
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -101,6 +101,23 @@ fn applies_to_cell(template: &Template, places: &BTreeSet<Place>, cell: &Cell, f
         && template.protects(cell.action)
         && template.conditions.matches_target(&cell.target, &facts.directory)
         && template.conditions.matches_time(cell.at, facts.settings.timezone)
+}
+
+/// Returns what deleting a project also does: it acts on each environment, and ends the enforced bindings there.
+fn implied_cells(cell: &Cell, facts: &Facts) -> Vec<Cell> {
+    if cell.action != Action::ProjectDelete || cell.target.environment.is_some() {
+        return Vec::new();
+    }
+    let own = facts.directory.environments().filter(|environment| Some(environment.project) == cell.target.project);
+    let mut implied = Vec::new();
+    for target in own.map(Target::for_environment).chain([cell.target]) {
+        implied.push(Cell { target, ..*cell });
+        let ended = [target.project.map(Place::Project), target.environment.map(Place::Environment)];
+        if facts.policies.bindings.iter().any(|one| one.mode == Mode::Enforce && ended.contains(&Some(one.place))) {
+            implied.push(Cell { target, action: Action::EnvironmentPolicyUpdate, ..*cell });
+        }
+    }
+    implied
 }
 
 /// Returns whether `conditions` hold for every environment name and label set for which `others` hold. Always true if
@@ -206,7 +223,10 @@ proptest! {
             for cell in picks.iter().map(|pick| pick.get(&all)) {
                 let found = resolve(&facts.policies, cell.action, &cell.target, &facts.directory, facts.settings.timezone, cell.at);
                 let matched = found.matched.iter().any(|matched| matched.policy.id == policy.id);
-                prop_assert_eq!(covered.contains(&format!("{cell:?}")), matched, "{:?}", cell);
+                let is_covered = covered.contains(&format!("{cell:?}"));
+                let applies = |cell: &Cell| applies_to_cell(&policy.template, &bound.iter().copied().collect(), cell, facts);
+                prop_assert_eq!(is_covered, applies(cell), "{:?}", cell);
+                prop_assert_eq!(is_covered || implied_cells(cell, facts).iter().any(applies), matched, "{:?}", cell);
             }
         }
     }

@@ -52,8 +52,9 @@ fn policy_whose_actions_never_target_its_scope_protects_nothing() {
         finding_summaries(&facts_with([(one, place)]))
     };
     let nothing = single_finding(PolicyFlaw::ProtectsNothing, "Gate");
-    assert_eq!(findings_for(Scope::Cluster, Place::Cluster(EU_1), Action::ProjectDelete), nothing);
-    assert_eq!(findings_for(Scope::Environment, Place::Environment(PRODUCTION), Action::ProjectDelete), nothing);
+    assert_eq!(findings_for(Scope::Cluster, Place::Cluster(EU_1), Action::BreakGlassInitiate), nothing);
+    assert_eq!(findings_for(Scope::Environment, Place::Environment(PRODUCTION), Action::BreakGlassInitiate), nothing);
+    assert_eq!(findings_for(Scope::Environment, Place::Environment(PRODUCTION), Action::ProjectDelete), []);
     assert_eq!(findings_for(Scope::Project, Place::Project(API), Action::BreakGlassInitiate), nothing);
     assert_eq!(findings_for(Scope::Project, Place::Project(API), Action::ProjectDelete), []);
     assert_eq!(

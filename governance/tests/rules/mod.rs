@@ -15,6 +15,7 @@ mod conditions;
 mod custom_actions;
 mod dangers;
 mod delegation;
+mod deleted_targets;
 mod duplicates;
 mod duties;
 mod eligibility;

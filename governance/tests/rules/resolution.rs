@@ -51,7 +51,8 @@ fn cluster_target_does_not_match_its_environments_or_their_projects() {
 #[test]
 fn project_target_matches_only_project_and_organization_bindings() {
     let project = Target { project: Some(API), ..Target::ORGANIZATION };
-    assert_eq!(matched_names(&four_level_facts(), Action::ProjectDelete, &project), ["1 organization", "2 project"]);
+    let rename = "project.rename".parse().unwrap();
+    assert_eq!(matched_names(&four_level_facts(), rename, &project), ["1 organization", "2 project"]);
     assert_eq!(
         matched_names(&four_level_facts(), Action::BreakGlassInitiate, &Target::ORGANIZATION),
         ["1 organization"]

@@ -138,14 +138,14 @@ async fn policy_that_can_never_apply_is_not_reported_as_protection() {
     let di = api.person("di").await;
     for conditions in ["environments: [production]", "labels: { tier: critical }"] {
         let file = format!(
-            "policies:\n- {{ name: Keep, scope: organization, actions: [project.delete], conditions: {{ {conditions} }} }}\n\
+            "policies:\n- {{ name: Keep, scope: organization, actions: [break_glass.initiate], conditions: {{ {conditions} }} }}\n\
              bindings:\n- {{ policy: Keep, organization: true }}\n"
         );
         let file = json!(PolicyFile::read(&file).unwrap());
         let plan = api.post(&di, "/policy-set/plan", file.clone()).await.expect(200).to_string();
         assert!(plan.contains("protects nothing") && !plan.contains("stronger"), "{plan}");
         put(&api, &di, "/policy-set", file).await.expect(200);
-        let action = "project.delete".parse().unwrap();
+        let action = "break_glass.initiate".parse().unwrap();
         assert!(
             service::actions::protecting_policies(&api.world.system, &api.cast.di, action).await.unwrap().is_empty()
         );

@@ -1,5 +1,7 @@
 //! Policies: their creation, versions and guarded changes, and the simulations and replays that try them.
 
+mod deleted_targets;
+mod ended_changes;
 mod locked_out;
 mod new_policies;
 mod pending_changes;

@@ -504,10 +504,8 @@ async fn deleting_a_project_deletes_its_environments_and_bindings() {
     assert!(matches!(done, Gated::Done { .. }), "{done:?}");
     assert!(bindings::list(system, &cast.di, &bindings::BindingFilter::default()).await.unwrap().is_empty());
     assert!(service::directory::projects::list(system, &cast.di).await.unwrap().is_empty());
-    assert_eq!(
-        violation_codes(requests::claim(system, &cast.el, pending, matching_claim_body(), None).await.unwrap_err()),
-        ["target-gone"]
-    );
+    let refused = requests::claim(system, &cast.el, pending, matching_claim_body(), None).await.unwrap_err();
+    assert!(matches!(refused, Error::Refused(Refusal::NotApproved(StateName::Cancelled))), "{refused:?}");
 }
 
 #[tokio::test]

@@ -103,7 +103,7 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
     let report = company.report(|selection| selection.environment = Some("production".into())).await;
     assert_eq!(
         report.verdict(),
-        "41 of 46 changes in production were approved by someone else. 8 entries need your attention."
+        "41 of 47 changes in production were approved by someone else. 9 entries need your attention."
     );
     assert!(report.is_ok() && report.status() == ReportStatus::Exceptions);
     assert_eq!(
@@ -117,10 +117,12 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
             "Di weakened protection in production until 8 Apr 2026, 12:58.",
             "Di removed protection from production.",
             "Di's request ran without approval, because no policy required one.",
+            "Di's request ran without approval, because no policy required one.",
         ]
     );
     let subjects = exception_fields(&report, "subject");
     assert!(subjects[4].ends_with("so Critical no longer applies") && subjects[5].contains("observe"), "{subjects:?}");
     assert_eq!(subjects[6], "Project search: deleted the project");
+    assert!(subjects[7].contains("project.delete"), "{subjects:?}");
     assert_eq!(company.alerts().await, [ARRANGED, ARRANGED, ARRANGED, ARRANGED, WEAKER, WEAKER, WEAKER]);
 }

@@ -9,6 +9,7 @@ mod audit_rows;
 mod board;
 mod break_glass;
 mod built_in_actions;
+mod checklist;
 mod cluster_gate;
 mod command_login;
 mod credentials;

@@ -89,6 +89,12 @@ impl Site {
         TestServer::builder().save_cookies().build(router(self.state.clone()))
     }
 
+    /// Closes the installation, so that its database can be copied.
+    pub async fn into_database(self) -> Database {
+        self.system.store.close().await.unwrap();
+        self._database
+    }
+
     /// Completes setup with Di as the owner of "Acme".
     pub async fn owner(&self) -> Caller {
         let url = setup::link(&self.system).await.unwrap();

@@ -3,7 +3,8 @@
 //! Names, hosting clusters, labels and the organization's time zone determine which policies match. A target is guarded
 //! if a policy protects `environment.policy_update` there. Such changes must not remove a guarded target from a policy,
 //! because that would skip the approval that unbinding needs. Pipelines refer to targets by name, so moving a name to
-//! another resource counts too.
+//! another resource counts too. A deleted target stays guarded against changes of actions and of the time zone, because
+//! someone can add it again afterwards.
 
 use super::{Binding, Mode, Policy, PolicySet};
 use crate::action::{Action, Definition};
@@ -136,8 +137,8 @@ impl PolicySet {
             return None;
         }
         let projects = directory.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
-        let suiting =
-            guardable_targets(directory).chain(projects).filter(|target| directory.check(action, target).is_ok());
+        let all = guardable_targets(directory).chain(projects).chain(directory.deleted_targets());
+        let suiting = all.filter(|target| directory.check(action, target).is_ok());
         self.guarded_targets(suiting, directory).find_map(|(target, held)| {
             let mut others = new.iter().flat_map(|kind| related_targets(&target, *kind, directory));
             let escaped = others.find_map(|other| {
@@ -161,7 +162,7 @@ impl PolicySet {
     /// organization's time zone.
     pub fn using_organization_zone(&self, directory: &Directory) -> Vec<&str> {
         let held: BTreeSet<TemplateId> = self
-            .guarded_targets(guardable_targets(directory), directory)
+            .guarded_targets(guardable_targets(directory).chain(directory.deleted_targets()), directory)
             .flat_map(|(_, held)| held)
             .map(|policy| policy.id)
             .collect();

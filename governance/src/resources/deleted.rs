@@ -1,6 +1,6 @@
 //! Deleted resources, which still decide who must approve a change of policies or the deletion of a project.
 //!
-//! Only the facts of those two actions have them, because deleted previews pile up. Lists and lookups by name never find
+//! Facts have them only where those two actions need them, because deleted previews pile up. Lists and lookups by name never find
 //! them. But a target that refers to one keeps its names, labels and cluster, so the same policies match it.
 
 use super::{Cluster, Directory, Environment, Project, Target};

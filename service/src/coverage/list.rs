@@ -2,6 +2,7 @@
 
 use super::{begin_read, cache, find_action, with_deployments};
 use crate::requests::lists::filter::matching_environments;
+use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Target;
 use governance::wire::coverage::CoverageView;
@@ -25,7 +26,9 @@ pub struct CoverageFilter {
 #[operation]
 pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> Result<CoverageView, Error> {
     let (tx, facts) = begin_read(system, caller).await?;
-    let (action, directory) = (find_action(filter.action.as_deref(), &facts)?, &facts.directory);
+    let action = find_action(filter.action.as_deref(), &facts)?;
+    let facts = facts::add_deleted_for(&tx, caller.organization, action, facts).await?;
+    let directory = &facts.directory;
     let find_project = |text: &str| {
         directory.find_project(text).ok_or_else(|| Error::field("project", directory.project_lookup_error(text)))
     };

@@ -2,6 +2,7 @@
 
 use super::begin_read;
 use crate::policies::binding_view;
+use crate::store::organization::facts;
 use crate::store::organization::unused_targets;
 use crate::store::requests::deployments;
 use crate::{Caller, Error, System};
@@ -46,9 +47,12 @@ pub struct PlaceBinding {
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, place: Place) -> Result<PlaceCoverage, Error> {
-    let (tx, facts) = begin_read(system, caller).await?;
+    let (tx, mut facts) = begin_read(system, caller).await?;
     if !place.exists(&facts.directory) {
         return Err(Error::NotFound(place.scope().word()));
+    }
+    if let Place::Project(_) = place {
+        facts = facts::add_deleted_for(&tx, caller.organization, Action::ProjectDelete, facts).await?;
     }
     let environment = Vec::from_iter(place.target(&facts.directory).environment);
     let last_deployed =

@@ -97,7 +97,7 @@ pub async fn check_protected_coverage(
 /// Fails with [`Error::Conflict`] if a policy's hours depend on the organization's time zone, and changes to that
 /// policy require approval.
 pub async fn check_time_zone_change(tx: &Tx, caller: &Caller) -> Result<(), Error> {
-    let facts = facts::load(tx, caller.organization).await?;
+    let facts = facts::load_with_deleted(tx, caller.organization).await?;
     let dependent_policies = facts.policies.using_organization_zone(&facts.directory).join(", ");
     if dependent_policies.is_empty() {
         return Ok(());

@@ -101,11 +101,11 @@ pub(super) async fn change_in_transaction(
     facts: Facts,
 ) -> Result<Option<Gated>, Error> {
     let reason = check_text("reason", &change_reason.reason)?;
+    let facts = facts::add_deleted_for(tx, caller.organization, Action::EnvironmentPolicyUpdate, facts).await?;
     let applied = set.apply(&facts)?;
     if applied.steps.is_empty() {
         return Ok(None);
     }
-    let facts = facts::add_deleted_for(tx, caller.organization, Action::EnvironmentPolicyUpdate, facts).await?;
     check_no_lockout(caller, &facts, &applied, change_reason.confirmed, system.now())?;
     let affected_targets = set.affected_targets(&facts);
     if affected_targets.is_empty() {

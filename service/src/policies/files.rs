@@ -64,7 +64,7 @@ pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result
 #[operation]
 pub async fn plan_document(system: &System, caller: &Caller, file: &PolicyDocument) -> Result<Plan, Error> {
     let tx = begin_read(system, caller).await?;
-    let facts = facts::load(&tx, caller.organization).await?;
+    let facts = facts::load_with_deleted(&tx, caller.organization).await?;
     let stored = policies::list(&tx, caller.organization, false).await?;
     drop(tx);
     let (planning, file, now) = (facts.clone(), file.clone(), system.now());

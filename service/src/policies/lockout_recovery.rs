@@ -19,7 +19,7 @@ use governance::wire::accounts::OrganizationRef;
 #[operation]
 pub async fn find_locking_policies(system: &System, organization: Option<&str>) -> Result<Vec<PolicyImpact>, Error> {
     let tx = system.store.read().await?;
-    let facts = facts::load(&tx, resolve_organization(&tx, organization).await?).await?;
+    let facts = facts::load_with_deleted(&tx, resolve_organization(&tx, organization).await?).await?;
     let without_policies = Facts { policies: PolicySet::default().into(), ..facts.clone() };
     Ok(lockout(&without_policies, &facts.policies, LockoutAudience::Person, system.now()).policies)
 }

@@ -1,15 +1,17 @@
 //! Deleting a project, an environment or a cluster lifts no policy, and cancels only the requests that need it.
 
-use crate::support::{SampleOrganization, World, open_deployment, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, open_deployment, world_with_cast};
+use governance::analysis::ApprovalNeed;
 use governance::ids::{RequestId, TemplateId};
 use governance::request::{StateName, Verdict};
 use governance::wire::policies::Gated;
 use governance::wire::requests::{RequestView, ReviewBody};
+use governance::{Action, Place};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use service::directory::{clusters, environments};
+use service::directory::{clusters, environments, organization};
 use service::requests::gated::delete_project;
-use service::{bindings, policies, requests, schedules};
+use service::{actions, bindings, coverage, policies, requests, schedules};
 
 pub(super) fn body<T: DeserializeOwned>(json: Value) -> T {
     serde_json::from_value(json).unwrap()
@@ -88,6 +90,41 @@ async fn a_deleted_cluster_alone_protects_changes() {
     setup.delete_cluster().await;
     setup.world.execute_sql("UPDATE environments SET name = 'old' WHERE name = 'production'").await;
     setup.archive_gate().await;
+}
+
+#[tokio::test]
+async fn deleting_production_allows_no_change_of_an_action_or_the_time_zone_that_gets_around_a_policy() {
+    let setup = Protected::new().await;
+    let (system, di) = (&setup.world.system, &setup.cast.di);
+    let migration = |targets: &[&str]| body(json!({ "key": "db.migrate", "name": "Migrate", "targets": targets }));
+    actions::create(system, di, &migration(&["environment"])).await.unwrap();
+    let mut at_night = production_policy("At night", "db.migrate");
+    at_night["conditions"] = json!({ "environments": ["production"], "startHour": 18, "endHour": 9 });
+    let policy = policies::create(system, di, &body(at_night), None).await.unwrap().id;
+    let binding = body(json!({ "policy": policy, "organization": true }));
+    setup.review(pending(bindings::bind(system, di, &binding, "", None).await.unwrap().1), Verdict::Approve).await;
+
+    setup.delete_production().await;
+    setup.delete_cluster().await;
+    let widened =
+        actions::change(system, di, "db.migrate".parse().unwrap(), &migration(&["environment", "project"])).await;
+    assert!(error_text(widened).contains("At night"));
+    let settings = json!({ "name": "Acme", "timezone": "Asia/Tokyo", "requestTtlHours": 168, "approvalTtlHours": 24 });
+    let moved = organization::update(system, di, body(settings)).await;
+    assert!(error_text(moved).contains("At night"));
+}
+
+#[tokio::test]
+async fn the_operator_finds_a_lockout_at_a_deleted_target() {
+    let setup = Protected::new().await;
+    let cast = &setup.cast;
+    setup.delete_production().await;
+    setup.delete_cluster().await;
+    for member in [&cast.ana, &cast.bo, &cast.cy, &cast.el] {
+        setup.world.deactivate(&cast.di, member.member).await;
+    }
+    let locking = policies::find_locking_policies(&setup.world.system, None).await.unwrap();
+    assert_eq!(Vec::from_iter(locking.iter().map(|policy| policy.name.as_str())), ["Guard"]);
 }
 
 #[tokio::test]
@@ -183,7 +220,7 @@ async fn ending_a_schedule_with_its_project_needs_approval_and_frees_the_names()
 }
 
 #[tokio::test]
-async fn the_preview_and_the_simulator_count_a_deleted_environment() {
+async fn the_preview_the_simulator_and_coverage_count_a_deleted_environment() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let policy = production_policy("Keep", "project.delete");
@@ -196,4 +233,7 @@ async fn the_preview_and_the_simulator_count_a_deleted_environment() {
     assert_eq!(preview.gate, governance::gate::Gate::Pending);
     let simulation = body(json!({ "action": "project.delete", "target": target }));
     assert_eq!(service::simulations::simulate(system, di, simulation).await.unwrap().gate, preview.gate);
+    let shown = coverage::show(system, di, Place::Project(cast.api)).await.unwrap().actions;
+    let (_, protection) = shown.iter().find(|(action, _)| *action == Action::ProjectDelete).unwrap();
+    assert_eq!(protection.needs_approval, ApprovalNeed::Always);
 }

@@ -37,6 +37,11 @@ pub async fn load_and_pin_for_change(tx: &Tx, organization: OrganizationId) -> R
     facts_from_snapshot(&snapshot)
 }
 
+/// Like [`load`], with the deleted resources that a change of policies depends on.
+pub(crate) async fn load_with_deleted(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
+    add_deleted_for(tx, organization, Action::EnvironmentPolicyUpdate, load(tx, organization).await?).await
+}
+
 /// Adds the deleted resources, if the policies of `action` depend on them. They aren't cached, because old previews
 /// would slow down every change of the facts.
 #[boxed]

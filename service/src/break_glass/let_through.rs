@@ -80,7 +80,8 @@ fn narrowest_session(request: &Request, directory: &Directory) -> StartBody {
     let mut grant = request.narrowest_grant();
     // A change of policies can affect a deleted target, which no session can name.
     if !grant.scope.iter().all(|place| place.exists(directory)) {
-        grant.scope = [Place::Organization].into();
+        let project = request.target.project.map(Place::Project).filter(|project| project.exists(directory));
+        grant.scope = [project.unwrap_or(Place::Organization)].into();
     }
     let mut scope = ScopeBody::default();
     for place in grant.scope {

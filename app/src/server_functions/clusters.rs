@@ -8,11 +8,11 @@ use leptos::prelude::*;
 use service::Idempotency;
 use service::directory::clusters;
 
+use super::environments::FROM_NAME;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Creates a cluster. An empty `environment` follows the name. `labels` and `aliases` have one entry per line. `once` is
-/// the form's idempotency key.
+/// Creates a cluster. `labels` and `aliases` have one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "clusters/create")]
 pub async fn create_cluster(
     #[server(default)] name: String,
@@ -22,8 +22,8 @@ pub async fn create_cluster(
     #[server(default)] aliases: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let environment = match environment.trim() {
-        "" => preset_cluster_environment(&slug, &name).unwrap_or_default(),
+    let environment = match environment.as_str() {
+        FROM_NAME => preset_cluster_environment(&slug, &name).unwrap_or_default(),
         _ => environment,
     };
     let body = cluster_body(name, slug, environment, &labels, &aliases);

@@ -12,7 +12,7 @@ async fn projects_environments_and_clusters_are_created_and_edited() {
     owner.open("/settings/clusters/new").await;
     owner.fill("Name", "Frankfurt");
     owner.fill("Slug", "eu-1");
-    owner.fill("Counts as environment", "production");
+    owner.select("Counts as environment", "production");
     owner.press("Create cluster").await;
     owner.assert_notice("The cluster Frankfurt was created.");
 

@@ -9,7 +9,8 @@ use words::view;
 
 use super::{AliasesField, LabelsField, summarize_permissions};
 use crate::form::FormHandle;
-use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, Script, TextInput};
+use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, Script, Select, TextInput};
+use crate::server_functions::environments::FROM_NAME;
 
 /// Fields for a team's name and members.
 #[component]
@@ -158,14 +159,24 @@ pub fn ClusterFields(
     #[prop(optional)] is_production: bool,
 ) -> impl IntoView {
     let is_new = stored.slug.is_empty();
-    let placeholder = if is_new { t!(clusters.counts_as_from_name) } else { PRODUCTION };
     let (preset, hint) = match stored.environment.as_deref() {
-        None if is_new => ("", t!(clusters.counts_as_new)),
+        None if is_new => (FROM_NAME, t!(clusters.counts_as_hint)),
         None if is_production => (PRODUCTION, t!(clusters.counts_as_preset)),
         Some(name) if is_production && !means_production(name) => (name, t!(clusters.counts_as_other)),
         name => (name.unwrap_or_default(), t!(clusters.counts_as_hint)),
     };
     let environment = form.value("environment", preset);
+    let control = move || {
+        if !is_new {
+            return view! { <TextInput value=environment placeholder=PRODUCTION /> }.into_any();
+        }
+        let choices = vec![
+            Choice::new(FROM_NAME, t!(clusters.counts_as_from_name)),
+            Choice::new(PRODUCTION, PRODUCTION),
+            Choice::new("", t!(clusters.counts_as_nothing)),
+        ];
+        view! { <Select choices selected=environment /> }.into_any()
+    };
     view! {
         <FormRow>
             <NameAndSlugFields form name=stored.name slug=stored.slug example="eu-1" />
@@ -188,7 +199,7 @@ pub fn ClusterFields(
             hint
             error=form.error("environment")
         >
-            <TextInput value=environment placeholder />
+            {control()}
         </Field>
     }
 }

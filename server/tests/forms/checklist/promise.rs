@@ -131,19 +131,21 @@ async fn a_cluster_from_rest_is_a_gap_on_the_home_page_until_it_is_closed() {
 }
 
 #[tokio::test]
-async fn the_cluster_form_follows_the_name_unless_you_enter_another() {
+async fn the_cluster_form_follows_the_name_unless_you_choose_otherwise() {
     let acme = follow_checklist().await;
     let owner = acme.owner().await.main();
-    for (name, slug, entered, counts_as) in [
-        ("Main", "production", "", json!("production")),
-        ("Production EU", "eu-1", "", json!("production")),
-        ("Lab", "pre-prod", "", Value::Null),
-        ("Tools", "prod-tools", "tools", json!("tools")),
+    for (name, slug, choice, counts_as) in [
+        ("Main", "production", None, json!("production")),
+        ("Production EU", "eu-1", None, json!("production")),
+        ("Lab", "pre-prod", None, Value::Null),
+        ("Live Streaming Lab", "streaming", Some("No environment"), Value::Null),
     ] {
         owner.open("/settings/clusters/new").await;
         owner.fill("Name", name);
         owner.fill("Slug", slug);
-        owner.fill("Counts as environment", entered);
+        if let Some(choice) = choice {
+            owner.select("Counts as environment", choice);
+        }
         owner.press("Create cluster").await;
         assert_eq!(acme.rest.get(&format!("/clusters/{slug}")).await["environment"], counts_as, "{slug}");
     }

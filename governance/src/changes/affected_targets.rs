@@ -76,7 +76,7 @@ impl<'a> Guards<'a> {
         Self { by_place, directory }
     }
 
-    /// Returns those that can apply to a target, at any time.
+    /// Returns the guards that can apply to a target, at any time.
     fn at(&self, target: &Target) -> BTreeSet<TemplateId> {
         let bound = Place::for_target(target, self.directory).filter_map(|place| self.by_place.get(&place)).flatten();
         let matching = bound.filter(|policy| policy.template.conditions.matches_target(target, self.directory));

@@ -183,6 +183,7 @@ async fn a_rejected_unbinding_says_what_it_would_have_done() {
 
     ada.open(&page).await;
     ada.card("Changes to policies").assert_contains(CHANGE);
+    assert!(!ada.find("details").containing("\"unbind\"").nth(0).has_attribute("open"), "the JSON is folded away");
     ada.open("/approvals?view=decided&status=rejected").await;
     ada.find(".row-changes").assert_contains(CHANGE);
     ada.open("/audit").await;

@@ -76,7 +76,8 @@ fn payload(data: &mut RequestPageData) -> Option<AnyView> {
         return None;
     }
     // Other parts of the page put these payloads into words.
-    let is_technical = request.action == Action::BreakGlassInitiate || is_access(request);
+    let is_ended_policy_change = request.state.is_final() && !data.overview.detail.changes.is_empty();
+    let is_technical = request.action == Action::BreakGlassInitiate || is_access(request) || is_ended_policy_change;
     let card = view! {
         <PayloadCard
             rendered

@@ -33,3 +33,5 @@ mod v0_4_0;
 mod v0_5_0;
 #[rustfmt::skip]
 mod v0_6_0;
+#[rustfmt::skip]
+mod v0_7_0;

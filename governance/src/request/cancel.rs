@@ -31,8 +31,8 @@ impl Request {
         Ok(Outcome::new(self, by, now, happening))
     }
 
-    /// Whether the approved request waits, and the member is one of its approvers. The approvers of a policy that
-    /// requires no approvals count only for its cool-off.
+    /// Whether the request is approved and unclaimed, and the member is one of its approvers. The approvers of a policy
+    /// that requires no approvals count only during its cool-off.
     pub fn can_stop(&self, member: MemberId, facts: &Facts, now: Timestamp) -> bool {
         if self.state_at(now) != StateName::Approved || self.session.is_some() {
             return false;
@@ -46,12 +46,7 @@ impl Request {
             let mut options = Approval::available_to(member, pool.roster());
             options.any(|option| pool.eligibility(policy, option).is_eligible())
         };
-        // Lists load no history, so there the recorded wait says whether staging comes first.
-        let waits = || match self.history.is_none() && self.promotion_rules().next().is_some() {
-            true => self.wait.is_some(),
-            false => self.earliest_start(facts, now).must_wait(),
-        };
-        self.enforced_policies().into_iter().filter(has_a_say).any(names) && waits()
+        self.enforced_policies().into_iter().filter(has_a_say).any(names)
     }
 
     /// Returns the members who can stop a cool-off that is running, although its policy asked them for no approval.

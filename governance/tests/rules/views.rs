@@ -129,6 +129,19 @@ fn can_approve_is_true_exactly_when_an_approval_would_succeed() {
 }
 
 #[test]
+fn approver_can_cancel_in_person_once_the_request_is_approved() {
+    let facts = facts();
+    let can_cancel = |request: Request, by: Actor| request.cancel(&facts, by, "", noon()).is_ok();
+    let approved = approved_by(&facts, &[CY, ANA]);
+    let with_token = Actor::Member { id: ANA, token: Some(governance::ids::TokenId(ANA.0)) };
+
+    assert!(can_cancel(approved.clone(), Actor::member(ANA)));
+    assert!(can_cancel(approved.clone(), Actor::member(BO)), "Bo could have approved");
+    assert!(!can_cancel(approved, with_token));
+    assert!(!can_cancel(open_request(&facts), Actor::member(ANA)), "a pending request is rejected instead");
+}
+
+#[test]
 fn can_cancel_is_true_exactly_when_a_cancellation_would_succeed() {
     let facts = facts();
     let cancelled = open_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;

@@ -71,7 +71,8 @@ async fn comment(
 
 /// Cancel a request
 ///
-/// You can cancel your own pending or approved requests, or anyone's with `requests.manage`. The body is optional.
+/// You can cancel your own pending or approved requests, or anyone's with `requests.manage`. A request's approvers can
+/// cancel it while it's approved, but not with an API token. The body is optional.
 #[utoipa::path(post, path = "/requests/{id}/cancellation", tag = "Requests", request_body = CommentBody,
     responses((status = 200, description = "The cancelled request", body = RequestView)))]
 async fn cancel(

@@ -136,15 +136,15 @@ async fn newer_run_stops_a_planned_request_even_without_a_policy() {
 }
 
 #[tokio::test]
-async fn approvers_can_cancel_only_during_the_cool_off() {
+async fn approvers_can_cancel_during_and_after_the_cool_off() {
     let (world, cast) = world_with_cast().await;
     protect(&world, &cast, &[policy("Gate", json!({ "waitMinutes": 30 }))], &[]).await;
     let first = approve(&world, &cast.ana, deploy(&world, &cast.el, OptionsBody::default()).await.id).await;
     let second = approve(&world, &cast.ana, deploy(&world, &cast.el, OptionsBody::default()).await.id).await;
     requests::cancel(&world.system, &cast.cy, first.id, "Wrong image").await.unwrap();
     show_at(&world, &cast, second.id, "07T12:30").await;
-    assert!(requests::cancel(&world.system, &cast.cy, second.id, "").await.is_err());
-    run(&world, &cast.el, &second, Succeeded).await.unwrap();
+    requests::cancel(&world.system, &cast.cy, second.id, "").await.unwrap();
+    assert!(run(&world, &cast.el, &second, Succeeded).await.is_err());
 }
 
 #[tokio::test]

@@ -255,9 +255,11 @@ impl Request {
                 || self.enforced().any(|matched| names(&matched.policy)))
     }
 
-    /// Returns a violation if this is access, and its holder is inactive or lacks `requests.open`.
+    /// Returns a violation if this is access, and its holder is inactive or lacks `requests.open`. A job's access has
+    /// two holders: its starter, and the account that opened the request.
     pub(super) fn holder_violation(&self, facts: &Facts) -> Option<Violation> {
-        let has_right = facts.roster.has_permission(self.requester, Permission::RequestsOpen);
+        let mut holders = self.opened_by.into_iter().chain([self.requester]);
+        let has_right = holders.all(|holder| facts.roster.has_permission(holder, Permission::RequestsOpen));
         (!has_right && self.is_access()).then(Violation::holder_lost_right)
     }
 

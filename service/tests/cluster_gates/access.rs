@@ -8,7 +8,7 @@ use governance::ids::RequestId;
 use governance::request::{ACCESS_MEDIA_TYPE, Verdict};
 use governance::wire::requests::{ClaimBody, RequestView};
 use serde_json::{Value, json};
-use service::{Caller, Error, requests};
+use service::{Caller, Error, requests, service_accounts, tokens};
 
 const SCALE: &str = "scale.try1-denied";
 const PATCH: &str = "patch.try1-denied";
@@ -142,6 +142,38 @@ async fn freeze_new_policy_and_approver_each_stop_access() {
     let log = log.iter().find(|line| line.starts_with("Ana requested approval")).unwrap();
     assert!(log.contains("api / production on eu-1 (access for 30 minutes: cluster.scale, manifest.apply)"), "{log}");
     assert!(requests::end_access(system, &cast.bo, id).await.is_err());
+}
+
+#[tokio::test]
+async fn access_of_a_job_ends_when_its_account_or_its_starter_loses_the_right() {
+    let account_with = |change: Value| serde_json::from_value(change).unwrap();
+    let scopes = ["requests.open", "requests.read", "requests.claim"];
+    let without_scope = json!({ "name": "ci", "scopes": scopes[1..] });
+    let inactive = json!({ "name": "ci", "scopes": scopes, "active": false });
+    for account_change in [Some(without_scope), Some(inactive), None] {
+        let gate = production_gate().await;
+        let (system, cast) = (gate.system(), &gate.cast);
+        let account = account_with(json!({ "name": "ci", "scopes": scopes }));
+        let account = service_accounts::create(system, &cast.di, account, None).await.unwrap().id.into();
+        let token = serde_json::from_value(json!({ "name": "ci" })).unwrap();
+        let token = service_accounts::issue(system, &cast.di, account, token, None).await.unwrap();
+        let job = tokens::authenticate(system, &token.secret).await.unwrap();
+
+        let text = json!({ "actions": ["cluster.scale"], "minutes": 30 }).to_string();
+        let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": text });
+        let body = json!({ "action": "cluster.scale", "target": production(), "payload": payload, "triggeredBy": "ana@example.com" });
+        let request = requests::open(system, &job, serde_json::from_value(body).unwrap(), None).await.unwrap().request;
+        gate.decide(&cast.bo, request.id, Verdict::Approve).await.unwrap();
+        gate.claim(&job, &request).await.unwrap();
+
+        match account_change {
+            Some(change) => {
+                _ = service_accounts::change(system, &cast.di, account, &account_with(change)).await.unwrap()
+            }
+            None => gate.world.deactivate(&cast.di, cast.ana.member).await,
+        }
+        assert!(gate.result(request.id).await.starts_with("failed: The access ended, because its holder"));
+    }
 }
 
 #[tokio::test]

@@ -113,7 +113,7 @@ impl Report {
             }
             Finding::Period(position) => {
                 let period = &self.weaker[position];
-                if period.is_exchange || period.uncertain { Severity::PartlyWeaker } else { Severity::Weaker }
+                if period.is_exchange || period.is_only_possible() { Severity::PartlyWeaker } else { Severity::Weaker }
             }
         }
     }

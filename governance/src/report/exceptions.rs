@@ -325,7 +325,7 @@ impl Report {
 fn explain_period(period: &WeakerPeriod, zone: Tz) -> String {
     let by = &period.by;
     match period.until {
-        _ if period.uncertain => t!(report.why_possibly_weaker, by),
+        _ if period.is_only_possible() => t!(report.why_possibly_weaker, by),
         Some(until) if until == period.from => t!(report.why_removed, by),
         Some(until) => t!(report.why_weaker_until, by, until = format_time(until, zone)),
         None => t!(report.why_weaker, by),

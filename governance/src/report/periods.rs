@@ -35,6 +35,9 @@ pub struct WeakerPeriod {
     /// Whether the change also made something stricter, as replacing one approver by another does.
     #[serde(skip)]
     pub(super) is_exchange: bool,
+    /// Whether the server couldn't tell if the change is weaker, as for one more mapped Kubernetes user.
+    #[serde(skip)]
+    pub(super) is_undecided: bool,
 }
 
 impl WeakerPeriod {
@@ -61,6 +64,11 @@ impl WeakerPeriod {
             subject: Arc::new(Subject::for_loss(entry, evidence, request)),
             request: entry.request,
             is_exchange: evidence.effect() == Some(Change::Both),
+            is_undecided: evidence.effect() == Some(Change::Undecided),
         }
+    }
+
+    pub(super) const fn is_only_possible(&self) -> bool {
+        self.uncertain || self.is_undecided
     }
 }

@@ -1,6 +1,6 @@
 //! The periods in which a gate, a schedule or a policy was weaker.
 
-use super::company::WEAKER;
+use super::company::{WEAKER, exception_fields};
 use super::{body, export, written};
 use crate::break_glass::break_glass_fixture;
 use crate::cluster_gates::{GateFixture, open_gate};
@@ -83,6 +83,15 @@ async fn mapped_user_lasts_until_the_mapping_is_reverted() {
     ];
     assert_eq!(gate_periods(&changes[..3]).await, [(1, None), (2, Some(3))]);
     assert_eq!(gate_periods(&changes).await, [(1, Some(4)), (2, Some(3))]);
+}
+
+#[tokio::test]
+async fn mapped_user_is_only_possibly_weaker() {
+    let gate = open_gate().await;
+    gate.change(json!({ "namespaces": { "default": "api/production" } })).await.unwrap();
+    gate.change(json!({ "users": { "bob": "ana@example.com" } })).await.unwrap();
+    let report = audit::report(gate.system(), &gate.cast.di, Default::default()).await.unwrap().report;
+    assert_eq!(exception_fields(&report, "why"), ["Di possibly weakened protection in production."]);
 }
 
 #[tokio::test]

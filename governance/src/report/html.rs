@@ -41,11 +41,16 @@ impl Report {
 
     fn write_line(&self, line: &Line, out: &mut impl Write) -> io::Result<()> {
         let title = escape_html(&one_line(&markdown::plain(&line.title), Line::MAX_TITLE_CHARS));
-        let failed = format!(" <span class=\"badge failed\">{}</span>", t!(report.failed));
-        let failed = if line.has_failed { failed.as_str() } else { "" };
+        let result = if line.has_failed {
+            format!(" <span class=\"badge failed\">{}</span>", t!(report.failed))
+        } else if line.lacks_result {
+            format!(" <span class=\"badge\">{}</span>", t!(report.no_result))
+        } else {
+            String::new()
+        };
         write!(out, "<li class=\"{}\">", line.standing.key())?;
         write!(out, "<span class=\"badge\">{}</span>", line.standing.badge())?;
-        write!(out, "<p><b>{title}</b>{failed}<small>{}</small></p>", escape_html(&line.about))?;
+        write!(out, "<p><b>{title}</b>{result}<small>{}</small></p>", escape_html(&line.about))?;
         write!(out, "<p class=\"why\">{}<small>{}</small></p>", escape_html(&line.why), escape_html(&line.why_detail))?;
         write!(out, "<small>{}</small>", self.time(line.at))?;
         if !line.explanation.is_empty() {

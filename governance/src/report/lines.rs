@@ -9,6 +9,7 @@ use super::requests::TrackedRequest;
 use crate::Timestamp;
 use crate::ids::RequestId;
 use crate::list::abridge;
+use crate::state::StateName;
 
 /// The kind of a line. The bar has its parts in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,6 +73,8 @@ pub struct Line {
     /// Such as "Deploy api / production · #32 · Ethan Brooks".
     pub about: String,
     pub has_failed: bool,
+    /// Whether its run started, and hasn't reported how it ended.
+    pub lacks_result: bool,
     /// The approvers, or why the line stands out, in a few words.
     pub why: String,
     /// The reviewer or the policies that `why` refers to.
@@ -140,6 +143,7 @@ impl Report {
             title,
             about: String::new(),
             has_failed: false,
+            lacks_result: false,
             why: String::new(),
             why_detail: String::new(),
             explanation,
@@ -170,6 +174,7 @@ impl Report {
             title,
             about: about.join(" · "),
             has_failed: request.has_failed,
+            lacks_result: request.state == StateName::Executing,
             why,
             why_detail,
             explanation: Vec::from_iter(explanations).join(" "),

@@ -73,9 +73,7 @@ fn line(line: Line, moment: Moment) -> AnyView {
         Some(id) => view! { <a href=format!("/approvals/{id}")>{text}</a> }.into_any(),
         None => text.into_any(),
     };
-    let failed = line
-        .has_failed
-        .then(|| view! { " " <Badge tone=Tone::Danger icon=Glyph::CircleX>{t!(audit.report_run_failed)}</Badge> });
+    let result = result_badge(&line);
     let part = |class: &'static str, text: &str| {
         (!text.is_empty()).then(|| view! { <p class=class>{reveal_hidden(text).0}</p> })
     };
@@ -83,7 +81,7 @@ fn line(line: Line, moment: Moment) -> AnyView {
     let format = if at.year() == moment.today().year() { "%-d %b, %H:%M" } else { "%-d %b %Y, %H:%M" };
     view! {
         <li class="report-line" data-standing=line.standing.key()>
-            <div class="report-what"><p class="report-title">{title} {failed}</p> {part("report-note", &line.about)}</div>
+            <div class="report-what"><p class="report-title">{title} {result}</p> {part("report-note", &line.about)}</div>
             <div class="report-badge">{badge(line.standing)}</div>
             <div class="report-why">{part("report-words", &line.why)} {part("report-note", &line.why_detail)}</div>
             <time class="report-note" datetime=line.at.to_rfc3339()>{at.format(format).to_string()}</time>
@@ -91,6 +89,18 @@ fn line(line: Line, moment: Moment) -> AnyView {
         </li>
     }
     .into_any()
+}
+
+/// Returns `None` for a success.
+fn result_badge(line: &Line) -> Option<AnyView> {
+    let (tone, icon, label) = if line.has_failed {
+        (Tone::Danger, Glyph::CircleX, t!(audit.report_run_failed))
+    } else if line.lacks_result {
+        (Tone::Neutral, Glyph::CircleDashed, t!(audit.report_no_result))
+    } else {
+        return None;
+    };
+    Some(view! { " " <Badge tone icon>{label}</Badge> }.into_any())
 }
 
 fn badge(standing: Standing) -> AnyView {

@@ -43,6 +43,7 @@ mod review;
 mod role;
 mod soak;
 mod supersede;
+mod test_mode;
 mod wait;
 
 pub use crate::state::{Basis, ReviewChannel, State, StateName, Verdict};

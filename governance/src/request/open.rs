@@ -95,15 +95,21 @@ impl RequestInput {
     /// Returns a violation for each policy that blocks the request because the job's starter is unknown, or isn't
     /// proved by an ID token. Returns none under break-glass, which needs no approval.
     fn trigger_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
-        let told = self.triggered_by.as_ref().map(|told| told.name.as_str());
         if self.token.is_none() || decision.bypass.is_some() {
             return Vec::new();
         }
-        let is_proved = self.triggered_by.as_ref().is_some_and(|told| told.verified);
-        let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved, claimed_name: told };
+        let starter = job_starter(self.opened_by, self.triggered_by.as_ref());
         let by_account = facts.roster.service_account(self.requester).is_some();
         let enforced = decision.matched.iter().filter(|matched| matched.enforced());
         gate::known_triggers_required(enforced, by_account, starter)
+    }
+}
+
+pub(super) fn job_starter(opened_by: Option<MemberId>, triggered_by: Option<&TriggerRef>) -> JobStarter<'_> {
+    JobStarter {
+        is_known: opened_by.is_some(),
+        is_proved: triggered_by.is_some_and(|told| told.verified),
+        claimed_name: triggered_by.map(|told| told.name.as_str()),
     }
 }
 

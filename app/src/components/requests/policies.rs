@@ -1,5 +1,6 @@
 //! Shows why each policy applies to a request, and its approval progress.
 
+use governance::Violation;
 use governance::evaluation::{Finding, Rule};
 use governance::letters::capital;
 use governance::policy::Scope;
@@ -12,6 +13,7 @@ use words::view;
 use super::hidden_chars::reveal_hidden;
 use super::progress::approval_counts;
 use super::suggested_approvers::SuggestedApproversLine;
+use super::timing::violation_sentence;
 use crate::kit::{Badge, Glyph, Icon, Tone, VisuallyHidden};
 
 /// Approvers beyond this number are shown only as a count, such as "and 4 more".
@@ -23,6 +25,9 @@ pub fn PolicyList(
     policies: Vec<PolicyProgress>,
     /// Policies in observe mode, which would have required approval if they were enforced.
     observed: Vec<PolicyProgress>,
+    /// The violations with which those would have refused the request instead.
+    #[prop(optional)]
+    refusals: Vec<Violation>,
     /// Whether the request is still pending.
     pending: bool,
     /// Whether a break-glass session bypassed the policies.
@@ -37,7 +42,7 @@ pub fn PolicyList(
     }
     let enforced =
         policies.into_iter().map(|policy| view! { <EnforcedPolicy policy pending bypassed /> }).collect_view();
-    let observed = observed.into_iter().map(|policy| view! { <ObservedPolicy policy /> }).collect_view();
+    let observed = observed.iter().map(|policy| observed_policy(policy, &refusals)).collect_view();
     let finish = finish.map(|finish| view! { <div class="policy"><SuggestedApproversLine finish /></div> });
     view! { <div class="policies">{finish} {enforced} {observed}</div> }.into_any()
 }
@@ -96,20 +101,27 @@ pub fn EnforcedPolicy(
     }
 }
 
-/// Shows one policy in observe mode, and the approvals that it would have required.
-#[component]
-fn ObservedPolicy(policy: PolicyProgress) -> impl IntoView {
+/// Shows one policy in observe mode, with its refusals, or else the approvals that it would have required.
+fn observed_policy(policy: &PolicyProgress, all_refusals: &[Violation]) -> AnyView {
     let badge = view! { <Badge icon=Glyph::Eye>{t!(request.test_mode)}</Badge> }.into_any();
-    let verdict = match policy.missing.first() {
-        None => t!(request.has_enough_approvals).to_owned(),
-        Some(missing) => t!(request.would_need, missing),
+    let why = describe_applicability(policy);
+    let own = all_refusals.iter().filter(|violation| violation.policy.as_ref() == Some(&policy.name));
+    let refusals = Vec::from_iter(own.map(violation_sentence));
+
+    let prediction = if refusals.is_empty() {
+        let verdict = match policy.missing.first() {
+            None => t!(request.has_enough_approvals).to_owned(),
+            Some(missing) => t!(request.would_need, missing),
+        };
+        view! { <p class="policy-why">{rich!(request.would_have_required, why, verdict)}</p> }.into_any()
+    } else {
+        view! {
+            <p>{t!(request.would_have_refused, refusals = refusals.join(" "))}</p>
+            <p class="policy-why">{why}</p>
+        }
+        .into_any()
     };
-    view! {
-        <div class="policy">
-            {policy_header(&policy, badge)}
-            <p class="policy-why">{rich!(request.would_have_required, why = describe_applicability(&policy), verdict)}</p>
-        </div>
-    }
+    view! { <div class="policy">{policy_header(policy, badge)} {prediction}</div> }.into_any()
 }
 
 fn policy_header(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {

@@ -12,14 +12,14 @@ use crate::memory::Reservation;
 use crate::store::requests;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
-use governance::event::EventKind;
+use governance::event::{EventKind, Happening, TriggerRef};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::payload::Payload;
 use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{EarlierRejection, RequestContext};
-use governance::{StateName, Timestamp};
+use governance::{StateName, Timestamp, Violation};
 
 /// A request with its payload, its timeline and its context.
 #[derive(Clone, Debug)]
@@ -40,6 +40,8 @@ pub struct RequestOverview {
     pub started_session: Option<BreakGlassSessionId>,
     /// The rejection of the request that this one resubmits, while this one is open.
     pub resubmitted_rejection: Option<EarlierRejection>,
+    /// The violations with which the policies in test mode would have refused the request.
+    pub refusals_if_enforced: Vec<Violation>,
     /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
     pub can_reveal_secrets: bool,
     /// The same for the request that this one resubmits.
@@ -96,6 +98,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         RequestOverview {
             askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },
             can_reveal_secrets: request.can_reveal_secrets(member, &facts.roster),
+            refusals_if_enforced: request.refusals_if_enforced(triggered_by(&detail).as_ref(), &facts.roster),
             awaits_job: ready_since.is_some(),
             is_job_missing: !is_left_to_rerun && ready_since.is_some_and(|since| now - since >= MAX_CLAIM_DELAY),
             detail,
@@ -111,6 +114,14 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         }
     };
     blocking(build).await
+}
+
+/// Only the opening event has the starter as the job named them.
+fn triggered_by(detail: &RequestDetail) -> Option<TriggerRef> {
+    match detail.timeline.first()?.happening()? {
+        Happening::RequestOpened { triggered_by, .. } => triggered_by,
+        _ => None,
+    }
 }
 
 /// Returns since when the job that opened the request could have claimed it.

@@ -17,7 +17,7 @@ use governance::ids::{BreakGlassSessionId, MemberId};
 use governance::wire::Ref;
 use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, RequestWithContext};
-use governance::{StateName, Timestamp};
+use governance::{StateName, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;
 
@@ -148,6 +148,8 @@ pub struct CheckFacts {
     pub change_request: Option<EventView>,
     /// The rejection of the request that this one resubmits.
     pub resubmitted_rejection: Option<EarlierRejection>,
+    /// The violations with which the policies in test mode would have refused the request.
+    pub refusals_if_enforced: Vec<Violation>,
     /// The viewer's break-glass session, and whether the request is within its actions and targets.
     pub session: Option<(BreakGlassSessionId, bool)>,
 }
@@ -173,6 +175,7 @@ impl CheckFacts {
             silent_since: None,
             change_request: None,
             resubmitted_rejection: None,
+            refusals_if_enforced: Vec::new(),
             session: None,
         }
     }

@@ -50,6 +50,7 @@ fn all_policies(facts: &CheckFacts) -> Option<Check> {
         <PolicyList
             policies=request.policies.clone()
             observed=request.observed.clone()
+            refusals=facts.refusals_if_enforced.clone()
             pending=facts.is_pending()
             bypassed=request.bypass.is_some()
             finish=request.finish.clone()
@@ -61,7 +62,8 @@ fn all_policies(facts: &CheckFacts) -> Option<Check> {
     let is_stuck =
         |policy: &PolicyProgress| !policy.satisfied && policy.infeasible.is_empty() && policy.eligible.is_empty();
     let check = Check::new("policies", CheckState::Policies, title).with_remark(view! { {names} {excerpt} });
-    Some(check.with_details(details).open_if(facts.is_pending() && request.policies.iter().any(is_stuck)))
+    let has_stuck_policy = facts.is_pending() && request.policies.iter().any(is_stuck);
+    Some(check.with_details(details).open_if(has_stuck_policy || !facts.refusals_if_enforced.is_empty()))
 }
 
 /// A policy's description often says what approvers should check.

@@ -39,7 +39,12 @@ pub async fn load_steps(viewer: &Viewer) -> Result<Option<Vec<SetupStep>>, AppEr
     // A project's form and the import can have created the account that a pipeline needs.
     let has_account = !service::service_accounts::names(&system, &viewer.caller).await?.is_empty();
     let account_url = if has_account { "/settings/service-accounts" } else { NEW_ACCOUNT_URL };
-    Ok(Some(steps(&status, &invited, viewer.counts.pending > 0, account_url, |needed| viewer.can(needed))))
+    let to_enforce = match status.progress.is_protected {
+        true => None,
+        false => home::policy_to_enforce(&system, &viewer.caller).await?,
+    };
+    let has_request = viewer.counts.pending > 0;
+    Ok(Some(steps(&status, to_enforce.as_ref(), &invited, has_request, account_url, |needed| viewer.can(needed))))
 }
 
 /// Returns the invitations that can still be accepted, or none if the viewer can't see them.
@@ -84,6 +89,7 @@ pub async fn link_after_confirmation(viewer: &Viewer, path: &str) -> Option<Step
 /// `invited` holds the teams of each open invitation.
 fn steps(
     status: &SetupStatus,
+    to_enforce: Option<&Ref>,
     invited: &[Vec<Ref>],
     has_request: bool,
     account_url: &str,
@@ -101,6 +107,20 @@ fn steps(
         links: links.iter().flatten().cloned().collect(),
     };
     let progress = status.progress;
+    let policy = match to_enforce {
+        Some(policy) => step(
+            false,
+            &t!(home.enforce_title, policy = reveal_hidden(&policy.name).0),
+            t!(home.enforce_text),
+            &[link(&format!("/approval-policies/{}", policy.id), t!(home.view_policy_link), &[P::PoliciesManage])],
+        ),
+        None => step(
+            progress.is_protected,
+            t!(home.policy_title),
+            t!(home.policy_text),
+            &[link("/approval-policies/new", t!(home.policy_link), &[P::PoliciesManage])],
+        ),
+    };
     let invite = link(INVITE_APPROVER_URL, t!(home.invite_link), &[P::MembersManage]);
     let approvers = match &status.shortage {
         None => step(progress.has_approvers, t!(home.invite_title), t!(home.invite_text), &[invite]),
@@ -138,12 +158,7 @@ fn steps(
                 link("/settings/projects/import", t!(projects.import_link), &[P::ResourcesManage]),
             ],
         ),
-        step(
-            progress.is_protected,
-            t!(home.policy_title),
-            t!(home.policy_text),
-            &[link("/approval-policies/new", t!(home.policy_link), &[P::PoliciesManage])],
-        ),
+        policy,
         approvers,
         step(
             has_request,
@@ -193,7 +208,7 @@ mod tests {
     }
 
     fn next(status: &SetupStatus, invited: usize) -> SetupStep {
-        next_step(&steps(status, &vec![Vec::new(); invited], false, NEW_ACCOUNT_URL, |_| true)).unwrap().clone()
+        next_step(&steps(status, None, &vec![Vec::new(); invited], false, NEW_ACCOUNT_URL, |_| true)).unwrap().clone()
     }
 
     #[test]
@@ -217,7 +232,7 @@ mod tests {
     fn only_an_invitation_to_the_team_fills_it() {
         let status = lacking(0, &["SRE"]);
         assert_eq!(next(&status, 1).title, "Add someone else to SRE");
-        let step = &steps(&status, &[vec![Ref::new(Uuid::nil(), "SRE")]], false, NEW_ACCOUNT_URL, |_| true)[2];
+        let step = &steps(&status, None, &[vec![Ref::new(Uuid::nil(), "SRE")]], false, NEW_ACCOUNT_URL, |_| true)[2];
         assert_eq!((step.is_waiting, step.title.as_str()), (true, "Wait for the invited approvers to join"));
     }
 }

@@ -91,7 +91,7 @@ fn possible_targets(facts: &Facts) -> impl Iterator<Item = Place> {
     environments.chain(facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id)))
 }
 
-fn covered_targets(binding: &Binding, policy: &Policy, facts: &Facts) -> impl Iterator<Item = Target> {
+pub(super) fn covered_targets(binding: &Binding, policy: &Policy, facts: &Facts) -> impl Iterator<Item = Target> {
     let (directory, environments) = (&facts.directory, &policy.template.conditions.environments);
     possible_targets(facts).filter_map(move |place| {
         let target = place.target(directory);

@@ -50,7 +50,7 @@ impl ArrangedApproval {
         let approved = ApprovedRequest { policies: &policies, requesters, token: request.token, scope, roster };
         let reviews = request.reviews.iter().filter(|review| counted.contains(&review.attribution()));
         let arranged = reviews.filter_map(|review| {
-            let position = approved.find_needed_right(review.attribution(), review.at, rights)?;
+            let position = *approved.find_needed_rights(review.attribution(), review.at, rights).first()?;
             Some(Self { approver: review.by, given: rights[position].clone() })
         });
         arranged.collect()
@@ -66,41 +66,43 @@ impl ArrangedApproval {
 }
 
 impl ApprovedRequest<'_> {
-    /// Returns the position of the right that makes an approval an arranged one. `rights` are in the order in which
-    /// they were given. Those after the review count too, because a right can complete a quorum later.
+    /// Returns the positions of the rights that make an approval an arranged one, the newest first. `rights` are in the
+    /// order in which they were given. Those after the review count too, because a right can complete a quorum later.
     ///
-    /// Takes the rights back one after another, the newest first, until the approval counts for less. So two teams
-    /// that would each be enough don't hide each other.
-    pub fn find_needed_right(
-        &self,
-        approval: Approval,
-        reviewed_at: Timestamp,
-        rights: &[GivenRight],
-    ) -> Option<usize> {
+    /// Takes the rights back one after another, and restores each without which the approval counts for less. So two
+    /// teams that would each be enough don't hide each other.
+    pub fn find_needed_rights(&self, approval: Approval, reviewed_at: Timestamp, rights: &[GivenRight]) -> Vec<usize> {
         let is_approver = |id: MemberId| id == approval.by || id == approval.of;
         let recent =
             rights.iter().enumerate().rev().take_while(|(_, given)| reviewed_at - given.at <= RECENT_RIGHT_DURATION);
         let mut by_those_involved =
             recent.filter(|(_, given)| self.requesters.contains(given.by) || is_approver(given.by)).peekable();
-        by_those_involved.peek()?;
-        let mut approver = ApproverRights::new(approval.of, self.scope, self.roster)?;
+        let approver = by_those_involved.peek().and_then(|_| ApproverRights::new(approval.of, self.scope, self.roster));
+        let Some(mut approver) = approver else { return Vec::new() };
+
         let weight = approver.weight(self.policies, self.scope);
-        let needed = by_those_involved.find(|(_, given)| match &given.right {
+        let needed = by_those_involved.filter(|(_, given)| match &given.right {
             Right::Invitation { member, .. } | Right::Reactivation { member } | Right::PasswordLink { member } => {
                 is_approver(*member)
             }
             // Anyone with a token's secret can name a colleague as the starter. A job with an ID token has no such token.
             Right::Token { token } => self.token == Some(*token) && given.by == approval.by,
             right => {
-                approver.take_back(right)
-                    && approver.weight(self.policies, self.scope).iter().zip(&weight).any(|(left, was)| left < was)
+                let mut without = approver.clone();
+                let is_needed = without.take_back(right)
+                    && without.weight(self.policies, self.scope).iter().zip(&weight).any(|(left, was)| left < was);
+                if !is_needed {
+                    approver = without;
+                }
+                is_needed
             }
         });
-        needed.map(|(position, _)| position)
+        needed.map(|(position, _)| position).collect()
     }
 }
 
 /// The part of a roster that decides what one member's approval counts for.
+#[derive(Clone)]
 struct ApproverRights {
     member: Member,
     roles: Vec<OrgRole>,

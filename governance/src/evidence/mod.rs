@@ -29,7 +29,7 @@ pub(crate) use request::{Opening, RecordedQuorum, parse_subject};
 pub use request::{environment_name_id, environment_names};
 pub use rights::GivenRight;
 #[cfg(feature = "report")]
-pub(crate) use rights::Right;
+pub(crate) use rights::{Right, memberships};
 pub(crate) use sessions::RecordedLater;
 pub(crate) use settings::{GateChange, ScheduleChange, ScheduleRules};
 pub(crate) use snapshot::Approver;
@@ -40,7 +40,7 @@ use crate::analysis::Change;
 use crate::credentials::IssuedCredentials;
 use crate::event::EventKind;
 use crate::grants::AccessScope;
-use crate::ids::MemberId;
+use crate::ids::{MemberId, TokenId};
 use crate::payload::Digest;
 use crate::pipelines::{JobLink, Origin};
 use crate::policy_file::Planned;
@@ -128,6 +128,8 @@ pub struct Evidence {
     /// The rights that the event gives, besides the teams and roles in `changes`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) rights: Vec<rights::Right>,
+    #[serde(rename = "revokedToken", skip_serializing_if = "Option::is_none")]
+    pub(crate) revoked_token: Option<TokenId>,
     /// The arranged approvals whose rights no earlier event has pointed out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) arranged: Vec<ArrangedApproval>,

@@ -34,6 +34,9 @@ pub(crate) enum Right {
     Invitation {
         member: MemberId,
         by: MemberId,
+        /// Whether it was sent before the organization's first approval. Recorded since 0.8.0.
+        #[serde(rename = "fromSetup", default, skip_serializing_if = "std::ops::Not::not")]
+        is_from_setup: bool,
     },
     Reactivation {
         member: MemberId,
@@ -62,7 +65,12 @@ pub struct GivenRight {
 
 impl Evidence {
     pub fn accept_invitation(&mut self, member: MemberId, by: MemberId) {
-        self.rights.push(Right::Invitation { member, by });
+        self.rights.push(Right::Invitation { member, by, is_from_setup: false });
+    }
+
+    /// Like [`Self::accept_invitation`], for one that was sent before the organization's first approval.
+    pub fn accept_invitation_from_setup(&mut self, member: MemberId, by: MemberId) {
+        self.rights.push(Right::Invitation { member, by, is_from_setup: true });
     }
 
     pub fn reactivate(&mut self, member: MemberId) {
@@ -75,6 +83,10 @@ impl Evidence {
 
     pub fn create_token_secret(&mut self, token: TokenId) {
         self.rights.push(Right::Token { token });
+    }
+
+    pub fn revoke_token(&mut self, token: TokenId) {
+        self.revoked_token = Some(token);
     }
 
     pub fn allow_review(&mut self, role: OrgRoleId) {
@@ -93,16 +105,11 @@ impl Evidence {
         let Some(actor) = actor else { return Vec::new() };
         // A new member's teams and roles come from the invitation, although that member is the actor.
         let changes = if kind == EventKind::MemberJoined { &[] } else { &self.changes[..] };
-        let memberships = changes.iter().filter_map(|change| match *change {
-            StateChange::TeamJoined { member, team } => Some(Right::Team { member, team }),
-            StateChange::RoleGranted { member, role } => Some(Right::Role { member, role }),
-            _ => None,
-        });
         let give = |right: Right| {
             let by = if let Right::Invitation { by, .. } = right { by } else { actor };
             GivenRight { event, at, by, right }
         };
-        memberships.chain(self.rights.iter().cloned()).map(give).collect()
+        memberships(changes).chain(self.rights.iter().cloned()).map(give).collect()
     }
 
     /// Whether the event gives someone a team or a role.
@@ -140,7 +147,26 @@ impl Evidence {
     }
 }
 
+/// Returns the teams and roles that these changes give.
+pub(crate) fn memberships(changes: &[StateChange]) -> impl Iterator<Item = Right> {
+    changes.iter().filter_map(|change| match *change {
+        StateChange::TeamJoined { member, team } => Some(Right::Team { member, team }),
+        StateChange::RoleGranted { member, role } => Some(Right::Role { member, role }),
+        _ => None,
+    })
+}
+
 impl GivenRight {
+    /// Whether it's one of the invitations and tokens that every new organization needs. `has_first_approval` says
+    /// whether reviewers had approved any request when the right was given.
+    pub const fn belongs_to_setup(&self, has_first_approval: bool) -> bool {
+        match self.right {
+            Right::Invitation { is_from_setup, .. } => is_from_setup || !has_first_approval,
+            Right::Token { .. } => !has_first_approval,
+            _ => false,
+        }
+    }
+
     /// Returns the name of the team or the role that was given, or an empty text.
     pub(crate) fn group_name<'a>(
         &self,

@@ -8,11 +8,7 @@ use super::{Report, Section};
 use crate::action::{Action, Actions, Risk};
 use crate::ids::{BreakGlassSessionId, RequestId};
 use crate::letters::capital;
-use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// A right that ends this soon can have been given for one approval. A colleague who leaves has usually had it longer.
-const SHORT_LIVED_RIGHT: TimeDelta = TimeDelta::days(30);
 
 const MAX_NAMED_SUBJECTS: usize = 10;
 
@@ -105,12 +101,8 @@ impl Report {
             }
             Finding::Request(ExceptionKind::SelfApproved, _) => Severity::SelfApproved,
             Finding::Request(..) => Severity::Unapproved,
-            Finding::Right(position, _) => {
-                let given = &self.history.rights[position];
-                let taken_back = self.history.removals.find(given);
-                let is_short_lived = taken_back.is_some_and(|(_, at)| at - given.at <= SHORT_LIVED_RIGHT);
-                if is_short_lived { Severity::ShortLivedRight } else { Severity::NewRight }
-            }
+            Finding::Right(position, _) if self.history.is_short_lived(position) => Severity::ShortLivedRight,
+            Finding::Right(..) => Severity::NewRight,
             Finding::Period(position) => {
                 let period = &self.weaker[position];
                 if period.is_exchange || period.is_only_possible() { Severity::PartlyWeaker } else { Severity::Weaker }

@@ -305,8 +305,8 @@ impl Report {
     fn explain_right(&self, position: usize, requests: &[&TrackedRequest], zone: Tz) -> String {
         let given = &self.history.rights[position];
         let right = given.describe(|id| self.history.name(id), &self.history.right_groups[position]);
-        let uses = requests.iter().flat_map(|request| &request.arranged).filter(|(right, _)| *right == position);
-        let approvers = BTreeSet::from_iter(uses.map(|(_, approver)| *approver));
+        let uses = requests.iter().flat_map(|request| &request.arranged).filter(|right| right.position == position);
+        let approvers = BTreeSet::from_iter(uses.map(|right| right.approver));
         let (when, count) = (format_time(given.at, zone), requests.len());
         if approvers == [given.by].into() {
             return t!(report.why_own_right, right, when, count);
@@ -343,6 +343,6 @@ pub(super) fn with_others(subject: String, others: &[&TrackedRequest]) -> String
 impl TrackedRequest {
     /// Several approvers can have needed the same right.
     fn arranged_rights(&self) -> impl Iterator<Item = usize> + use<> {
-        BTreeSet::from_iter(self.arranged.iter().map(|(right, _)| *right)).into_iter()
+        BTreeSet::from_iter(self.arranged.iter().map(|right| right.position)).into_iter()
     }
 }

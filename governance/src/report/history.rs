@@ -2,16 +2,18 @@
 
 use super::places::{Attributes, Places};
 use super::removals::Removals;
+use super::setup::Setup;
 use crate::Timestamp;
 use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::event::{DelegationRef, Happening};
 use crate::evidence::{
-    CHANGE_KINDS, Evidence, FIELD, GivenRight, ROLLING_UPGRADE_DURATION, StateChange, parse_definition,
+    CHANGE_KINDS, Evidence, FIELD, GivenRight, ROLLING_UPGRADE_DURATION, Right, StateChange, memberships,
+    parse_definition,
 };
 use crate::grants::{AccessByResource, AccessScope};
 use crate::ids::{BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
-use crate::people::{Member, OrgRole, Roster, Team};
+use crate::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::{Approval, Binding, Mode, Place, Policy, Template};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,6 +45,7 @@ pub(super) struct History {
     /// The name of each right's team or role at that time.
     pub right_groups: Vec<String>,
     pub removals: Removals,
+    pub setup: Setup,
     delegations: Vec<DelegationRef>,
     pub sessions: BTreeMap<BreakGlassSessionId, Session>,
     has_enforced: bool,
@@ -138,18 +141,36 @@ impl History {
         format!("{}: {}", template.name, parts.join(", "))
     }
 
-    /// Reads the rights that an event gives. Those before the first enforced binding belong to the setup.
+    /// Reads the rights that an event gives. Those before the first enforced binding don't count.
     pub fn read_rights(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence) {
         if !self.has_enforced {
             return;
         }
         self.removals.read(entry, evidence);
         for given in evidence.given_rights(happening.kind(), entry.actor, entry.sequence, entry.at) {
-            let team = |id| self.teams.get(&id).map_or("", |team| &team.name);
-            let role = |id| self.roles.get(&id).map_or("", |role| &role.name);
-            self.right_groups.push(given.group_name(team, role).to_owned());
-            self.rights.push(given);
+            let is_from_setup = given.belongs_to_setup(self.setup.is_over);
+            // Such an invitation is reported only if something is taken back, and that can be a team or a role.
+            if is_from_setup && matches!(given.right, Right::Invitation { .. }) {
+                for right in memberships(&evidence.changes) {
+                    self.add_right(GivenRight { right, ..given }, is_from_setup);
+                }
+            }
+            self.add_right(given, is_from_setup);
         }
+    }
+
+    fn add_right(&mut self, given: GivenRight, is_from_setup: bool) {
+        let team = |id| self.teams.get(&id).map_or("", |team| &team.name);
+        let role = |id| self.roles.get(&id).map_or("", |role| &role.name);
+        self.right_groups.push(given.group_name(team, role).to_owned());
+        if is_from_setup {
+            self.setup.rights.insert(self.rights.len());
+        }
+        self.rights.push(given);
+    }
+
+    pub fn role_grants(&self, id: OrgRoleId, permission: Permission) -> bool {
+        self.roles.get(&id).is_some_and(|role| role.permissions.contains(&permission))
     }
 
     pub fn replace_policy_id(&mut self, provisional: TemplateId, id: TemplateId) {
@@ -162,6 +183,7 @@ impl History {
         self.now = self.now.max(entry.at);
         self.has_older_events |= self.since.is_none();
         self.places.read(entry, happening.kind());
+        self.setup.read(entry, happening.kind());
         self.is_stale |=
             self.is_upgrading() && CHANGE_KINDS.contains(&happening.kind()) && entry.detail.get(FIELD).is_none();
         match (happening, entry.session.and_then(|id| self.sessions.get_mut(&id))) {

@@ -15,6 +15,7 @@ mod history;
 mod html;
 mod lines;
 mod namespaces;
+mod new_rights;
 mod overview;
 mod periods;
 mod places;
@@ -29,6 +30,7 @@ mod requests;
 mod rows;
 mod schedule_loss;
 mod selection;
+mod setup;
 mod verdict;
 
 pub use document::Section;
@@ -137,7 +139,7 @@ impl ReportStream {
         };
         let ((mut requests, mut subjects), weaker) = match problem {
             Some(_) => Default::default(),
-            None => (requests.finish(&selection), protection.finish(&selection, &history, header.head.at)),
+            None => (requests.finish(&selection, &history), protection.finish(&selection, &history, header.head.at)),
         };
         let losses =
             weaker.iter().filter(|period| selection.contains(period.from)).map(|period| period.subject.clone());

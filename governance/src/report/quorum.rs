@@ -1,6 +1,7 @@
 //! Checks the evidence of an approval or a claim against the request's earlier events and the log's history.
 
 use super::history::{History, PolicyVersion};
+use super::new_rights::NeededRight;
 use crate::Timestamp;
 use crate::action::Action;
 use crate::audit::SealedEntry;
@@ -99,14 +100,14 @@ impl OpenRequest {
         QuorumCheck { problems, ..self.conclude(entry, shown, &policies, &roster) }
     }
 
-    /// Returns each approver whose approval was arranged, after the position of its right in [`History::rights`].
+    /// Returns the new rights that each approval needed, the newest first.
     pub fn find_arranged(
         &self,
         entry: &SealedEntry,
         evidence: &Evidence,
         counted: &[Approver],
         history: &History,
-    ) -> Vec<(usize, MemberId)> {
+    ) -> Vec<NeededRight> {
         if history.rights.is_empty() || counted.is_empty() || entry.session.is_some() {
             return Vec::new();
         }
@@ -124,9 +125,14 @@ impl OpenRequest {
         let request = ApprovedRequest { policies, requesters: self.requesters, token: self.token, scope, roster };
         let given = self.approvals.iter().filter(|given| counted.iter().any(|one| one.approval == given.approval));
         let find = |given: &GivenApproval| {
-            Some((request.find_needed_right(given.approval, given.at, &history.rights)?, given.approval.by))
+            let approver = given.approval.by;
+            let positions = request.find_needed_rights(given.approval, given.at, &history.rights);
+            positions.into_iter().map(move |position| {
+                let is_from_requester = self.requesters.contains(history.rights[position].by);
+                NeededRight { position, approver, is_from_requester }
+            })
         };
-        given.filter_map(find).collect()
+        given.flat_map(find).collect()
     }
 
     /// Returns the recorded approvals that the log confirms, and adds a problem for each other one.

@@ -3,8 +3,9 @@
 use crate::Timestamp;
 use crate::audit::SealedEntry;
 use crate::evidence::{Evidence, GivenRight, Right, StateChange};
-use crate::ids::{MemberId, OrgRoleId, TeamId};
+use crate::ids::{MemberId, OrgRoleId, TeamId, TokenId};
 use crate::people::Permission;
+use chrono::TimeDelta;
 use std::collections::BTreeMap;
 
 /// The right that an event took away.
@@ -16,11 +17,19 @@ pub(super) enum Removal {
     Role(OrgRoleId),
     RoleOf(MemberId, OrgRoleId),
     ReviewOf(OrgRoleId),
+    Token(TokenId),
 }
 
-/// The time of each removal, by the number of its event.
+/// A token that gets its secret up to this long after another was revoked still replaces that one.
+const TOKEN_REPLACEMENT_DELAY: TimeDelta = TimeDelta::days(1);
+
 #[derive(Debug, Default)]
-pub(super) struct Removals(BTreeMap<(Removal, u64), Timestamp>);
+pub(super) struct Removals {
+    /// The time of each removal, by the number of its event.
+    times: BTreeMap<(Removal, u64), Timestamp>,
+    /// The service accounts' tokens that got a secret, by the number of that event.
+    new_secrets: BTreeMap<u64, (TokenId, Timestamp)>,
+}
 
 impl Removals {
     pub fn read(&mut self, entry: &SealedEntry, evidence: &Evidence) {
@@ -36,8 +45,10 @@ impl Removals {
                 }
                 _ => continue,
             };
-            self.0.insert((removal, entry.sequence), entry.at);
+            self.times.insert((removal, entry.sequence), entry.at);
         }
+        self.times.extend(evidence.revoked_token.map(|token| ((Removal::Token(token), entry.sequence), entry.at)));
+        self.new_secrets.extend(evidence.token_with_new_secret().map(|token| (entry.sequence, (token, entry.at))));
     }
 
     /// Returns the first removal that ended a right, and its time.
@@ -53,11 +64,19 @@ impl Removals {
             Right::Invitation { member, .. } | Right::Reactivation { member } | Right::PasswordLink { member } => {
                 vec![Removal::Deactivation(member)]
             }
-            Right::Access { .. } | Right::Token { .. } | Right::Unknown => Vec::new(),
+            Right::Token { token } => vec![Removal::Token(token)],
+            Right::Access { .. } | Right::Unknown => Vec::new(),
         };
         let first_after =
-            |removal: Removal| self.0.range((removal, given.event.saturating_add(1))..=(removal, u64::MAX)).next();
+            |removal: Removal| self.times.range((removal, given.event.saturating_add(1))..=(removal, u64::MAX)).next();
         let ((removal, _), at) = ends.into_iter().filter_map(first_after).min_by_key(|((_, event), _)| *event)?;
-        Some((*removal, *at))
+        (!self.is_replaced_token(given, *at)).then_some((*removal, *at))
+    }
+
+    /// Replacing a pipeline's token is routine, and takes nothing back.
+    fn is_replaced_token(&self, given: &GivenRight, revoked_at: Timestamp) -> bool {
+        let Right::Token { token } = given.right else { return false };
+        let mut later = self.new_secrets.range(given.event..).map(|(_, secret)| secret);
+        later.any(|(other, at)| *other != token && *at - revoked_at <= TOKEN_REPLACEMENT_DELAY)
     }
 }

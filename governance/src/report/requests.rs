@@ -1,6 +1,7 @@
 //! Follows each request through its events.
 
 use super::history::History;
+use super::new_rights::NeededRight;
 use super::quorum::{GivenApproval, OpenRequest, QuorumCheck};
 use super::rejections::{Rejection, Rejections};
 use super::rows::RequestDetails;
@@ -55,8 +56,8 @@ pub(super) struct TrackedRequest {
     pub requirements: Option<Arc<Vec<String>>>,
     pub approvers: Option<Arc<Vec<Approver>>>,
     pub has_other_approver: bool,
-    /// The approvers whose approvals were arranged, each after the position of the right in [`History::rights`].
-    pub arranged: Vec<(usize, MemberId)>,
+    /// The new rights that its approvals needed. At the end of the log, only those that are reported stay.
+    pub arranged: Vec<NeededRight>,
     /// A rejected release that this one can include, if only that one's requester approved.
     pub overruled: Option<Box<Rejection>>,
     pub details: RequestDetails,
@@ -196,8 +197,11 @@ impl Requests {
     }
 
     /// Returns the requests of the period, and the subjects of all requests.
-    pub fn finish(mut self, selection: &Selection) -> (Vec<TrackedRequest>, Subjects) {
+    pub fn finish(mut self, selection: &Selection, history: &History) -> (Vec<TrackedRequest>, Subjects) {
         self.all.retain(|request| request.is_in_period(selection));
+        for request in &mut self.all {
+            request.arranged = history.choose_reported(&request.arranged);
+        }
         (self.all, self.subjects.0)
     }
 }

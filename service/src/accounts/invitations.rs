@@ -13,12 +13,12 @@ use crate::store::database::idempotency::{Idempotency, find_created, record_crea
 use crate::store::identity::invitations::Invitation;
 use crate::store::identity::logins::Login;
 use crate::store::identity::{invitations, logins};
-use crate::store::organization::{facts, organizations};
+use crate::store::organization::{facts, first_approval, organizations};
 use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::event::{Actor, Happening};
-use governance::ids::{InvitationId, OrgRoleId, OrganizationId};
+use governance::ids::{InvitationId, MemberId, OrgRoleId, OrganizationId};
 use governance::people::Roster;
 use governance::wire::Ref;
 use governance::wire::accounts::InvitationShown;
@@ -275,15 +275,26 @@ async fn join(
     let member = add_member(tx, system, invitation.organization, login, name, roles, teams).await?;
     scim::link_invited_member(tx, invitation.organization, member, &invitation.email).await?;
     invitations::accept(tx, invitation.id, system.now()).await?;
-    let end_of_setup = given_rights::end_of_setup(tx, invitation.organization).await?;
-    if let Some(inviter) = invitation.invited_by
-        && end_of_setup.is_some_and(|end| end <= invitation.created_at)
-    {
-        tx.evidence().accept_invitation(member, inviter);
-    }
+    record_given_right(tx, &invitation, member).await?;
     let (actor, subject) = (Actor::member(member), t!(subjects.member, name));
     events::record_as(tx, system, invitation.organization, actor, subject, Happening::MemberJoined).await?;
     Ok(invitation.organization)
+}
+
+/// Records who let the member in. The time at which the invitation was sent decides how that counts.
+async fn record_given_right(tx: &Tx, invitation: &Invitation, member: MemberId) -> Result<(), Error> {
+    let Some(inviter) = invitation.invited_by else { return Ok(()) };
+    let first_enforced_at = given_rights::first_enforced_at(tx, invitation.organization).await?;
+    if first_enforced_at.is_none_or(|at| invitation.created_at < at) {
+        return Ok(());
+    }
+
+    if first_approval::existed_at(tx, invitation.organization, invitation.created_at).await? {
+        tx.evidence().accept_invitation(member, inviter);
+    } else {
+        tx.evidence().accept_invitation_from_setup(member, inviter);
+    }
+    Ok(())
 }
 
 /// Finds the pending invitation with this secret, provided that its sender is still allowed to send it.

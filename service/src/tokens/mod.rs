@@ -47,6 +47,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(),
         return Ok(());
     }
     tokens::revoke(&tx, id, system.now()).await?;
+    tx.evidence().revoke_token(id);
     events::record(&tx, system, caller, t!(subjects.token, name = token.name), Happening::TokenRevoked).await?;
     tx.commit().await
 }

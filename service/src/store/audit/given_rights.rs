@@ -5,6 +5,7 @@ use crate::Error;
 use crate::store::database::json;
 use crate::store::entities::events;
 use crate::store::entities::given_rights::{ActiveModel, Column as C, Entity};
+use crate::store::organization::first_approval;
 use crate::store::requests::search::{containing, likely};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::event::EventKind;
@@ -16,15 +17,18 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 use uuid::Uuid;
 
-/// Stores rights, unless the organization is still being set up.
+/// Stores rights, except those from before the first enforced binding, and those that belong to the setup.
 pub(in crate::store) async fn insert(
     tx: &Tx,
     organization: OrganizationId,
     rights: &[GivenRight],
 ) -> Result<(), Error> {
-    if rights.is_empty() || end_of_setup(tx, organization).await?.is_none() {
+    if rights.is_empty() || first_enforced_at(tx, organization).await?.is_none() {
         return Ok(());
     }
+    let has_first_approval = first_approval::exists(tx, organization).await?;
+    let rights = Vec::from_iter(rights.iter().filter(|given| !given.belongs_to_setup(has_first_approval)));
+
     let row = |given: &GivenRight| {
         Ok(ActiveModel {
             id: Set(Uuid::now_v7()),
@@ -36,15 +40,15 @@ pub(in crate::store) async fn insert(
         })
     };
     for rights in rights.chunks(MAX_ROWS_PER_STATEMENT) {
-        let rows = rights.iter().map(row).collect::<Result<Vec<_>, Error>>()?;
+        let rows = rights.iter().copied().map(row).collect::<Result<Vec<_>, Error>>()?;
         Entity::insert_many(rows).exec_without_returning(&**tx).await?;
     }
     Ok(())
 }
 
-/// Returns when a binding was first enforced. Asks the log, so that unbinding everything for a moment doesn't start
-/// another setup.
-pub(crate) async fn end_of_setup(tx: &Tx, organization: OrganizationId) -> Result<Option<Timestamp>, Error> {
+/// Returns when a binding was first enforced. Asks the log, so that unbinding everything for a moment hides no
+/// right.
+pub(crate) async fn first_enforced_at(tx: &Tx, organization: OrganizationId) -> Result<Option<Timestamp>, Error> {
     use events::Column as E;
     let query = events::Entity::find()
         .select_only()

@@ -22,7 +22,7 @@ impl Company {
         assert_eq!(self.alerts().await, vec![ARRANGED; expected.len()]);
     }
 
-    async fn with_open_policy() -> Self {
+    pub(super) async fn with_open_policy() -> Self {
         let company = Self::new().await;
         let policy = json!({ "name": "Any", "scope": "project", "actions": ["release.deploy"] });
         company.bind(policy, json!({ "project": "api" })).await;
@@ -32,7 +32,7 @@ impl Company {
 
 #[tokio::test]
 async fn first_week_of_a_colleague_is_one_entry_and_one_alert() {
-    let company = Company::with_sre_policy().await;
+    let company = Company::with_sre_policy().await.finish_setup().await;
     let (di, gus) = (&company.cast.di, company.invite("Gus", "gus@example.com", "SRE").await);
     company.deploy(&company.cast.el, "api/production", &[&gus]).await;
     company.assert_pointed_out(&[]).await;
@@ -78,7 +78,7 @@ async fn invitation_from_the_setup_is_no_exception_when_it_is_accepted_later() {
 
 #[tokio::test]
 async fn staging_is_only_counted_and_leaves_the_alert_to_production() {
-    let company = Company::with_open_policy().await;
+    let company = Company::with_open_policy().await.finish_setup().await;
     let gus = company.invite("Gus", "gus@example.com", "SRE").await;
     company.deploy(&company.cast.di, "api/staging", &[&gus]).await;
     company.assert_pointed_out(&[]).await;
@@ -170,7 +170,7 @@ async fn grant_is_a_right_and_so_is_opening_the_project() {
 
 #[tokio::test]
 async fn token_counts_only_for_its_maker_and_for_a_week() {
-    let company = Company::with_open_policy().await;
+    let company = Company::with_open_policy().await.finish_setup().await;
     let (cast, pipeline) = (&company.cast, company.create_pipeline("Deployments").await);
     for (days, approver) in [(0, &cast.ana), (0, &cast.di), (7, &cast.di)] {
         company.pass(TimeDelta::days(days));

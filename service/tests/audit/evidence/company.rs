@@ -38,6 +38,17 @@ impl Company {
         company
     }
 
+    /// Lets Bo give the organization's first approval, to a release that never runs. Takes no time.
+    pub async fn finish_setup(self) -> Self {
+        let (system, cast) = (self.system(), &self.cast);
+        let target = json!({ "project": "api", "environment": "production" });
+        let request = body(json!({ "action": "release.deploy", "target": target }));
+        let id = requests::open(system, &cast.el, request, None).await.unwrap().request.id;
+        approve(system, &cast.bo, id).await.unwrap();
+        requests::cancel(system, &cast.el, id, "").await.unwrap();
+        self
+    }
+
     pub const fn system(&self) -> &System {
         &self.world.system
     }
@@ -96,6 +107,10 @@ impl Company {
         let id = service_accounts::create(system, di, account, None).await.unwrap().id.into();
         let issued = service_accounts::issue(system, di, id, body(json!({ "name": "ci" })), None).await.unwrap();
         tokens::authenticate(system, &issued.secret).await.unwrap()
+    }
+
+    pub async fn revoke_token(&self, pipeline: &Caller) {
+        tokens::revoke(self.system(), &self.cast.di, pipeline.actor().token_id().unwrap()).await.unwrap();
     }
 
     /// Requests a deployment to `project/environment`, lets these people approve, and runs it.

@@ -1,0 +1,26 @@
+//! Follows an organization's setup, which ends when reviewers first approve a request.
+
+use crate::audit::SealedEntry;
+use crate::event::EventKind;
+use crate::ids::RequestId;
+use std::collections::BTreeSet;
+
+#[derive(Debug, Default)]
+pub(super) struct Setup {
+    pub is_over: bool,
+    /// The positions of the rights that belong to it.
+    pub rights: BTreeSet<usize>,
+    /// The requests that got a review during it.
+    reviewed: BTreeSet<RequestId>,
+}
+
+impl Setup {
+    pub fn read(&mut self, entry: &SealedEntry, kind: EventKind) {
+        let Some(request) = entry.request.filter(|_| !self.is_over) else { return };
+        match kind {
+            EventKind::RequestReviewed => _ = self.reviewed.insert(request),
+            EventKind::RequestApproved => self.is_over = self.reviewed.contains(&request),
+            _ => {}
+        }
+    }
+}

@@ -110,6 +110,11 @@ impl Report {
         }
     }
 
+    /// Whether the entry is about a new right that leaves its changes approved.
+    pub(super) fn is_routine_right(&self, entry: &Entry) -> bool {
+        entry.severity == Severity::NewRight && !self.is_doubt(&self.findings[entry.findings[0]])
+    }
+
     pub(super) fn session_of(&self, finding: &Finding) -> Option<BreakGlassSessionId> {
         match *finding {
             Finding::Request(ExceptionKind::BreakGlass, position) => self.requests[position].session,
@@ -200,7 +205,7 @@ impl Report {
         (vec![subject, self.time(at), self.explain_entry(entry)], linked)
     }
 
-    fn requests_of_entry(&self, entry: &Entry) -> Vec<&TrackedRequest> {
+    pub(super) fn requests_of_entry(&self, entry: &Entry) -> Vec<&TrackedRequest> {
         entry.findings.iter().flat_map(|position| self.requests_of(&self.findings[*position])).collect()
     }
 

@@ -126,6 +126,18 @@ impl Report {
         self.exception_kind(request).is_some() || !request.arranged.is_empty()
     }
 
+    /// Whether the approvals of a finding's requests might not be what they seem.
+    pub(super) fn is_doubt(&self, finding: &Finding) -> bool {
+        match finding {
+            Finding::Request(kind, _) => matches!(kind, ExceptionKind::FailedCheck | ExceptionKind::AfterRejection),
+            Finding::Right(position, _) => {
+                let mut needed = self.requests_of(finding).into_iter().flat_map(|request| &request.arranged);
+                needed.any(|right| right.position == *position && self.history.raises_doubt(*right))
+            }
+            Finding::Period(_) | Finding::Recorded(_) => false,
+        }
+    }
+
     /// Returns why a request is an exception, apart from its arranged approvals.
     fn exception_kind(&self, request: &TrackedRequest) -> Option<ExceptionKind> {
         if request.check() == CheckResult::Failed {

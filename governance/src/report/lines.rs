@@ -22,10 +22,12 @@ pub enum Standing {
     BreakGlass,
     /// No one but the requester approved.
     Unapproved,
-    /// A check failed, or an approval could have been arranged.
+    /// A check failed, an approval looks arranged, or the change can include a rejected one.
     Doubtful,
     /// A loss of protection, which is no change in production.
     Weaker,
+    /// A new right that raises no doubt. The changes that needed it have their own lines.
+    NewRight,
 }
 
 impl Standing {
@@ -38,6 +40,7 @@ impl Standing {
             Self::Unapproved => "unapproved",
             Self::Doubtful => "doubtful",
             Self::Weaker => "weaker",
+            Self::NewRight => "new-right",
         }
     }
 
@@ -48,13 +51,14 @@ impl Standing {
             Self::Unapproved => t!(report.badge_unapproved),
             Self::Doubtful => t!(report.badge_doubtful),
             Self::Weaker => t!(report.badge_weaker),
+            Self::NewRight => t!(report.badge_new_right),
         }
     }
 
     /// Returns the words after a share's count.
     pub const fn legend(self) -> &'static str {
         match self {
-            Self::Approved => t!(report.legend_approved),
+            Self::Approved | Self::NewRight => t!(report.legend_approved),
             Self::Justified => t!(report.legend_justified),
             Self::BreakGlass => t!(report.legend_break_glass),
             Self::Unapproved => t!(report.legend_unapproved),
@@ -95,6 +99,8 @@ pub(super) enum LineSource<'a> {
     Request(&'a TrackedRequest, Vec<&'a Finding>),
     /// An entry that has no requests.
     Entry(&'a Entry),
+    /// An entry about a new right that leaves its changes approved.
+    RoutineRight(&'a Entry),
     OverdueReview(OverdueReview),
 }
 
@@ -102,7 +108,7 @@ impl LineSource<'_> {
     pub fn request(&self) -> Option<&TrackedRequest> {
         match self {
             Self::Request(request, _) => Some(request),
-            Self::Entry(_) | Self::OverdueReview(_) => None,
+            Self::Entry(_) | Self::RoutineRight(_) | Self::OverdueReview(_) => None,
         }
     }
 }
@@ -112,6 +118,7 @@ impl Report {
         let finding = match source {
             LineSource::Request(_, findings) => findings.first().copied(),
             LineSource::Entry(entry) => Some(&self.findings[entry.findings[0]]),
+            LineSource::RoutineRight(_) => return Standing::NewRight,
             LineSource::OverdueReview(_) => return Standing::BreakGlass,
         };
         let Some(finding) = finding else { return Standing::Approved };
@@ -130,18 +137,26 @@ impl Report {
 
     pub(super) fn line(&self, source: &LineSource) -> Line {
         let standing = self.standing(source);
+        let mut about = String::new();
         let ((title, explanation), at, request) = match source {
             LineSource::Request(request, findings) => return self.request_line(standing, request, findings),
             LineSource::Entry(entry) => {
                 let (subject, request) = self.name_entry(entry);
                 ((subject, self.explain_entry(entry)), self.time_of(&self.findings[entry.findings[0]]), request)
             }
+            LineSource::RoutineRight(entry) => {
+                // A title could be too short to name them all.
+                let (requests, first) = self.name_entry(entry);
+                about = requests;
+                let title = t!(report.new_right_title, count = self.requests_of_entry(entry).len());
+                ((title, self.explain_entry(entry)), self.time_of(&self.findings[entry.findings[0]]), first)
+            }
             LineSource::OverdueReview(review) => (self.describe_overdue_review(review), review.started_at, None),
         };
         Line {
             standing,
             title,
-            about: String::new(),
+            about,
             has_failed: false,
             lacks_result: false,
             why: String::new(),

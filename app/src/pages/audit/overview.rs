@@ -108,6 +108,7 @@ fn badge(standing: Standing) -> AnyView {
         Standing::Approved => (Tone::Ok, Glyph::Check),
         Standing::Justified | Standing::BreakGlass => (Tone::Hazard, Glyph::Siren),
         Standing::Doubtful => (Tone::Danger, Glyph::TriangleAlert),
+        Standing::NewRight => (Tone::Neutral, Glyph::Info),
         _ => (Tone::Warn, Glyph::TriangleAlert),
     };
     let plain = standing == Standing::Approved;

@@ -1,7 +1,9 @@
 //! The report's first line.
 
+use super::exceptions::Finding;
 use super::{CheckResult, Report};
 use serde::Serialize;
+use std::collections::BTreeSet;
 
 /// The overall result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -59,13 +61,13 @@ impl Report {
         !self.findings.is_empty()
     }
 
-    /// Says how many changes in production someone else approved, and then counts the entries of each table of exceptions.
+    /// Says how many changes in production someone else approved beyond doubt, and then counts the entries of each table of exceptions.
     pub fn verdict(&self) -> String {
         if let Some(problem) = &self.problem {
             return problem.clone();
         }
-        let ChangeCounts { production, approved, .. } = self.change_counts();
-        let changes = match production {
+        let approved = self.count_approved_beyond_doubt();
+        let changes = match self.change_counts().production {
             0 => t!(report.verdict_empty).to_owned(),
             count if count == approved => t!(report.verdict_all, count),
             count => t!(report.verdict_some, count, approved),
@@ -87,6 +89,14 @@ impl Report {
     pub fn failure(&self) -> Option<String> {
         let count = self.count(CheckResult::Failed);
         self.problem.clone().or_else(|| (count > 0).then(|| t!(report.verdict_failed, count)))
+    }
+
+    /// Unlike [`ChangeCounts::approved`], this includes the changes that needed a new right which raises no doubt.
+    fn count_approved_beyond_doubt(&self) -> usize {
+        let doubts = self.findings.iter().filter(|finding| self.is_doubt(finding));
+        let in_doubt = BTreeSet::from_iter(doubts.flat_map(Finding::request_positions));
+        let others = self.requests.iter().enumerate().filter(|(position, _)| !in_doubt.contains(position));
+        others.filter(|(_, request)| request.is_change_in_production() && request.has_other_approver).count()
     }
 
     pub(super) fn change_counts(&self) -> ChangeCounts {

@@ -15,6 +15,7 @@ use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::{Conditions, Place, Policy, Scope, Template, UnknownTrigger};
+use crate::resources::Directory;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -101,7 +102,8 @@ impl Comparison {
 /// action and hour of the year after `now`, with the current members.
 ///
 /// If `places` is empty, each version is treated as bound everywhere its scope allows, including to hypothetical
-/// resources. The same applies if the versions require different labels but behave the same on existing resources.
+/// resources. The same applies if the versions behave the same on existing resources, but require different labels, or
+/// the old one covered a resource that was deleted.
 ///
 /// If the search needs more steps than the default [`SearchBudget`], the result can be [`Change::Undecided`].
 pub fn compare(old: &Template, new: &Template, places: &[Place], facts: &Facts, now: Timestamp) -> Comparison {
@@ -118,12 +120,24 @@ pub fn compare_within(
     budget: &SearchBudget,
 ) -> Comparison {
     let comparison = compare_at_places(old, new, places, facts, now, budget);
-    let relabelled = comparison.change() == Change::Same && old.conditions.labels != new.conditions.labels;
     // A binding to a single environment never covers future resources, so hypothetical ones don't matter for it.
-    if relabelled && places.iter().any(|place| place.scope() != Scope::Environment) {
+    if comparison.change() != Change::Same || places.iter().all(|place| place.scope() == Scope::Environment) {
+        return comparison;
+    }
+
+    let is_relabelled = old.conditions.labels != new.conditions.labels;
+    if is_relabelled || covered_deleted_target(old, places, &facts.directory) {
         return compare_at_places(old, new, &[], facts, now, budget);
     }
     comparison
+}
+
+/// Such a target can be added again, and then has the new version.
+fn covered_deleted_target(template: &Template, places: &[Place], directory: &Directory) -> bool {
+    directory.deleted_targets().any(|target| {
+        Place::for_target(&target, directory).any(|place| places.contains(&place))
+            && template.conditions.matches_target(&target, directory)
+    })
 }
 
 fn compare_at_places(

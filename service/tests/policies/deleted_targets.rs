@@ -237,3 +237,17 @@ async fn the_preview_the_simulator_and_coverage_count_a_deleted_environment() {
     let (_, protection) = shown.iter().find(|(action, _)| *action == Action::ProjectDelete).unwrap();
     assert_eq!(protection.needs_approval, ApprovalNeed::Always);
 }
+
+#[tokio::test]
+async fn weaker_version_is_still_called_weaker_after_production_is_deleted() {
+    let protected = Protected::new().await;
+    let (system, di) = (&protected.world.system, &protected.cast.di);
+    protected.delete_production().await;
+    protected.delete_cluster().await;
+
+    let mut weaker = production_policy("Gate", "release.deploy");
+    weaker["requesterCanApprove"] = true.into();
+    let saved = policies::save(system, di, protected.gate, &body(json!({ "policy": weaker }))).await.unwrap();
+    let detail = requests::detail(system, di, pending(saved.outcome.unwrap())).await.unwrap();
+    assert_eq!(detail.changes[0].effect, Some(governance::analysis::Change::Weaker));
+}

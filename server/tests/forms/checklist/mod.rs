@@ -1,6 +1,7 @@
 //! What the recommended setup promises: with every default kept, no one changes production alone.
 
 mod calls;
+mod first_change;
 mod lone_owner;
 mod promise;
 

@@ -10,6 +10,7 @@ use governance::ids::{BreakGlassSessionId, TemplateId};
 use governance::report::{Report, ReportFormat, ReportStatus, Standing};
 use governance::wire::policies::Gated;
 use serde_json::{Value, json};
+use service::accounts::recovery;
 use service::{Caller, break_glass, policies, requests};
 use std::collections::BTreeSet;
 
@@ -75,6 +76,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     let cast = &company.cast;
     let di = &cast.di;
     let mut sre = cast.ana.clone();
+    let mut pipeline = company.create_pipeline("Deployments").await;
     for week in 0..13 {
         company.pass(TimeDelta::days(7));
         match week {
@@ -83,6 +85,11 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
             4 => company.world.deactivate(di, cast.ana.member).await,
             5 | 9 => company.review(company.emergency().await, true).await,
             7 => sre = company.invite("Hal", "hal@example.com", "SRE").await,
+            8 => {
+                company.revoke_token(&pipeline).await;
+                pipeline = company.create_pipeline("Releases").await;
+            }
+            10 => _ = recovery::link_for(system, di, cast.bo.member).await.unwrap(),
             _ => {}
         }
         let requester = if week == 7 { &cast.el } else { di };
@@ -91,7 +98,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
         for _ in 0..2 {
             company.deploy(&cast.el, "api/production", &[&sre]).await;
             company.deploy(&cast.el, "search/production", &[&cast.cy]).await;
-            company.deploy(&cast.el, "billing/production", &[&cast.bo, di]).await;
+            company.deploy_as(&pipeline, Some("el@example.com"), "billing/production", &[&cast.bo, di]).await;
         }
         let target = json!({ "project": "search", "environment": "production", "cluster": "us-1" });
         company.run_unapproved(&cast.el, "cluster.scale", target).await;
@@ -99,7 +106,10 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     let report = company.report(|_| {}).await;
     let ordinary = tables(&report);
     assert!(report.changes_section().unwrap().count > 100);
-    assert_eq!(Vec::from_iter(ordinary.iter().map(|(_, rows)| rows.len())), [2, 2], "{ordinary:#?}");
+    assert_eq!(Vec::from_iter(ordinary.iter().map(|(_, rows)| rows.len())), [3, 2], "{ordinary:#?}");
+    let shares = report.overview().unwrap().shares;
+    assert!(shares.iter().all(|share| share.standing != Standing::Doubtful), "{shares:?}");
+    assert!(report.verdict().starts_with("91 of 108 changes"), "{}", report.verdict());
     assert!(ordinary[0].1[0].ends_with("13 requests by El ran without approval, because no policy required one."));
 
     let double = company.invite("Bo", "bo.second@example.com", "SRE").await;
@@ -116,7 +126,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     assert!(
         report
             .verdict()
-            .ends_with("5 entries need your attention. 2 emergencies were reviewed in time, and found justified.")
+            .ends_with("6 entries need your attention. 2 emergencies were reviewed in time, and found justified.")
     );
     let planted = &tables(&report)[0].1;
     let endings = [
@@ -125,19 +135,21 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
         "Approvals: 1 (was: 2). It affects billing / production. Cy approved the change.",
     ];
     assert!(planted.iter().zip(endings).all(|(row, ending)| row.ends_with(ending)), "{planted:#?}");
-    assert_eq!(as_json(&report)["exceptions"].as_array().unwrap().len(), 13 + 4 + 1 + 3);
+    assert_eq!(as_json(&report)["exceptions"].as_array().unwrap().len(), 13 + 4 + 2 + 3);
 
     let overview = report.overview().unwrap();
-    assert_eq!(overview.notes, ["1 other entry needs your attention."]);
+    assert_eq!(overview.notes, ["3 other entries need your attention."]);
     assert!(!overview.is_cell_one_change && overview.shares.iter().all(|share| share.cells > 0));
     let lines = Vec::from_iter(overview.groups.into_iter().flat_map(|group| group.lines));
     let first = Vec::from_iter(lines.iter().take(3).map(|line| line.standing));
     assert_eq!(first, [Standing::Doubtful, Standing::Unapproved, Standing::Weaker]);
     assert!(lines[0].explanation.ends_with(endings[0]) && lines[2].explanation.ends_with(endings[2]));
-    assert_eq!(lines[3 + 5].why, "Approved with a new right", "13 repeats don't hide the milder entry");
-    let listed = BTreeSet::from_iter(lines.iter().map(|line| line.request));
-    assert_eq!(listed.len(), lines.len(), "each change stands once");
-    assert_eq!(lines.len(), report.changes_section().unwrap().count + 1);
+    let (rights, others): (Vec<_>, Vec<_>) = lines.iter().partition(|line| line.standing == Standing::NewRight);
+    assert_eq!(rights.len(), 2, "the colleague and the token");
+    assert_eq!(lines[3 + 5].standing, Standing::NewRight, "13 repeats don't hide a milder entry");
+    let listed = BTreeSet::from_iter(others.iter().map(|line| line.request));
+    assert_eq!(listed.len(), others.len(), "each change stands once");
+    assert_eq!(others.len(), report.changes_section().unwrap().count + 1);
 }
 
 #[tokio::test]

@@ -3,6 +3,7 @@
 mod arranged;
 mod columns;
 mod company;
+mod doubts;
 mod entries;
 mod faulty_server;
 mod filters;

@@ -26,9 +26,9 @@ async fn approve_twice(acme: &Installation, request: &str) {
     }
 }
 
-/// Runs the command as the owner, and returns its exit code and its output.
-async fn countersign(url: &str, arguments: &[&str]) -> (u8, String) {
-    let command = [&["countersign"], arguments, &["--url", url, "--token", OWNER_TOKEN]].concat();
+/// Returns the command's exit code and its output.
+async fn countersign(arguments: &[&str]) -> (u8, String) {
+    let command = [&["countersign"], arguments].concat();
     let command = Vec::from_iter(command.into_iter().map(str::to_owned));
     let run = move || {
         let (mut out, mut err) = (Vec::new(), Vec::new());
@@ -57,10 +57,9 @@ async fn first_approved_change_gives_a_clean_report() {
 
     let (url, folder) = (acme.listen().await, tempfile::tempdir().unwrap());
     let [export, key] = ["export.jsonl", "key.pem"].map(|name| folder.path().join(name).display().to_string());
-    std::fs::write(&export, countersign(&url, &["audit", "export"]).await.1).unwrap();
+    std::fs::write(&export, countersign(&["audit", "export", "--url", &url, "--token", OWNER_TOKEN]).await.1).unwrap();
     std::fs::write(&key, public_key.to_string()).unwrap();
-    let (status, out) =
-        countersign(&url, &["audit", "report", &export, "--public-key", &key, "--fail-on-exceptions"]).await;
+    let (status, out) = countersign(&["audit", "report", &export, "--public-key", &key, "--fail-on-exceptions"]).await;
     assert_eq!(status, 0, "{out}");
 }
 
@@ -98,7 +97,7 @@ async fn test_mode_predicts_each_refusal_in_its_own_words() {
     owner.main().assert_contains("Would have required approval.");
     owner.main().assert_lacks("Would have refused");
 
-    let incomplete = [deployment(), merged(deployment(), json!({ "triggeredBy": "no-one" }))];
+    let incomplete = [deployment(), merged(deployment(), json!({ "triggeredBy": "github:no-one" }))];
     let mut pages = Vec::new();
     for body in &incomplete {
         pages.push(open_request(&pipeline, body.clone()).await.page);
@@ -113,7 +112,8 @@ async fn test_mode_predicts_each_refusal_in_its_own_words() {
         owner.main().assert_contains("Would have refused this request.");
         owner.main().assert_lacks("Would have required approval");
         for violation in violations {
-            owner.main().assert_contains(violation["message"].as_str().unwrap());
+            // Pages put quotation marks around a field's name.
+            violation["message"].as_str().unwrap().split('`').for_each(|part| owner.main().assert_contains(part));
         }
     }
 }

@@ -114,24 +114,8 @@ impl RequesterAttribution {
 
     /// Adds the missing step to the refusal of a job whose starter is no known member.
     pub fn add_advice(&self, system: &System, job: Option<&VerifiedJob>, mut refusal: Refusal) -> Refusal {
-        let unknown = self.triggered_by.as_ref().filter(|starter| starter.id.is_none());
-        let (Some(starter), Refusal::Violations(violations)) = (unknown, &mut refusal) else { return refusal };
-        // GitLab's ID token has the email address first, and the account name second.
-        let has_account_name = !starter.name.is_empty() && (starter.verified || starter.name.contains(':'));
-        for Violation { message, .. } in violations.iter_mut().filter(|one| one.code == "unknown-trigger") {
-            if job.is_some_and(|job| job.has_lost_starter) {
-                *message = t!(requests.retry_in_person, refusal = message);
-            } else if starter.name == MERGE_QUEUE_BOT {
-                *message = t!(requests.name_merge_queue_author, refusal = message);
-            } else if starter.verified && looks_like_bot(&starter.name) {
-                let url = format!("{}/settings/service-accounts/{}#pipeline-bots", system.base_url(), self.requester);
-                *message = t!(requests.list_the_bot, refusal = message, url);
-            } else if looks_like_bot(&starter.name) {
-                *message = t!(requests.start_run_in_person, refusal = message);
-            } else if has_account_name {
-                let url = format!("{}/account#code-hosts", system.base_url());
-                *message = t!(requests.enter_code_host_name, refusal = message, url);
-            }
+        if let Refusal::Violations(violations) = &mut refusal {
+            add_starter_advice(system, self.requester, self.triggered_by.as_ref(), job, violations);
         }
         refusal
     }
@@ -147,6 +131,34 @@ impl RequesterAttribution {
             opened_by: Some(caller.member),
             triggered_by: Some(starter).filter(|_| member.id != caller.member),
             co_requester: None,
+        }
+    }
+}
+
+/// Adds the missing step to each violation about a starter who is no known member. `account` opened the request.
+pub(in crate::requests) fn add_starter_advice(
+    system: &System,
+    account: MemberId,
+    starter: Option<&TriggerRef>,
+    job: Option<&VerifiedJob>,
+    violations: &mut [Violation],
+) {
+    let Some(starter) = starter.filter(|starter| starter.id.is_none()) else { return };
+    // GitLab's ID token has the email address first, and the account name second.
+    let has_account_name = !starter.name.is_empty() && (starter.verified || starter.name.contains(':'));
+    for Violation { message, .. } in violations.iter_mut().filter(|one| one.code == "unknown-trigger") {
+        if job.is_some_and(|job| job.has_lost_starter) {
+            *message = t!(requests.retry_in_person, refusal = message);
+        } else if starter.name == MERGE_QUEUE_BOT {
+            *message = t!(requests.name_merge_queue_author, refusal = message);
+        } else if starter.verified && looks_like_bot(&starter.name) {
+            let url = format!("{}/settings/service-accounts/{}#pipeline-bots", system.base_url(), account);
+            *message = t!(requests.list_the_bot, refusal = message, url);
+        } else if looks_like_bot(&starter.name) {
+            *message = t!(requests.start_run_in_person, refusal = message);
+        } else if has_account_name {
+            let url = format!("{}/account#code-hosts", system.base_url());
+            *message = t!(requests.enter_code_host_name, refusal = message, url);
         }
     }
 }

@@ -9,15 +9,17 @@ use super::view::ViewContext;
 use crate::blocking::blocking;
 use crate::break_glass::{LetThroughOffer, find_offer};
 use crate::memory::Reservation;
+use crate::requests::opening::trigger::add_starter_advice;
 use crate::store::requests;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
-use governance::event::{EventKind, Happening, TriggerRef};
+use governance::event::{EventKind, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::payload::Payload;
 use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
+use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, RequestContext};
 use governance::{StateName, Timestamp, Violation};
 
@@ -85,6 +87,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     let started_session = find_started_session(&tx, caller.organization, &current.loaded.request).await?;
     drop(tx);
 
+    let refusals_if_enforced = predict_refusals(system, &current, &detail_parts.timeline);
     let build = move || {
         let (request, facts) = (&current.loaded.request, &current.facts);
         let approvers = view_parts.history.approvers(request, facts);
@@ -98,7 +101,6 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         RequestOverview {
             askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },
             can_reveal_secrets: request.can_reveal_secrets(member, &facts.roster),
-            refusals_if_enforced: request.refusals_if_enforced(triggered_by(&detail).as_ref(), &facts.roster),
             awaits_job: ready_since.is_some(),
             is_job_missing: !is_left_to_rerun && ready_since.is_some_and(|since| now - since >= MAX_CLAIM_DELAY),
             detail,
@@ -109,6 +111,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             bypass_session,
             started_session,
             resubmitted_rejection,
+            refusals_if_enforced,
             can_reveal_earlier_secrets,
             memory,
         }
@@ -116,12 +119,16 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     blocking(build).await
 }
 
-/// Only the opening event has the starter as the job named them.
-fn triggered_by(detail: &RequestDetail) -> Option<TriggerRef> {
-    match detail.timeline.first()?.happening()? {
-        Happening::RequestOpened { triggered_by, .. } => triggered_by,
+fn predict_refusals(system: &System, current: &RequestWithFacts, timeline: &[EventView]) -> Vec<Violation> {
+    // Only the opening event has the starter as the job named them.
+    let starter = match timeline.first().and_then(EventView::happening) {
+        Some(Happening::RequestOpened { triggered_by, .. }) => triggered_by,
         _ => None,
-    }
+    };
+    let request = &current.loaded.request;
+    let mut violations = request.refusals_if_enforced(starter.as_ref(), &current.facts.roster);
+    add_starter_advice(system, request.requester, starter.as_ref(), None, &mut violations);
+    violations
 }
 
 /// Returns since when the job that opened the request could have claimed it.

@@ -119,7 +119,7 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<R
 pub(in crate::requests) struct DetailParts {
     payload: Option<Payload>,
     bound: BoundInputs,
-    timeline: Vec<EventView>,
+    pub timeline: Vec<EventView>,
     earlier: Option<ResubmittedRequest>,
     pub can_reveal_earlier_secrets: bool,
     /// The rejection of the request that this one resubmits.

@@ -173,6 +173,7 @@ impl Evidence {
     pub fn prepend_changes(&mut self, earlier: Self) {
         self.changes.splice(..0, earlier.changes);
         self.rights.extend(earlier.rights);
+        self.token_owner = self.token_owner.or(earlier.token_owner);
         self.revoked_token = self.revoked_token.or(earlier.revoked_token);
         self.uncovered.extend(earlier.uncovered);
         self.proposed.extend(earlier.proposed);

@@ -128,6 +128,9 @@ pub struct Evidence {
     /// The rights that the event gives, besides the teams and roles in `changes`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) rights: Vec<rights::Right>,
+    /// The service account whose token got a secret.
+    #[serde(rename = "tokenOwner", skip_serializing_if = "Option::is_none")]
+    pub(crate) token_owner: Option<MemberId>,
     #[serde(rename = "revokedToken", skip_serializing_if = "Option::is_none")]
     pub(crate) revoked_token: Option<TokenId>,
     /// The arranged approvals whose rights no earlier event has pointed out.

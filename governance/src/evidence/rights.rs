@@ -85,6 +85,10 @@ impl Evidence {
         self.rights.push(Right::Token { token });
     }
 
+    pub fn set_token_owner(&mut self, account: MemberId) {
+        self.token_owner = Some(account);
+    }
+
     pub fn revoke_token(&mut self, token: TokenId) {
         self.revoked_token = Some(token);
     }

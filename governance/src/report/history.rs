@@ -45,7 +45,10 @@ pub(super) struct History {
     /// The name of each right's team or role at that time.
     pub right_groups: Vec<String>,
     pub removals: Removals,
-    pub setup: Setup,
+    /// The positions of the rights that are reported only if they're taken back: those of the setup, and the teams and
+    /// roles that come with an invitation.
+    pub quiet_rights: BTreeSet<usize>,
+    setup: Setup,
     delegations: Vec<DelegationRef>,
     pub sessions: BTreeMap<BreakGlassSessionId, Session>,
     has_enforced: bool,
@@ -148,24 +151,23 @@ impl History {
         }
         self.removals.read(entry, evidence);
         for given in evidence.given_rights(happening.kind(), entry.actor, entry.sequence, entry.at) {
-            let is_from_setup = given.belongs_to_setup(self.setup.is_over);
-            // Such an invitation is reported only if something is taken back, and that can be a team or a role.
-            if is_from_setup && matches!(given.right, Right::Invitation { .. }) {
+            if matches!(given.right, Right::Invitation { .. }) {
                 for right in memberships(&evidence.changes) {
-                    self.add_right(GivenRight { right, ..given }, is_from_setup);
+                    self.quiet_rights.insert(self.rights.len());
+                    self.add_right(GivenRight { right, ..given });
                 }
             }
-            self.add_right(given, is_from_setup);
+            if given.belongs_to_setup(self.setup.is_over) {
+                self.quiet_rights.insert(self.rights.len());
+            }
+            self.add_right(given);
         }
     }
 
-    fn add_right(&mut self, given: GivenRight, is_from_setup: bool) {
+    fn add_right(&mut self, given: GivenRight) {
         let team = |id| self.teams.get(&id).map_or("", |team| &team.name);
         let role = |id| self.roles.get(&id).map_or("", |role| &role.name);
         self.right_groups.push(given.group_name(team, role).to_owned());
-        if is_from_setup {
-            self.setup.rights.insert(self.rights.len());
-        }
         self.rights.push(given);
     }
 

@@ -180,7 +180,8 @@ impl Report {
         };
         let (why, why_detail) = match findings.first() {
             Some(worst) => self.few_words(worst, request),
-            None => (self.describe_approvers(request), String::new()),
+            None if request.arranged.is_empty() => (self.describe_approvers(request), String::new()),
+            None => (self.describe_approvers(request), t!(report.short_new_right).to_owned()),
         };
         let is_said = request.is_change_in_production() && standing != Standing::Doubtful;
         let explanations = findings.iter().skip(usize::from(is_said)).map(|one| self.explain_with_details(one));

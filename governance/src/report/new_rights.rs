@@ -32,7 +32,7 @@ impl History {
 
     pub fn raises_doubt(&self, needed: NeededRight) -> bool {
         let is_doubtful_kind = match self.rights[needed.position].right {
-            // Whoever makes the link can log in as the approver.
+            // The link lets its creator log in as the approver.
             Right::PasswordLink { .. } => needed.is_from_requester,
             // The report can't tell whether these were taken back.
             Right::Access { .. } | Right::Unknown => true,
@@ -46,15 +46,23 @@ impl History {
         self.removals.find(given).is_some_and(|(_, at)| at - given.at <= SHORT_LIVED_RIGHT)
     }
 
-    /// Whether a right belongs to the setup, and wasn't taken back.
+    /// Whether it's one of [`Self::quiet_rights`], and wasn't taken back.
     fn is_excused(&self, position: usize) -> bool {
-        self.setup.rights.contains(&position) && (!self.is_short_lived(position) || self.is_replaced_role(position))
+        self.quiet_rights.contains(&position) && (!self.is_short_lived(position) || self.is_replaced_role(position))
     }
 
-    /// Whether it's a role whose member later got another that can review, as on becoming an admin.
+    /// Whether it's a role that no policy names, and its member got another that can review before losing it. That
+    /// happens on becoming an admin.
     fn is_replaced_role(&self, position: usize) -> bool {
-        let Right::Role { member: holder, .. } = self.rights[position].right else { return false };
-        self.rights[position + 1..].iter().any(|later| match later.right {
+        let given = &self.rights[position];
+        let Right::Role { member: holder, role: lost } = given.right else { return false };
+        let Some((_, lost_at)) = self.removals.find(given) else { return false };
+        if self.policies.values().any(|policy| policy.template.named_roles().any(|named| *named == lost)) {
+            return false;
+        }
+
+        let mut meanwhile = self.rights[position + 1..].iter().take_while(|later| later.at <= lost_at);
+        meanwhile.any(|later| match later.right {
             Right::Role { member, role } => member == holder && self.role_grants(role, Permission::RequestsReview),
             _ => false,
         })

@@ -27,8 +27,15 @@ const TOKEN_REPLACEMENT_DELAY: TimeDelta = TimeDelta::days(1);
 pub(super) struct Removals {
     /// The time of each removal, by the number of its event.
     times: BTreeMap<(Removal, u64), Timestamp>,
-    /// The service accounts' tokens that got a secret, by the number of that event.
-    new_secrets: BTreeMap<u64, (TokenId, Timestamp)>,
+    /// The secrets of service accounts' tokens, by the number of their event. Recorded since 0.8.0.
+    secrets: BTreeMap<u64, TokenSecret>,
+}
+
+#[derive(Debug)]
+struct TokenSecret {
+    token: TokenId,
+    account: MemberId,
+    at: Timestamp,
 }
 
 impl Removals {
@@ -48,7 +55,9 @@ impl Removals {
             self.times.insert((removal, entry.sequence), entry.at);
         }
         self.times.extend(evidence.revoked_token.map(|token| ((Removal::Token(token), entry.sequence), entry.at)));
-        self.new_secrets.extend(evidence.token_with_new_secret().map(|token| (entry.sequence, (token, entry.at))));
+        if let Some((token, account)) = evidence.token_with_new_secret().zip(evidence.token_owner) {
+            self.secrets.insert(entry.sequence, TokenSecret { token, account, at: entry.at });
+        }
     }
 
     /// Returns the first removal that ended a right, and its time.
@@ -64,19 +73,30 @@ impl Removals {
             Right::Invitation { member, .. } | Right::Reactivation { member } | Right::PasswordLink { member } => {
                 vec![Removal::Deactivation(member)]
             }
-            Right::Token { token } => vec![Removal::Token(token)],
+            Right::Token { .. } => self.ends_of_token(given.event),
             Right::Access { .. } | Right::Unknown => Vec::new(),
         };
         let first_after =
             |removal: Removal| self.times.range((removal, given.event.saturating_add(1))..=(removal, u64::MAX)).next();
         let ((removal, _), at) = ends.into_iter().filter_map(first_after).min_by_key(|((_, event), _)| *event)?;
-        (!self.is_replaced_token(given, *at)).then_some((*removal, *at))
+        Some((*removal, *at))
     }
 
-    /// Replacing a pipeline's token is routine, and takes nothing back.
-    fn is_replaced_token(&self, given: &GivenRight, revoked_at: Timestamp) -> bool {
-        let Right::Token { token } = given.right else { return false };
-        let mut later = self.new_secrets.range(given.event..).map(|(_, secret)| secret);
-        later.any(|(other, at)| *other != token && *at - revoked_at <= TOKEN_REPLACEMENT_DELAY)
+    /// Returns the removals that take back the secret of this event. Replacing an account's token is routine, so
+    /// revoking the old one then takes nothing back.
+    fn ends_of_token(&self, event: u64) -> Vec<Removal> {
+        let Some(secret) = self.secrets.get(&event) else { return Vec::new() };
+        let revocation = Removal::Token(secret.token);
+        let revoked_at = self.times.range((revocation, 0)..=(revocation, u64::MAX)).next().map(|(_, at)| *at);
+        let is_replacement = |later: &TokenSecret| {
+            let is_in_time = revoked_at.is_some_and(|at| later.at - at <= TOKEN_REPLACEMENT_DELAY);
+            later.account == secret.account && later.token != secret.token && is_in_time
+        };
+
+        let mut ends = vec![Removal::Deactivation(secret.account)];
+        if !self.secrets.range(event..).any(|(_, later)| is_replacement(later)) {
+            ends.push(revocation);
+        }
+        ends
     }
 }

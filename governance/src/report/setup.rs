@@ -8,8 +8,6 @@ use std::collections::BTreeSet;
 #[derive(Debug, Default)]
 pub(super) struct Setup {
     pub is_over: bool,
-    /// The positions of the rights that belong to it.
-    pub rights: BTreeSet<usize>,
     /// The requests that got a review during it.
     reviewed: BTreeSet<RequestId>,
 }

@@ -48,6 +48,7 @@ pub async fn issue(
         let secret = new_secret();
         let token = build_token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
         tx.evidence().create_token_secret(token.id);
+        tx.evidence().set_token_owner(id);
         insert_and_record(&tx, system, caller.actor(), &token).await?;
         record_created(&tx, caller, key, token.id.0, system.now()).await?;
         tx.commit().await?;

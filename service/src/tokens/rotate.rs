@@ -75,6 +75,7 @@ pub async fn rotate(
         tokens::save_rotation(&tx, &token).await?;
         if roster.service_account(token.owner).is_some() {
             tx.evidence().create_token_secret(token.id);
+            tx.evidence().set_token_owner(token.owner);
         }
         let happening = Happening::TokenRotated { previous_hours: hours };
         events::record(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;

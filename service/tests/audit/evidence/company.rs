@@ -105,7 +105,12 @@ impl Company {
         let (system, di) = (self.system(), &self.cast.di);
         let account = body(json!({ "name": name, "scopes": ["requests.open", "requests.read", "requests.claim"] }));
         let id = service_accounts::create(system, di, account, None).await.unwrap().id.into();
-        let issued = service_accounts::issue(system, di, id, body(json!({ "name": "ci" })), None).await.unwrap();
+        self.create_token(id).await
+    }
+
+    pub async fn create_token(&self, account: MemberId) -> Caller {
+        let (system, di) = (self.system(), &self.cast.di);
+        let issued = service_accounts::issue(system, di, account, body(json!({ "name": "ci" })), None).await.unwrap();
         tokens::authenticate(system, &issued.secret).await.unwrap()
     }
 

@@ -1,13 +1,14 @@
 //! Which new rights belong to the setup, which are one entry, and which put a change in doubt.
 
 use super::company::{ARRANGED, Company};
-use super::written;
+use super::{body, written};
 use crate::organization::resource_access::{approve, restricted_to, set};
 use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::report::{Line, Report, ReportFormat, Standing};
 use serde_json::json;
 use service::accounts::recovery;
+use service::service_accounts;
 
 const STARTER: Option<&str> = Some("el@example.com");
 
@@ -99,10 +100,36 @@ async fn revoked_token_is_in_doubt_unless_another_replaces_it() {
     company.deploy_as(&pipeline, STARTER, "api/production", &[&company.cast.di]).await;
 
     company.revoke_token(&pipeline).await;
+    company.create_pipeline("Terraform").await;
     company.assert_only_change_in_doubt("Di created the secret").await;
 
-    company.create_pipeline("Releases").await;
+    company.create_token(pipeline.member).await;
     company.assert_nothing_stands_out().await;
+
+    let inactive = body(json!({ "name": "Deployments", "scopes": ["requests.read"], "active": false }));
+    service_accounts::change(company.system(), &company.cast.di, pipeline.member, &inactive).await.unwrap();
+    company.assert_only_change_in_doubt("Di created the secret").await;
+}
+
+#[tokio::test]
+async fn team_of_a_later_invitation_is_in_doubt_once_it_is_taken_back() {
+    let company = Company::with_sre_policy().await.finish_setup().await;
+    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
+    company.deploy(&company.cast.di, "api/production", &[&gus]).await;
+    company.edit_member(gus.member, json!({ "teams": [] })).await;
+    company.assert_only_change_in_doubt("Di added Gus to the team SRE").await;
+}
+
+#[tokio::test]
+async fn role_that_a_policy_names_is_taken_back_by_any_exchange() {
+    let company = Company::new().await;
+    let quorum = json!({ "minApprovals": 1, "requiredOrgRoles": ["member"] });
+    let policy = json!({ "name": "Members", "scope": "project", "actions": ["release.deploy"], "quorum": quorum });
+    company.bind(policy, json!({ "project": "api" })).await;
+    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
+    company.deploy(&company.cast.di, "api/production", &[&gus]).await;
+    company.edit_member(gus.member, json!({ "orgRoles": ["admin"] })).await;
+    company.assert_only_change_in_doubt("Di gave Gus the role member").await;
 }
 
 #[tokio::test]
@@ -172,6 +199,7 @@ async fn routine_right_is_one_line_that_names_its_approved_changes() {
     );
     assert_eq!(report.overview().unwrap().figure, "0 of 2");
     assert_eq!(company.standings().await, [Standing::NewRight, Standing::Approved, Standing::Approved]);
+    assert_eq!(lines(&report)[1].why_detail, "Approved with a new right");
     let entry = &lines(&report)[0];
     assert_eq!(entry.title, "2 requests were approved with a new right");
     assert!(entry.about.starts_with("#3 ") && entry.about.ends_with("also #4"), "{entry:?}");

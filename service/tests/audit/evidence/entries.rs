@@ -87,7 +87,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
             7 => sre = company.invite("Hal", "hal@example.com", "SRE").await,
             8 => {
                 company.revoke_token(&pipeline).await;
-                pipeline = company.create_pipeline("Releases").await;
+                pipeline = company.create_token(pipeline.member).await;
             }
             10 => _ = recovery::link_for(system, di, cast.bo.member).await.unwrap(),
             _ => {}

@@ -116,7 +116,8 @@ fn observed_policy(policy: &PolicyProgress, all_refusals: &[Violation]) -> AnyVi
         view! { <p class="policy-why">{rich!(request.would_have_required, why, verdict)}</p> }.into_any()
     } else {
         view! {
-            <p>{t!(request.would_have_refused, refusals = refusals.join(" "))}</p>
+            <p class="font-medium">{t!(request.would_have_refused)}</p>
+            {refusals.into_iter().map(|refusal| view! { <p>{refusal}</p> }).collect_view()}
             <p class="policy-why">{why}</p>
         }
         .into_any()

@@ -28,6 +28,8 @@ enum Severity {
     PartlyWeaker,
     SelfApproved,
     Unapproved,
+    /// A new right that raises a doubt, although it wasn't taken back.
+    DoubtfulRight,
     NewRight,
     Reviewed,
 }
@@ -51,6 +53,11 @@ enum Repeat<'a> {
 impl Entry {
     pub fn is_reviewed(&self) -> bool {
         self.severity == Severity::Reviewed
+    }
+
+    /// Whether it's about a new right that leaves its changes approved.
+    pub fn is_routine_right(&self) -> bool {
+        self.severity == Severity::NewRight
     }
 
     /// Whether it stands before the overdue review of a session that ran nothing.
@@ -102,17 +109,13 @@ impl Report {
             Finding::Request(ExceptionKind::SelfApproved, _) => Severity::SelfApproved,
             Finding::Request(..) => Severity::Unapproved,
             Finding::Right(position, _) if self.history.is_short_lived(position) => Severity::ShortLivedRight,
+            Finding::Right(..) if self.is_doubt(finding) => Severity::DoubtfulRight,
             Finding::Right(..) => Severity::NewRight,
             Finding::Period(position) => {
                 let period = &self.weaker[position];
                 if period.is_exchange || period.is_only_possible() { Severity::PartlyWeaker } else { Severity::Weaker }
             }
         }
-    }
-
-    /// Whether the entry is about a new right that leaves its changes approved.
-    pub(super) fn is_routine_right(&self, entry: &Entry) -> bool {
-        entry.severity == Severity::NewRight && !self.is_doubt(&self.findings[entry.findings[0]])
     }
 
     pub(super) fn session_of(&self, finding: &Finding) -> Option<BreakGlassSessionId> {

@@ -63,8 +63,6 @@ impl Report {
         let mut runs = self.sources_of(worse, &findings, &mut listed);
         runs.extend(self.further_overdue_reviews().into_iter().map(|review| vec![LineSource::OverdueReview(review)]));
         runs.extend(self.sources_of(milder, &findings, &mut listed));
-        let routine_rights = milder.iter().filter(|entry| self.is_routine_right(entry));
-        runs.extend(routine_rights.map(|entry| vec![LineSource::RoutineRight(entry)]));
         let attention = join_runs(runs);
 
         let others = self.other_changes(&findings, &mut listed);
@@ -98,7 +96,7 @@ impl Report {
 
     fn findings_by_request(&self) -> RequestFindings<'_> {
         let mut by_request = RequestFindings::new();
-        let entries = self.entries.iter().filter(|entry| !self.is_routine_right(entry));
+        let entries = self.entries.iter().filter(|entry| !entry.is_routine_right());
         for position in entries.flat_map(|entry| &entry.findings) {
             let finding = &self.findings[*position];
             for request in finding.request_positions() {
@@ -112,8 +110,8 @@ impl Report {
         LineSource::Request(&self.requests[position], findings.get(&position).cloned().unwrap_or_default())
     }
 
-    /// Returns a run for each entry: its requests that aren't `listed` yet, or itself if it has no requests. Leaves out
-    /// routine rights, because their changes stand among the approved ones.
+    /// Returns a run for each entry: its requests that aren't `listed` yet, or itself if it has no requests. A routine
+    /// right is one line, too, because its changes stand among the approved ones.
     fn sources_of<'a>(
         &'a self,
         entries: &'a [Entry],
@@ -121,7 +119,11 @@ impl Report {
         listed: &mut BTreeSet<usize>,
     ) -> Vec<Vec<LineSource<'a>>> {
         let mut runs = Vec::new();
-        for entry in entries.iter().filter(|entry| !self.is_routine_right(entry)) {
+        for entry in entries {
+            if entry.is_routine_right() {
+                runs.push(vec![LineSource::RoutineRight(entry)]);
+                continue;
+            }
             let positions = entry.findings.iter().flat_map(|position| self.findings[*position].request_positions());
             let positions = Vec::from_iter(positions.copied());
             if positions.is_empty() {

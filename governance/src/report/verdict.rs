@@ -1,6 +1,7 @@
 //! The report's first line.
 
 use super::exceptions::Finding;
+use super::requests::TrackedRequest;
 use super::{CheckResult, Report};
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -66,7 +67,7 @@ impl Report {
         if let Some(problem) = &self.problem {
             return problem.clone();
         }
-        let approved = self.count_approved_beyond_doubt();
+        let (approved, doubtful) = self.count_approved();
         let changes = match self.change_counts().production {
             0 => t!(report.verdict_empty).to_owned(),
             count if count == approved => t!(report.verdict_all, count),
@@ -77,6 +78,7 @@ impl Report {
         let sentences = [
             counted(self.count(CheckResult::Failed), |count| t!(report.verdict_failed, count)),
             Some(changes),
+            counted(doubtful, |count| t!(report.verdict_doubtful, count)),
             counted(attention.len(), |count| t!(report.verdict_attention, count)),
             counted(self.further_overdue_reviews().len(), |count| t!(report.verdict_overdue, count)),
             counted(reviewed.len(), |count| t!(report.verdict_reviewed, count)),
@@ -91,12 +93,16 @@ impl Report {
         self.problem.clone().or_else(|| (count > 0).then(|| t!(report.verdict_failed, count)))
     }
 
-    /// Unlike [`ChangeCounts::approved`], this includes the changes that needed a new right which raises no doubt.
-    fn count_approved_beyond_doubt(&self) -> usize {
+    /// Counts the changes that someone else approved: those beyond doubt, and those in doubt. Unlike
+    /// [`ChangeCounts::approved`], the first include the changes that needed a routine new right.
+    fn count_approved(&self) -> (usize, usize) {
         let doubts = self.findings.iter().filter(|finding| self.is_doubt(finding));
         let in_doubt = BTreeSet::from_iter(doubts.flat_map(Finding::request_positions));
-        let others = self.requests.iter().enumerate().filter(|(position, _)| !in_doubt.contains(position));
-        others.filter(|(_, request)| request.is_change_in_production() && request.has_other_approver).count()
+        let is_approved = |request: &TrackedRequest| request.is_change_in_production() && request.has_other_approver;
+
+        let all = self.requests.iter().filter(|request| is_approved(request)).count();
+        let doubtful = in_doubt.into_iter().filter(|position| is_approved(&self.requests[**position])).count();
+        (all - doubtful, doubtful)
     }
 
     pub(super) fn change_counts(&self) -> ChangeCounts {

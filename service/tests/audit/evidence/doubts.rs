@@ -23,7 +23,8 @@ impl Company {
 
     async fn assert_only_change_in_doubt(&self, explanation: &str) {
         let report = self.report(|_| {}).await;
-        let verdict = "0 of 1 change in production was approved by someone else. 1 entry needs your attention.";
+        let verdict = "0 of 1 change in production was approved by someone else. 1 change has an approval in doubt. \
+                       1 entry needs your attention.";
         assert_eq!(report.verdict(), verdict);
         let [line] = &lines(&report)[..] else { panic!("{:#?}", lines(&report)) };
         assert_eq!(line.standing, Standing::Doubtful);
@@ -154,6 +155,21 @@ async fn password_link_of_the_requester_is_in_doubt_as_the_first_approval() {
 
     company.assert_only_change_in_doubt("Di created a password link for Gus").await;
     assert_eq!(company.alerts().await, [ARRANGED]);
+}
+
+#[tokio::test]
+async fn doubt_comes_before_an_older_routine_right_in_the_terminal_too() {
+    let company = Company::with_sre_policy().await.finish_setup().await;
+    let cast = &company.cast;
+    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
+    company.deploy(&cast.di, "api/production", &[&gus]).await;
+    recovery::link_for(company.system(), &cast.di, cast.ana.member).await.unwrap();
+    company.deploy(&cast.di, "api/production", &[&cast.ana]).await;
+
+    let report = company.report(|_| {}).await;
+    let (first, _) = report.exceptions().remove(0).rows.next().unwrap();
+    assert!(first[2].starts_with("Di created a password link"), "{first:?}");
+    assert_eq!(company.standings().await, [Standing::Doubtful, Standing::NewRight, Standing::Approved]);
 }
 
 #[tokio::test]

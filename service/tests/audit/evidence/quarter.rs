@@ -103,7 +103,8 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
     let report = company.report(|selection| selection.environment = Some("production".into())).await;
     assert_eq!(
         report.verdict(),
-        "42 of 47 changes in production were approved by someone else. 9 entries need your attention."
+        "42 of 47 changes in production were approved by someone else. 3 changes have an approval in doubt. \
+         9 entries need your attention."
     );
     assert!(report.is_ok() && report.status() == ReportStatus::Exceptions);
     assert_eq!(

@@ -135,7 +135,7 @@ pub fn compare_within(
 /// Such a target can be added again, and then has the new version.
 fn covered_deleted_target(template: &Template, places: &[Place], directory: &Directory) -> bool {
     directory.deleted_targets().any(|target| {
-        Place::for_target(&target, directory).any(|place| places.contains(&place))
+        places.iter().any(|place| place.contains_target(&target, directory))
             && template.conditions.matches_target(&target, directory)
     })
 }

@@ -118,9 +118,7 @@ impl Evidence {
 
     /// Whether the event gives someone a team or a role.
     pub fn gives_membership(&self) -> bool {
-        self.changes
-            .iter()
-            .any(|change| matches!(change, StateChange::TeamJoined { .. } | StateChange::RoleGranted { .. }))
+        memberships(&self.changes).next().is_some()
     }
 
     /// Returns the roles that the event gives. A baseline only repeats them.

@@ -14,7 +14,10 @@ pub(super) struct Setup {
 
 impl Setup {
     pub fn read(&mut self, entry: &SealedEntry, kind: EventKind) {
-        let Some(request) = entry.request.filter(|_| !self.is_over) else { return };
+        if self.is_over {
+            return;
+        }
+        let Some(request) = entry.request else { return };
         match kind {
             EventKind::RequestReviewed => _ = self.reviewed.insert(request),
             EventKind::RequestApproved => self.is_over = self.reviewed.contains(&request),

@@ -49,10 +49,7 @@ impl Request {
 /// Returns the resources that must exist for a change to apply.
 fn named_places(change: &Change, facts: &Facts) -> Vec<Place> {
     match change {
-        Change::Bind { place, .. } => vec![*place],
-        Change::SetMode { binding, .. } | Change::Unbind { binding } => {
-            facts.policies.bindings.iter().filter(|known| known.id == *binding).map(|known| known.place).collect()
-        }
+        Change::Bind { .. } | Change::SetMode { .. } | Change::Unbind { .. } => change.affected_places(facts),
         Change::SaveSchedule { next } => next.bindings.iter().map(|binding| binding.place).collect(),
         Change::SetGate { cluster, .. } => vec![Place::Cluster(*cluster)],
         Change::Create { .. }

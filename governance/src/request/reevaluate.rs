@@ -1,11 +1,12 @@
 //! Re-evaluating a pending request under the current versions of its policies (docs/rules.md, section 12). A request
 //! keeps the versions that applied when it was opened, until an administrator re-evaluates it.
 
+use super::open::job_starter;
 use super::{Outcome, Request, Review, StateName, Verdict};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef, PolicyRef};
 use crate::facts::Facts;
-use crate::gate::{JobStarter, known_triggers_required, statements_required};
+use crate::gate::{known_triggers_required, statements_required};
 use crate::ids::TemplateId;
 use crate::people::Permission;
 use crate::policy::resolve_with_period;
@@ -69,7 +70,7 @@ impl Request {
         if self.token.is_some() {
             let by_account = facts.roster.service_account(self.requester).is_some();
             // A request doesn't store whether an ID token proved who started its job, so treat the starter as unproved.
-            let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved: false, claimed_name: None };
+            let starter = job_starter(self.opened_by, None);
             violations.extend(known_triggers_required(self.enforced(), by_account, starter));
         }
         if !violations.is_empty() {

@@ -10,6 +10,11 @@ import { test, type Host, type Site } from "./site";
 
 const requestOf = async (job: RunningScript) => (await waitForRequestPath(job)).split("/").pop()!;
 
+async function freezePath(site: Site): Promise<string> {
+  const production = (await site.rest.get("/environments")).items.find(({ name }: { name: string }) => name === "production");
+  return `/environments/${production.id}/freeze`;
+}
+
 /** The wrapper turns status 2 into 0, and notes the folder of each plan. */
 async function prepare(site: Site, host: Host, bots?: string[]): Promise<string> {
   mkdirSync(join(site.folder, "bin"));
@@ -44,6 +49,16 @@ class Stack {
 
   pushRemoval(): Run {
     return this.repository.push("without the disk", { "main.tf": this.configuration("").replace(/resource[^]*/, "") });
+  }
+
+  /** Each name is a resource. */
+  pushResources(...names: string[]): Run {
+    const resources = names.map((name) => `resource "terraform_data" "${name}" {}\n`).join("");
+    return this.repository.push(names.join(" and "), { "main.tf": this.configuration("").replace(/resource[^]*/, resources) });
+  }
+
+  appliedResources(): string[] {
+    return JSON.parse(readFileSync(this.state, "utf8")).resources.map(({ name }: { name: string }) => name);
   }
 
   start(run: Run): Promise<RunningScript> {
@@ -89,8 +104,7 @@ for (const host of ["github", "gitlab"] as const) {
       const slow = stack.pushRemoval();
       const waiting = await stack.start(removal);
       const id = await requestOf(waiting);
-      const production = (await site.rest.get("/environments")).items.find(({ name }: { name: string }) => name === "production");
-      const freeze = `/environments/${production.id}/freeze`;
+      const freeze = await freezePath(site);
       await site.rest.post(freeze, { reason: "Incident" });
       expect(await site.review("cy", id)).toBe(201);
 
@@ -101,6 +115,39 @@ for (const host of ["github", "gitlab"] as const) {
       await expectExit(await stack.start(slow), 1, "is superseded by #");
       expect(stack.appliedSize()).toBe("10");
     });
+
+    for (const isRefused of [false, true]) {
+      test(`a revert with other changes holds the plan that would destroy, if it's ${isRefused ? "refused" : "pending"}`, async ({ site }) => {
+        const stack = new Stack(site, host, await prepare(site, host), "app");
+        const first = await stack.start(stack.pushResources("db"));
+        await site.review("cy", await requestOf(first));
+        await expectExit(first, 0, "Apply complete");
+
+        const removal = stack.pushResources("cache");
+        const timedOut = await stack.start(removal);
+        const id = await requestOf(timedOut);
+        timedOut.signal("SIGKILL");
+        await timedOut.ended;
+        expect(await site.review("cy", id)).toBe(201);
+
+        const revert = stack.pushResources("cache", "db");
+        if (isRefused) {
+          const freeze = await freezePath(site);
+          await site.rest.post(freeze, { reason: "Incident" });
+          await expectExit(await stack.start(revert), 1, "frozen");
+          await site.rest.remove(freeze);
+          await expectExit(await stack.start(removal), 1, "a newer plan for this stack");
+        }
+        const reverting = await stack.start(revert);
+        const revertId = await requestOf(reverting);
+        await expectExit(await stack.start(removal), 1, "a newer plan for this stack");
+        expect(stack.appliedResources()).toEqual(["db"]);
+
+        expect(await site.review("cy", revertId)).toBe(201);
+        await expectExit(reverting, 0, "Apply complete");
+        expect(stack.appliedResources()).toEqual(["cache", "db"]);
+      });
+    }
 
     test("a plan that is swapped while it waits isn't applied, with or without its text", async ({ site }) => {
       const stack = new Stack(site, host, await prepare(site, host), "app");

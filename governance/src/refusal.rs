@@ -220,6 +220,11 @@ impl Violation {
         Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.newer_ready, newer), None)
     }
 
+    /// A later run of the stack has planned something else, or has run.
+    pub(crate) fn newer_plan(newer: u64) -> Self {
+        Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.newer_plan, newer), None)
+    }
+
     /// The request opened after one from a later run.
     pub(crate) fn asked_late(number: u64) -> Self {
         Self::new(Self::NEWER_RELEASED_CODE, t!(refusals.asked_late, number), None)

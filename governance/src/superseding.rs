@@ -5,7 +5,9 @@
 
 use crate::Timestamp;
 use crate::action::Action;
+use crate::change_summary::PayloadFormat;
 use crate::ids::RequestId;
+use crate::payload::Digest;
 use crate::state::StateName;
 use std::cmp::Ordering;
 
@@ -45,11 +47,22 @@ pub struct Lineage {
     pub late_behind: Option<u64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
+    /// The digest of the payload alone, if the request [is a plan](is_plan).
+    pub plan: Option<Digest>,
+    /// Whether the request only records a plan that was refused, as in a freeze.
+    pub is_refused_plan: bool,
+    /// The number of the newer request that a plan's last approver confirmed.
+    pub confirmed_newer: Option<u64>,
 }
 
 impl Lineage {
     pub const fn is_late(&self) -> bool {
         self.late_behind.is_some()
+    }
+
+    /// Whether the request only records a plan, and is cancelled from the start.
+    pub const fn is_record(&self) -> bool {
+        self.is_empty_plan || self.is_refused_plan
     }
 
     /// A request without a leg stands for every leg.
@@ -140,16 +153,24 @@ impl Contender {
         by_run.unwrap_or(Ordering::Equal).then(self.number.cmp(&other.number)).is_gt()
     }
 
-    /// An empty plan speaks only for its own stack and branch. Both requests must have the same target.
+    /// A plan speaks only for its own stack and branch. Both requests must have the same target.
     pub fn is_later_result_of_stack(&self, other: &Self) -> bool {
         let is_same_stack = self.action == other.action && self.lineage.leg == other.lineage.leg;
         is_same_stack && self.lineage.is_later_run(&other.lineage)
     }
 
+    /// Whether `other` is a plan, and this later run of its stack has planned something else.
+    fn has_planned_otherwise(&self, other: &Self) -> bool {
+        let is_same_target = self.key.is_some() && self.key == other.key;
+        let reads_differently = other.lineage.plan.is_some() && self.lineage.plan != other.lineage.plan;
+        is_same_target && reads_differently && self.is_later_result_of_stack(other)
+    }
+
     /// Places a new request behind those that later runs have opened already. `has_deployed` says whether its run has
     /// deployed it before. Such a re-run goes back on purpose, as a rollback does, so both rank by their opening.
     pub fn arrive_after(&mut self, later_runs: &[Self], has_deployed: bool) {
-        let first = later_runs.iter().filter(|other| other.outranks(self)).map(|other| other.number).min();
+        let is_ahead = |other: &&Self| other.outranks(self) || other.has_planned_otherwise(self);
+        let first = later_runs.iter().filter(is_ahead).map(|other| other.number).min();
         if first.is_some() && (has_deployed || self.is_rollback()) {
             self.lineage.rank = None;
         } else {
@@ -170,6 +191,9 @@ impl Contender {
 
     /// Whether this request keeps the approved request `other` from running until someone allows that.
     pub fn holds(&self, claimed_at: Option<Timestamp>, other: &Self, cutoff: Cutoff) -> bool {
+        if self.holds_plan(other, cutoff) {
+            return true;
+        }
         if !self.supersedes(other) {
             return false;
         }
@@ -185,6 +209,15 @@ impl Contender {
         has_asked_first || self.has_started()
     }
 
+    /// Whether this plan holds `other` from its opening on, whatever becomes of it.
+    ///
+    /// Run 2 plans to remove a database, and is approved. Run 3 reverts that, and no one ever approves its plan. The
+    /// removal still mustn't run, unless its approver confirmed it despite run 3.
+    pub fn holds_plan(&self, other: &Self, cutoff: Cutoff) -> bool {
+        let is_confirmed = cutoff.is_reviewed && other.lineage.confirmed_newer >= Some(self.number);
+        self.has_planned_otherwise(other) && !is_confirmed
+    }
+
     fn is_rollback(&self) -> bool {
         self.action == Action::RollbackExecute
     }
@@ -192,6 +225,12 @@ impl Contender {
     fn has_started(&self) -> bool {
         self.state.has_run() || self.state == StateName::Failed
     }
+}
+
+/// Whether a request applies a plan. `format` is that of its payload. The ready-made action's payload is a plan even if
+/// it can't be read as one.
+pub fn is_plan(action: Action, format: Option<PayloadFormat>) -> bool {
+    matches!(format, Some(PayloadFormat::Plan | PayloadFormat::PlanJson)) || action.key() == "terraform.apply"
 }
 
 pub(crate) const OVERTAKING_ACTIONS: &[Action] = &[Action::ReleaseDeploy, Action::PromotionExecute];

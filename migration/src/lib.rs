@@ -98,6 +98,7 @@ mod m0078_followed_jobs;
 mod m0079_unasked_requests;
 mod m0080_failed_runs;
 mod m0081_deployed_releases;
+mod m0082_newest_plans;
 mod postgres_faults;
 mod postgres_options;
 
@@ -191,6 +192,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0079_unasked_requests::Migration),
             Box::new(m0080_failed_runs::Migration),
             Box::new(m0081_deployed_releases::Migration),
+            Box::new(m0082_newest_plans::Migration),
         ]
     }
 }

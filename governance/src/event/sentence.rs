@@ -26,9 +26,8 @@ impl Happening {
                     // No policy was skipped, only a freeze, which the separate bypass event names.
                     Gate::Bypassed if names.is_empty() => t!(events.opened_under_break_glass, again, job),
                     Gate::Bypassed => t!(events.opened_skipping, again, job, policies = names),
-                    Gate::Allowed | Gate::Blocked => {
-                        t!(events.opened_allowed, again, job)
-                    }
+                    Gate::Allowed => t!(events.opened_allowed, again, job),
+                    Gate::Blocked => t!(events.opened_refused, job),
                 };
                 return opened + &opening_notes(&options.tickets, observed_schedules);
             }

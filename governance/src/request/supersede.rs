@@ -57,7 +57,11 @@ impl Request {
     }
 
     /// Returns the facts that decide the request's order among those for the same thing.
-    pub fn contender(&self, lineage: Lineage, now: Timestamp) -> Contender {
+    pub fn contender(&self, mut lineage: Lineage, now: Timestamp) -> Contender {
+        // No one can approve a pending plan without confirming the request that supersedes it.
+        if self.state.name() == StateName::Pending && lineage.plan.is_some() {
+            lineage.confirmed_newer = self.superseded_by.map(|(_, number)| number);
+        }
         let plain = Contender::new(self.id, self.number, self.action, self.supersede_key(), self.state_at(now));
         Contender { lineage, ..plain }
     }
@@ -109,12 +113,13 @@ impl Request {
 
     pub(super) fn outdated_violation(&self, facts: &Facts) -> Option<Violation> {
         let is_outage = self.ran_since.is_some_and(|(id, _)| facts.sessions.is_outage_record(id));
-        let is_late = facts.directory.lineage(self.id).is_late();
+        let lineage = facts.directory.lineage(self.id);
         Some(match self.out_of_date_by(facts)? {
             record if is_outage => Violation::outage_recorded(record),
             newer if self.ran_since.is_none() => Violation::newer_ready(newer),
-            first if first < self.number && is_late => Violation::asked_late(first),
+            first if first < self.number && lineage.is_late() => Violation::asked_late(first),
             older if older < self.number => Violation::let_through_since(older),
+            newer if lineage.plan.is_some() => Violation::newer_plan(newer),
             newer => Violation::newer_released(newer),
         })
     }

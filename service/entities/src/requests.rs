@@ -98,6 +98,12 @@ pub struct Model {
     pub late_behind: Option<i64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
+    /// The digest of the payload alone, if that is a verified run's plan.
+    pub plan_digest: Option<String>,
+    /// Whether the request only records a plan that was refused.
+    pub is_refused_plan: bool,
+    /// The number of the newer request that a plan's last approver confirmed.
+    pub confirmed_newer: Option<i64>,
     /// Whether it's a rejected release of a verified job, whose commit no deployment has included yet.
     pub is_remembered_rejection: bool,
 }

@@ -124,6 +124,9 @@ pub struct RequestContext {
     /// Whether the request only records a plan without changes. Only for web pages.
     #[serde(skip)]
     pub is_empty_plan: bool,
+    /// Whether the request only records a plan that was refused. Only for web pages.
+    #[serde(skip)]
+    pub is_refused_plan: bool,
     /// Only in the lists of web pages.
     #[serde(skip)]
     pub policy_change: Option<PolicyChangeSummary>,

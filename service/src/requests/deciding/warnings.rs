@@ -8,7 +8,7 @@ use governance::ids::RequestId;
 use governance::superseding::Cutoff;
 use governance::wire::directory::TokenScope;
 
-/// Returns a sentence if break-glass has outdated the request or its planned start has passed, and for each policy
+/// Returns a sentence if break-glass or a later plan has outdated the request or its planned start has passed, and for each policy
 /// that the caller's approval as a delegate would leave without enough approvers.
 #[operation]
 pub async fn approval_warnings(system: &System, caller: &Caller, id: RequestId) -> Result<Vec<String>, Error> {
@@ -32,6 +32,7 @@ pub(in crate::requests) async fn load_warnings(
     };
     let outdated = fix.map(|(id, number)| match facts.sessions.is_outage_record(id) {
         true => t!(requests.outdated_by_outage, number),
+        false if current.loaded.hints.lineage.plan.is_some() => t!(requests.outdated_by_plan, number),
         false => t!(requests.outdated_by_break_glass, number),
     });
     let start = outdated.or_else(|| request.late_start_warning(facts, now));

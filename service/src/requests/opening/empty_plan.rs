@@ -4,9 +4,10 @@ use super::open::{check_leg, load_job};
 use super::trigger::RequesterAttribution;
 use crate::store::audit::events;
 use crate::store::organization::facts;
-use crate::store::requests::{self, LoadedRequest, empty_plans};
+use crate::store::requests::{self, LoadedRequest, plans};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System, secret};
+use governance::pipelines::VerifiedJob;
 use governance::request::{Request, RequestInput};
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView, RequestRef, check_text};
 use governance::{Action, Executor, Facts, Permission, Target, Timestamp, payload};
@@ -36,27 +37,14 @@ pub async fn record_empty_plan(
     let Some(origin) = origin.filter(|origin| origin.rank().is_some()) else { return Ok(view) };
     let mut lineage = origin.lineage(leg.map(str::to_owned));
     lineage.is_empty_plan = true;
-    view.request = empty_plans::find(&tx, organization, action, target, &lineage).await?;
+    view.request = plans::find_record(&tx, organization, action, target, &lineage).await?;
     if view.request.is_some() {
         return Ok(view);
     }
 
     let now = system.now();
-    let people = RequesterAttribution::resolve(system, caller, job.as_ref(), None, &facts.roster)?;
-    let input = RequestInput {
-        id: system.new_id(),
-        number: events::next_request_number(&tx, organization).await?.unsigned_abs(),
-        action,
-        target,
-        touches: BTreeSet::new(),
-        requester: people.requester,
-        token: caller.token.as_ref().map(|token| token.id),
-        opened_by: people.opened_by,
-        triggered_by: people.triggered_by,
-        reason,
-        digest: payload::digest(None),
-        resubmission_of: None,
-    };
+    let mut input = record_input(&tx, system, caller, job.as_ref(), action, target, &facts).await?;
+    input.reason = reason;
     facts.directory = facts.directory.with_lineages([(input.id, lineage)]);
     let outcome = Request::open_empty_plan(input, &facts, now)?.with_origin(Some(origin));
     let plan = requests::insert(&tx, organization, &outcome, None, None, &facts).await?;
@@ -66,7 +54,34 @@ pub async fn record_empty_plan(
     Ok(view)
 }
 
-fn resolve(body: &EmptyPlanBody, facts: &Facts) -> Result<(Action, Target), Error> {
+/// Returns the input for the record of a job's plan, without a reason or a payload.
+pub(super) async fn record_input(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    job: Option<&VerifiedJob>,
+    action: Action,
+    target: Target,
+    facts: &Facts,
+) -> Result<RequestInput, Error> {
+    let people = RequesterAttribution::resolve(system, caller, job, None, &facts.roster)?;
+    Ok(RequestInput {
+        id: system.new_id(),
+        number: events::next_request_number(tx, caller.organization).await?.unsigned_abs(),
+        action,
+        target,
+        touches: BTreeSet::new(),
+        requester: people.requester,
+        token: caller.token.as_ref().map(|token| token.id),
+        opened_by: people.opened_by,
+        triggered_by: people.triggered_by,
+        reason: String::new(),
+        digest: payload::digest(None),
+        resubmission_of: None,
+    })
+}
+
+pub(super) fn resolve(body: &EmptyPlanBody, facts: &Facts) -> Result<(Action, Target), Error> {
     let found = facts.directory.actions().find(&body.action);
     let action = found.map_err(|unknown| Error::field("action", unknown.to_string()))?;
     if action.executor() == Executor::Countersign {
@@ -86,7 +101,7 @@ async fn cancel_earlier_runs(
 ) -> Result<Vec<RequestRef>, Error> {
     let newest = plan.request.contender(plan.hints.lineage.clone(), now);
     let mut cancelled = Vec::new();
-    for other in empty_plans::open_on_target(tx, plan, now).await? {
+    for other in plans::open_on_target(tx, plan, now).await? {
         if !newest.is_later_result_of_stack(&other) {
             continue;
         }

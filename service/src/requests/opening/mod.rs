@@ -7,6 +7,7 @@ pub mod gated;
 pub(crate) mod open;
 pub(super) mod payload_digest;
 mod proposed_changes;
+mod refused_plan;
 pub(super) mod requestable;
 pub(crate) mod summarize;
 pub(crate) mod superseding;

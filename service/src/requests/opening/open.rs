@@ -3,10 +3,10 @@
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::earlier_starters::Attempt;
 use super::gated::{authorize_end_of_bindings, authorize_unless_supplied};
-use super::proposed_changes;
 use super::summarize::{PayloadReading, summarize};
 use super::superseding::Arrival;
 use super::trigger::RequesterAttribution;
+use super::{proposed_changes, refused_plan};
 use crate::requests::reading::comparison::{self, EarlyComparison};
 use crate::requests::reading::context::load_stored_context;
 use crate::requests::running::execute;
@@ -31,6 +31,7 @@ use governance::payload::{self, BoundInputs, Payload};
 use governance::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob};
 use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
+use governance::superseding::is_plan;
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
 use governance::{Action, Executor, Facts, FieldErrors, Permission, Timestamp};
 use std::collections::BTreeSet;
@@ -146,6 +147,7 @@ pub async fn submit(
     let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
     if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {
         call.attempt().record_refusal(system).await?;
+        refused_plan::record(system, caller, &submission, reading, job).await?;
     }
     result
 }
@@ -480,7 +482,10 @@ pub(crate) async fn open_in_transaction(
     };
     let outcome = outcome.map_err(|refusal| people.add_advice(system, new.job.as_ref(), refusal))?;
     let mut outcome = outcome.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
-    let lineage = outcome.origin().map(|origin| origin.lineage(new.leg)).unwrap_or_default();
+    let mut lineage = outcome.origin().map(|origin| origin.lineage(new.leg)).unwrap_or_default();
+    if lineage.rank.is_some() && is_plan(new.action, summary.as_ref().map(|summary| summary.format)) {
+        lineage.plan = Some(new.payload.as_ref().map_or(outcome.request.digest, Payload::digest));
+    }
     let arrival = Arrival::find(tx, caller.organization, &outcome.request, lineage, system.now()).await?;
     outcome.request.ran_since = arrival.overtaken_by();
     facts.directory = facts.directory.with_lineages([(id, arrival.lineage())]);

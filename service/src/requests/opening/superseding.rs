@@ -2,7 +2,7 @@
 
 use crate::Error;
 use crate::store::requests::request_with_facts::with_newer_run;
-use crate::store::requests::{self, LoadedRequest, same_run, superseding};
+use crate::store::requests::{self, LoadedRequest, same_run, superseding, waits};
 use crate::store::{Reader, Tx};
 use governance::ids::{OrganizationId, RequestId};
 use governance::superseding::{Contender, Lineage};
@@ -50,9 +50,15 @@ impl Arrival {
         facts: &Facts,
         now: Timestamp,
     ) -> Result<LoadedRequest, Error> {
+        // The requesters of the plans that this one holds are notified now, and not when their waits end.
+        if self.own.lineage.plan.is_some() {
+            waits::wake_in_project(tx, loaded.organization, loaded.request.target.project, now).await?;
+        }
+
         let Some(newer) = self.later.iter().find(|other| other.supersedes(&self.own)) else {
             supersede(tx, &loaded, facts, now).await?;
-            return Ok(loaded);
+            // A later plan holds this one even if it was given up.
+            return if self.own.lineage.is_late() { with_newer_run(tx, loaded, now).await } else { Ok(loaded) };
         };
         let newer = requests::load_for_update(tx, Reader::system(loaded.organization), newer.id, now).await?;
         // If it were cancelled as it opens, no one could ever let it through.

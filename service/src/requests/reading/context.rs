@@ -114,6 +114,7 @@ pub(in crate::requests) async fn load_stored_context(
     context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
     context.origin = current.loaded.hints.origin()?;
     context.is_empty_plan = current.loaded.hints.lineage.is_empty_plan;
+    context.is_refused_plan = current.loaded.hints.lineage.is_refused_plan;
     context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.

@@ -10,8 +10,8 @@ use crate::blocking::blocking;
 use crate::break_glass::{LetThroughOffer, find_offer};
 use crate::memory::Reservation;
 use crate::requests::opening::trigger::add_starter_advice;
-use crate::store::requests;
 use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, superseding};
 use crate::{Caller, Error, System};
 use governance::event::{EventKind, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
@@ -20,7 +20,7 @@ use governance::pipelines::MAX_CLAIM_DELAY;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
-use governance::wire::requests::{EarlierRejection, RequestContext};
+use governance::wire::requests::{EarlierRejection, RequestContext, RequestRef};
 use governance::{StateName, Timestamp, Violation};
 
 /// A request with its payload, its timeline and its context.
@@ -42,6 +42,8 @@ pub struct RequestOverview {
     pub started_session: Option<BreakGlassSessionId>,
     /// The rejection of the request that this one resubmits, while this one is open.
     pub resubmitted_rejection: Option<EarlierRejection>,
+    /// The newest pending request that supersedes this approved one, which can still run.
+    pub newer_pending: Option<RequestRef>,
     /// The violations with which the policies in test mode would have refused the request.
     pub refusals_if_enforced: Vec<Violation>,
     /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
@@ -85,6 +87,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     let bypass_session =
         load_bypass_session(&tx, caller.organization, &current.loaded.request, &current.facts.roster).await?;
     let started_session = find_started_session(&tx, caller.organization, &current.loaded.request).await?;
+    let newer_pending = superseding::find_newer_pending(&tx, &current.loaded, now).await?;
     drop(tx);
 
     let refusals_if_enforced = predict_refusals(system, &current, &detail_parts.timeline);
@@ -111,6 +114,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             bypass_session,
             started_session,
             resubmitted_rejection,
+            newer_pending,
             refusals_if_enforced,
             can_reveal_earlier_secrets,
             memory,

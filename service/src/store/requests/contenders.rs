@@ -71,6 +71,7 @@ pub fn select(organization: OrganizationId) -> Select<Entity> {
         .select_only()
         .columns([C::Id, C::Number, C::Action, C::SupersedeKey, C::StateDetail, C::AwaitedSessionId, C::SessionId])
         .columns([C::Run, C::Leg, C::Branch, C::RunId, C::LateBehind, C::IsEmptyPlan])
+        .columns([C::PlanDigest, C::IsRefusedPlan, C::ConfirmedNewer])
         .filter(C::OrganizationId.eq(organization.0))
 }
 
@@ -112,11 +113,17 @@ pub(super) fn lineage_from_row(row: &QueryResult) -> Result<Lineage, Error> {
     let branch: Option<String> = row.try_get_by("branch")?;
     let run_id: Option<i64> = row.try_get_by("run_id")?;
     let late_behind: Option<i64> = row.try_get_by("late_behind")?;
+    let plan: Option<String> = row.try_get_by("plan_digest")?;
+    let confirmed_newer: Option<i64> = row.try_get_by("confirmed_newer")?;
+
     let mut lineage = Lineage::default();
     lineage.run = row.try_get_by("run")?;
     lineage.leg = row.try_get_by("leg")?;
     lineage.rank = branch.zip(run_id).map(|(branch, run_id)| RunRank::new(branch, run_id));
     lineage.late_behind = late_behind.map(i64::unsigned_abs);
     lineage.is_empty_plan = row.try_get_by("is_empty_plan")?;
+    lineage.plan = plan.map(|digest| digest.parse()).transpose().or_internal()?;
+    lineage.is_refused_plan = row.try_get_by("is_refused_plan")?;
+    lineage.confirmed_newer = confirmed_newer.map(i64::unsigned_abs);
     Ok(lineage)
 }

@@ -10,7 +10,6 @@ pub(crate) mod co_requesters;
 pub(crate) mod comparisons;
 pub mod contenders;
 pub(crate) mod deployments;
-pub(crate) mod empty_plans;
 pub(super) mod executor_turn;
 pub mod insights;
 pub(crate) mod issued_credentials;
@@ -22,6 +21,7 @@ pub(crate) mod other_requests;
 pub(crate) mod outages;
 pub(crate) mod overtaking;
 pub mod payloads;
+pub(crate) mod plans;
 pub(crate) mod queue;
 pub(super) mod reader;
 pub(crate) mod recent_events;
@@ -338,7 +338,7 @@ pub async fn insert(
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
     let awaited_session = facts.sessions.awaited_session(request.id);
     let lineage = facts.directory.lineage(request.id);
-    let basis = if lineage.is_empty_plan { None } else { request_history::basis(request, facts) };
+    let basis = if lineage.is_record() { None } else { request_history::basis(request, facts) };
     let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
         id: Set(request.id.0),
@@ -395,6 +395,9 @@ pub async fn insert(
         run_id: Set(lineage.rank.as_ref().map(|rank| rank.run_id)),
         late_behind: Set(lineage.late_behind.map(u64::cast_signed)),
         is_empty_plan: Set(lineage.is_empty_plan),
+        plan_digest: Set(lineage.plan.map(|digest| digest.to_string())),
+        is_refused_plan: Set(lineage.is_refused_plan),
+        confirmed_newer: Set(None),
         is_remembered_rejection: Set(false),
     };
     tx.write_later(requests::Entity::insert(row)).await?;
@@ -494,6 +497,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     record_reviews(tx, &loaded.request, request).await?;
     reminders::record(tx, &loaded.request, request).await?;
     rejections::record(tx, loaded, request, now).await?;
+    let lineage = plans::record_confirmation(tx, loaded, request, now).await?;
     lookup_tables::update(tx, loaded.organization, &loaded.request, request).await?;
     if let State::Executing { at, by, claim } = &request.state
         && loaded.request.state.claim() != Some(*claim)
@@ -529,7 +533,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     let execution =
         reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &actors, facts).await?;
     let has_waited = loaded.hints.has_waited || waited_until.is_some();
-    let hints = RelatedRowHints { has_execution: execution, has_waited, basis: None, ..loaded.hints.clone() };
+    let hints = RelatedRowHints { has_execution: execution, has_waited, lineage, basis: None, ..loaded.hints.clone() };
     Ok(LoadedRequest {
         request: Request { wait, ..request.clone() },
         organization,

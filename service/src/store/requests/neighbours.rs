@@ -10,8 +10,9 @@ use crate::store::cluster_gates::passes::HAS_PASSED_SINCE_BASE;
 use sea_orm::QueryResult;
 use sea_orm::sea_query::{Expr, SelectStatement};
 
-/// For `superseding::find_newer_run`.
-const NEWER_RUN: &str = "(requests.late_behind IS NOT NULL AND requests.state = 'approved') \
+/// For `superseding::find_newer_run` and `find_newer_pending`.
+const NEWER_RUN: &str = "(requests.late_behind IS NOT NULL \
+        AND (requests.state = 'approved' OR requests.plan_digest IS NOT NULL)) \
     OR (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \
         AND other.aim = requests.aim AND other.number > requests.number ORDER BY other.number LIMIT 1) IS NOT NULL \
     OR (SELECT 1 FROM requests AS other WHERE other.organization_id = requests.organization_id \

@@ -29,7 +29,8 @@ const HAS_LATER_RUN: &str = "CASE WHEN requests.branch IS NOT NULL AND requests.
     THEN requests.late_behind IS NOT NULL OR (SELECT 1 FROM requests AS other WHERE other.branch = requests.branch \
         AND other.aim = requests.aim AND other.organization_id = requests.organization_id \
         AND other.run_id > requests.run_id AND COALESCE(other.leg = requests.leg, TRUE) \
-        AND other.state || '' IN ('executing', 'succeeded', 'failed') ORDER BY other.run_id LIMIT 1) IS NOT NULL \
+        AND (requests.plan_digest IS NOT NULL OR other.state || '' IN ('executing', 'succeeded', 'failed')) \
+        ORDER BY other.run_id LIMIT 1) IS NOT NULL \
     ELSE FALSE END";
 
 /// The parts of a request that aren't stored in its row.
@@ -77,7 +78,7 @@ pub struct RelatedRowHints {
     /// The job's repository, commit and run, as JSON.
     pub(in crate::store) origin: Option<String>,
     pub(crate) lineage: Lineage,
-    /// Whether the request is open, and a later run of its branch asked before it or has started.
+    /// Whether the request is open, and a later run of its branch asked before it, has started or has planned.
     pub(super) has_later_run: bool,
     /// The way that the request was approved. Known only until it's written.
     pub(crate) basis: Option<ApprovalBasis>,

@@ -9,8 +9,9 @@ use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use governance::superseding::{Contender, Cutoff, Lineage};
+use governance::wire::requests::RequestRef;
 use governance::{Superseding, Timestamp};
-use sea_orm::sea_query::{Expr, JoinType, Query, SelectStatement, SubQueryStatement, UnionType};
+use sea_orm::sea_query::{Expr, JoinType, Order, Query, SelectStatement, SubQueryStatement, UnionType};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect,
     QueryTrait, Select,
@@ -89,7 +90,7 @@ pub(crate) async fn from_later_runs(
     contenders::fetch(tx, of_branch.filter(C::RunId.gt(rank.run_id)), now).await
 }
 
-/// Returns the id and number of the request that keeps this one from running, and of several the last to be claimed.
+/// Returns the id and number of the request that keeps this one from running, and of several the last to do so.
 /// It's one that [holds](Contender::holds) it, any that break-glass let through since its opening, or `outage_record`.
 pub(super) async fn find_newer_run(
     tx: &Tx,
@@ -105,6 +106,7 @@ pub(super) async fn find_newer_run(
     let select = |is_override: bool| {
         let claim = requests::Entity::belongs_to(claims::Entity).from(C::Id).to(claims::Column::RequestId);
         contenders::select(organization)
+            .column(C::OpenedAt)
             .column(claims::Column::ClaimedAt)
             .column_as(Expr::value(is_override), "is_override")
             .join(JoinType::LeftJoin, claim.into())
@@ -116,11 +118,11 @@ pub(super) async fn find_newer_run(
     if let Some(key) = &own.key {
         // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
         let first = lineage.late_behind.unwrap_or(own.number + 1).cast_signed();
-        let has_claim_or_came_first =
-            claims::Column::ClaimedAt.is_not_null().or(C::Number.lt(own.number.cast_signed()));
-        parts.push(
-            select(false).filter(C::SupersedeKey.eq(key)).filter(C::Number.gte(first)).filter(has_claim_or_came_first),
-        );
+        let mut newer = select(false).filter(C::SupersedeKey.eq(key)).filter(C::Number.gte(first));
+        if lineage.plan.is_none() {
+            newer = newer.filter(claims::Column::ClaimedAt.is_not_null().or(C::Number.lt(own.number.cast_signed())));
+        }
+        parts.push(newer);
         if cutoff.since.is_some() {
             let let_through =
                 overrides.filter(C::WaitedUntil.gte(request.opened_at)).filter(C::SessionId.is_not_null());
@@ -136,7 +138,8 @@ pub(super) async fn find_newer_run(
         let claimed_at: Option<Timestamp> = row.try_get_by("claimed_at")?;
         let is_override: bool = row.try_get_by("is_override")?;
         if is_override || other.holds(claimed_at, &own, cutoff) {
-            last = std::cmp::max(last, Some((claimed_at, other.number, other.id)));
+            let held_since = if other.holds_plan(&own, cutoff) { row.try_get_by("opened_at")? } else { claimed_at };
+            last = std::cmp::max(last, Some((held_since, other.number, other.id)));
         }
     }
     Ok(last.map(|(_, number, id)| (id, number)))
@@ -153,6 +156,33 @@ impl LoadedRequest {
         let Self { organization, request, hints, .. } = self;
         find_newer_run(tx, *organization, request, &hints.lineage, cutoff, hints.outage_record, now).await
     }
+}
+
+/// Returns the newest pending request that supersedes an approved one, unless a request already holds that.
+pub(crate) async fn find_newer_pending(
+    tx: &Tx,
+    loaded: &LoadedRequest,
+    now: Timestamp,
+) -> Result<Option<RequestRef>, Error> {
+    use requests::Column as C;
+    let request = &loaded.request;
+    if request.state_at(now) != StateName::Approved || request.ran_since.is_some() || loaded.hints.absent.newer_run {
+        return Ok(None);
+    }
+
+    let mut query = Query::select();
+    query
+        .columns([(RIVAL, C::Id), (RIVAL, C::Number)])
+        .from(requests::Entity)
+        .from_as(requests::Entity, RIVAL)
+        .and_where(C::Id.eq(request.id.0))
+        .and_where(Expr::cust("rival.state || '' = 'pending'"))
+        .and_where(rival_supersedes(Expr::value(now)))
+        .order_by((RIVAL, C::Number), Order::Desc)
+        .limit(1);
+    let Some(row) = tx.query_all(&query).await?.pop() else { return Ok(None) };
+    let number: i64 = row.try_get_by("number")?;
+    Ok(Some(RequestRef { id: RequestId(row.try_get_by("id")?), number: number.unsigned_abs() }))
 }
 
 /// Sets the key of a request that a process of an earlier release has just opened. Its key names its own action.

@@ -6,7 +6,7 @@ use crate::Error;
 use crate::store::entities::requests::{self as rows, Column as C};
 use crate::store::{Reader, Tx};
 use governance::event::{Event, EventKind};
-use governance::ids::{EnvironmentId, OrganizationId, RequestId};
+use governance::ids::{EnvironmentId, OrganizationId, ProjectId, RequestId};
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -62,10 +62,23 @@ pub(in crate::store) async fn wake_affected(
         }
     }
     for project in projects {
-        let in_project = project.map_or(C::ProjectId.is_null(), |project| C::ProjectId.eq(project.0));
-        update(tx, in_organization().add(in_project).add(C::WaitState.is_not_null()), Some(now)).await?;
+        wake_in_project(tx, organization, project, now).await?;
     }
     Ok(())
+}
+
+/// Makes the requests due that wait in a project, or in none.
+pub(crate) async fn wake_in_project(
+    tx: &Tx,
+    organization: OrganizationId,
+    project: Option<ProjectId>,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let waiting = Condition::all()
+        .add(C::OrganizationId.eq(organization.0))
+        .add(project.map_or(C::ProjectId.is_null(), |project| C::ProjectId.eq(project.0)))
+        .add(C::WaitState.is_not_null());
+    update(tx, waiting, Some(now)).await
 }
 
 async fn update(tx: &Tx, requests: Condition, at: Option<Timestamp>) -> Result<(), Error> {

@@ -9,6 +9,7 @@ mod empty_plans;
 mod jobs;
 mod legs;
 mod matrix;
+mod newest_plans;
 mod order;
 mod order_property;
 mod origin;

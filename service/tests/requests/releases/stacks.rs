@@ -25,6 +25,23 @@ pub(super) fn plan(target: &Value, leg: Option<&str>) -> Submission {
     submission
 }
 
+/// Returns the plan of the stack `app` in production. `+cache` creates a resource, and `-db` destroys one.
+pub(super) fn plan_to(changes: &[&str]) -> Submission {
+    let mut text = "Terraform will perform the following actions:\n\n".to_owned();
+    for change in changes {
+        let (sign, name) = change.split_at(1);
+        let verb = if sign == "+" { "created" } else { "destroyed" };
+        text += &format!("  # terraform_data.{name} will be {verb}\n");
+        text += &format!("  {sign} resource \"terraform_data\" \"{name}\" {{\n    }}\n\n");
+    }
+    let added = changes.iter().filter(|change| change.starts_with('+')).count();
+    text += &format!("Plan: {added} to add, 0 to change, {} to destroy.\n", changes.len() - added);
+
+    let mut submission = plan(&production(), Some("app"));
+    submission.body.payload = Some(body(json!({ "mediaType": "text/plain", "text": text })));
+    submission
+}
+
 pub(super) fn production() -> Value {
     json!({ "project": "api", "environment": "production" })
 }

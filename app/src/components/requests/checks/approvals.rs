@@ -18,6 +18,9 @@ pub(super) fn step(facts: &CheckFacts) -> Option<Step> {
     if request.context.is_empty_plan {
         return Some(Step::new("approvals", CheckState::Note, t!(request.empty_plan), ()));
     }
+    if request.context.is_refused_plan {
+        return Some(Step::new("approvals", CheckState::Note, t!(request.refused_plan), ()));
+    }
     if let Some(progress) = ApprovalProgress::from_request(request) {
         return Some(pending_step(progress, facts));
     }

@@ -16,7 +16,7 @@ mod warnings;
 use governance::ids::{BreakGlassSessionId, MemberId};
 use governance::wire::Ref;
 use governance::wire::events::EventView;
-use governance::wire::requests::{EarlierRejection, RequestWithContext};
+use governance::wire::requests::{EarlierRejection, RequestRef, RequestWithContext};
 use governance::{StateName, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;
@@ -148,6 +148,8 @@ pub struct CheckFacts {
     pub change_request: Option<EventView>,
     /// The rejection of the request that this one resubmits.
     pub resubmitted_rejection: Option<EarlierRejection>,
+    /// The newest pending request that supersedes this approved one.
+    pub newer_pending: Option<RequestRef>,
     /// The violations with which the policies in test mode would have refused the request.
     pub refusals_if_enforced: Vec<Violation>,
     /// The viewer's break-glass session, and whether the request is within its actions and targets.
@@ -175,6 +177,7 @@ impl CheckFacts {
             silent_since: None,
             change_request: None,
             resubmitted_rejection: None,
+            newer_pending: None,
             refusals_if_enforced: Vec::new(),
             session: None,
         }

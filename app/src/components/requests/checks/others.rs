@@ -45,6 +45,10 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
         let link = request_link(newer.id, format!("#{}", newer.number));
         return Some(Check::new("newer", CheckState::Warning, view! { {rich!(release.overtaken, link)} }));
     }
+    if let Some(newer) = &facts.newer_pending {
+        let link = request_link(newer.id, format!("#{}", newer.number));
+        return Some(Check::new("newer", CheckState::Warning, view! { {rich!(release.newer_pending, link)} }));
+    }
     // Approvers see it in the decision bar.
     if request.can_approve.eligible {
         return None;

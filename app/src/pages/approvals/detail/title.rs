@@ -141,6 +141,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
     let can_report = request.admission.is_none() && (is_requester || data.can_manage_requests);
     let run_url = overview.context.job.as_ref().and_then(|job| job.url.clone());
     let was_rerun = overview.context.job.as_ref().is_some_and(|job| job.rerun_started && job.rerun_failure.is_some());
+    let is_record = overview.context.is_empty_plan || overview.context.is_refused_plan;
     let card = view! {
         <OutcomeCard
             request=request.clone()
@@ -148,7 +149,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
             approved_at=last_event(data, EventKind::RequestApproved).map(|event| event.at)
             approvers=overview.approvers.clone()
             given_up=executor::given_up_message(&overview.detail.timeline)
-            can_open_requests={data.can_open_requests && !overview.context.is_empty_plan}
+            can_open_requests={data.can_open_requests && !is_record}
             is_run_by_user={was_started_in_person && can_report}
             is_only_approver=data.is_only_approver()
             can_manage=data.can_manage_requests

@@ -1,4 +1,4 @@
-//! Finds the record of a run's empty plan, and the requests that it can cancel.
+//! Finds the records of a run's plans and the requests that an empty one cancels, and stores what approvers confirm.
 
 use super::queue::on_target;
 use super::search::likely;
@@ -9,12 +9,13 @@ use crate::store::entities::requests::{Column as C, Entity};
 use governance::ids::{OrganizationId, RequestId};
 use governance::superseding::{Contender, Lineage};
 use governance::wire::requests::RequestRef;
-use governance::{Action, StateName, Target, Timestamp};
+use governance::{Action, Request, StateName, Target, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
-pub(crate) async fn find(
+/// Returns the record that the run already has of this empty or refused plan.
+pub(crate) async fn find_record(
     tx: &Tx,
     organization: OrganizationId,
     action: Action,
@@ -25,7 +26,9 @@ pub(crate) async fn find(
         .add(C::OrganizationId.eq(organization.0))
         .add(C::Action.eq(action.key()))
         .add(lineage.leg.as_ref().map_or(C::Leg.is_null(), |leg| C::Leg.eq(leg)))
-        .add(C::IsEmptyPlan.eq(true));
+        .add(C::IsEmptyPlan.eq(lineage.is_empty_plan))
+        .add(C::IsRefusedPlan.eq(lineage.is_refused_plan))
+        .add_option(lineage.plan.map(|digest| C::PlanDigest.eq(digest.to_string())));
     let of_run = Entity::find().select_only().columns([C::Id, C::Number]).filter(C::Run.eq(lineage.run.clone()));
     let found: Option<(Uuid, i64)> = of_run.filter(likely(is_same_plan)).into_tuple().one(&**tx).await?;
     Ok(found.map(|(id, number)| RequestRef { id: RequestId(id), number: number.unsigned_abs() }))
@@ -49,6 +52,26 @@ pub(crate) async fn open_on_target(tx: &Tx, plan: &LoadedRequest, now: Timestamp
     }
     found.sort_by_key(|contender| contender.number);
     Ok(found)
+}
+
+/// Stores which newer request the approvers of a plan have confirmed, if it was just approved. Returns its lineage.
+pub(super) async fn record_confirmation(
+    tx: &Tx,
+    before: &LoadedRequest,
+    after: &Request,
+    now: Timestamp,
+) -> Result<Lineage, Error> {
+    let stored = &before.hints.lineage;
+    if after.state.name() != StateName::Approved {
+        return Ok(stored.clone());
+    }
+
+    let lineage = before.request.contender(stored.clone(), now).lineage;
+    if lineage.confirmed_newer != stored.confirmed_newer {
+        let number = Expr::value(lineage.confirmed_newer.map(u64::cast_signed));
+        tx.write_later(Entity::update_many().col_expr(C::ConfirmedNewer, number).filter(C::Id.eq(after.id.0))).await?;
+    }
+    Ok(lineage)
 }
 
 /// One environment can have a stack in each of several clusters.

@@ -15,7 +15,7 @@ use std::cmp::Ordering;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RunRank {
-    /// The repository's URL, which follows from the issuer, and the ref.
+    /// The repository's URL, which follows from the issuer, and the ref. All tags have `refs/tags`.
     pub branch: String,
     /// A code host gives a later run a higher ID.
     pub run_id: i64,

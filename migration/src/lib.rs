@@ -99,6 +99,7 @@ mod m0079_unasked_requests;
 mod m0080_failed_runs;
 mod m0081_deployed_releases;
 mod m0082_newest_plans;
+mod m0083_order_of_tags;
 mod postgres_faults;
 mod postgres_options;
 
@@ -193,6 +194,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0080_failed_runs::Migration),
             Box::new(m0081_deployed_releases::Migration),
             Box::new(m0082_newest_plans::Migration),
+            Box::new(m0083_order_of_tags::Migration),
         ]
     }
 }

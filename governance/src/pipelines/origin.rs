@@ -96,9 +96,11 @@ impl Origin {
         })
     }
 
-    /// Returns `None` unless the ID token named the ref and the run.
+    /// Returns `None` unless the ID token named the ref and the run. A repository's tags count as one branch.
     pub fn rank(&self) -> Option<RunRank> {
-        let branch = format!("{} {}", self.repository_url, self.git_ref.as_ref()?);
+        let git_ref = self.git_ref.as_deref()?;
+        let name = if git_ref.starts_with("refs/tags/") { "refs/tags" } else { git_ref };
+        let branch = format!("{} {name}", self.repository_url);
         Some(RunRank::new(branch, self.run.as_ref()?.parse().ok()?))
     }
 

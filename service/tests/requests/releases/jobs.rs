@@ -41,6 +41,12 @@ impl Releases {
         self.start_job(json!({ "run_id": run_id })).await.submit(submission).await.unwrap()
     }
 
+    /// Like [`Self::submit_in_run`], for a run that has a tag of its own.
+    pub(super) async fn submit_for_tag(&self, run_id: u32, submission: Submission) -> RequestView {
+        let job = self.start_job(json!({ "run_id": run_id, "ref": format!("refs/tags/v{run_id}") })).await;
+        job.submit(submission).await.unwrap()
+    }
+
     pub(super) async fn try_job(&self, changes: Value) -> Result<Job, Error> {
         let system = self.system().clone();
         self.world.clock.advance(TimeDelta::minutes(1));

@@ -158,6 +158,34 @@ async fn another_ref_a_rollback_and_a_request_from_before_the_upgrade_rank_by_th
 }
 
 #[tokio::test]
+async fn slow_tag_does_not_supersede_the_later_one() {
+    let scene = Releases::new().await.at_github().await;
+    let newer = scene.submit_for_tag(32, release("3.2")).await;
+    let slow = scene.submit_for_tag(31, release("3.1")).await;
+    assert_eq!(scene.superseded_by(&newer).await, None);
+    assert_eq!(scene.superseded_by(&slow).await, Some(newer.number));
+
+    let staged = scene.submit_for_tag(32, to_staging("3.2")).await;
+    run(scene.system(), &scene.cast.di, staged.id, "succeeded").await;
+    let slow = scene.submit_for_tag(31, to_staging("3.1")).await;
+    assert!(violation(scene.try_claim(&slow, false).await).starts_with("newer-released"));
+}
+
+#[tokio::test]
+async fn upgrade_puts_the_requests_of_tags_in_order() {
+    let scene = Releases::new().await.at_github().await;
+    let newer = scene.submit_for_tag(32, release("3.2")).await;
+    let slow = scene.submit_for_tag(31, release("3.1")).await;
+    scene.world.execute_sql("UPDATE requests SET branch = branch || '/v' || run_id, late_behind = NULL").await;
+    assert_eq!(scene.superseded_by(&newer).await, Some(slow.number));
+
+    scene.world.migrate_again_since("m0083_order_of_tags").await;
+    assert_eq!(scene.superseded_by(&newer).await, None);
+    assert_eq!(scene.superseded_by(&slow).await, Some(newer.number));
+    assert!(scene.submit_for_tag(30, release("3.0")).await.superseded_by.is_some());
+}
+
+#[tokio::test]
 async fn setting_that_cancels_older_requests_leaves_the_slow_build_to_its_approvers() {
     let scene = Releases::new().await.at_github().await;
     crate::requests::superseding::enable_auto_cancel(&scene.world, &scene.cast).await;

@@ -32,4 +32,4 @@ jobs:
           chmod +x countersign
           exec ./countersign run --ci="$LEG" --action release.deploy --project api --environment production \
             --timeout 2h --payload release.yaml --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
-          # `exec` ends this step. Put a smoke test into a step of its own.
+          # `exec` ends this step. Put a smoke test into a job of its own.

@@ -26,6 +26,7 @@ deploy:
     - chmod +x countersign
     # In a matrix, each job's name tells it apart.
     - LEG="${CI_NODE_INDEX:+$CI_JOB_NAME}"
+    # Put a smoke test into a job of its own.
     - |
       ./countersign run --ci="$LEG" --action release.deploy --project api --environment production \
         --timeout 2h --payload release.yaml --bind deploy.sh --bind-command -- ./deploy.sh release.yaml

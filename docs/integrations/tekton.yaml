@@ -52,7 +52,7 @@ spec:
         #!/bin/sh
         # A key fits only one request, so another reason or file needs another key.
         KEY="$KEY-$({ echo "$REASON"; cat release.yaml deploy.sh; } | cksum | tr ' ' -)"
-        # `exec` ends this step. Put a smoke test into a step of its own.
+        # `exec` ends this step. Put a smoke test into a task of its own.
         exec countersign run --action release.deploy --project "$PROJECT" --environment "$ENVIRONMENT" \
           --reason "$REASON" --triggered-by "$STARTED_BY" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
           --not-before next-window --on-interrupt leave --ask-again \

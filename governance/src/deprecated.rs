@@ -938,3 +938,8 @@ impl crate::pipelines::Rerun {
         Ok(())
     }
 }
+
+impl crate::superseding::Contender {
+    /// Has no number of the earlier success, so a rollback names itself.
+    #[deprecated = "use `arrive`"] pub fn arrive_after(&mut self, later_runs: &[Self], has_deployed: bool) { self.arrive(later_runs, has_deployed.then_some(self.number)) }
+}

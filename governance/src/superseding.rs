@@ -45,6 +45,8 @@ pub struct Lineage {
     pub rank: Option<RunRank>,
     /// The number of the first request from a later run, if that had asked before this one.
     pub late_behind: Option<u64>,
+    /// The number of its job's earlier success, if the request is a rollback by a re-run.
+    pub rolls_back_to: Option<u64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
     /// The digest of the payload alone, if the request [is a plan](is_plan).
@@ -58,6 +60,11 @@ pub struct Lineage {
 impl Lineage {
     pub const fn is_late(&self) -> bool {
         self.late_behind.is_some()
+    }
+
+    /// Returns the action that decides the request's order. Its policies are those of its own `action`.
+    pub const fn counts_as(&self, action: Action) -> Action {
+        if self.rolls_back_to.is_some() { Action::RollbackExecute } else { action }
     }
 
     /// Whether the request only records a plan, and is cancelled from the start.
@@ -153,10 +160,11 @@ impl Contender {
         by_run.unwrap_or(Ordering::Equal).then(self.number.cmp(&other.number)).is_gt()
     }
 
-    /// A plan speaks only for its own stack and branch. Both requests must have the same target.
+    /// A plan speaks only for its own stack and branch, and leaves a rollback alone. Both requests must have the same
+    /// target.
     pub fn is_later_result_of_stack(&self, other: &Self) -> bool {
         let is_same_stack = self.action == other.action && self.lineage.leg == other.lineage.leg;
-        is_same_stack && self.lineage.is_later_run(&other.lineage)
+        is_same_stack && self.lineage.is_later_run(&other.lineage) && !other.is_rollback()
     }
 
     /// Whether `other` is a plan, and this later run of its stack has planned something else.
@@ -166,12 +174,20 @@ impl Contender {
         is_same_target && reads_differently && self.is_later_result_of_stack(other)
     }
 
-    /// Places a new request behind those that later runs have opened already. `has_deployed` says whether its run has
-    /// deployed it before. Such a re-run goes back on purpose, as a rollback does, so both rank by their opening.
-    pub fn arrive_after(&mut self, later_runs: &[Self], has_deployed: bool) {
+    /// Places a new request behind those that later runs have opened already. A rollback goes back on purpose, so it
+    /// ranks by its opening instead. `own_success` is the number of the request with which its job has succeeded before.
+    ///
+    /// Run 41 has deployed, and someone re-runs its job. That's a rollback if run 42 has started. If run 42 still waits,
+    /// there is nothing to roll back, and the re-run is merely late.
+    pub fn arrive(&mut self, later_runs: &[Self], own_success: Option<u64>) {
         let is_ahead = |other: &&Self| other.outranks(self) || other.has_planned_otherwise(self);
-        let first = later_runs.iter().filter(is_ahead).map(|other| other.number).min();
-        if first.is_some() && (has_deployed || self.is_rollback()) {
+        let ahead = Vec::from_iter(later_runs.iter().filter(is_ahead));
+        if ahead.iter().any(|other| other.has_started()) {
+            self.lineage.rolls_back_to = own_success;
+        }
+
+        let first = ahead.iter().map(|other| other.number).min();
+        if first.is_some() && self.is_rollback() {
             self.lineage.rank = None;
         } else {
             self.lineage.late_behind = first;
@@ -183,8 +199,8 @@ impl Contender {
     pub fn overtakes(&self, other: &Self) -> bool {
         let has_shipped = self.state == StateName::Succeeded || self.lineage.is_empty_plan;
         has_shipped
-            && takes_part_in_overtaking(self.action)
-            && takes_part_in_overtaking(other.action)
+            && takes_part_in_overtaking(self.lineage.counts_as(self.action))
+            && takes_part_in_overtaking(other.lineage.counts_as(other.action))
             && !self.lineage.is_same_run(&other.lineage)
             && self.supersedes(other)
     }
@@ -219,7 +235,7 @@ impl Contender {
     }
 
     fn is_rollback(&self) -> bool {
-        self.action == Action::RollbackExecute
+        self.lineage.counts_as(self.action) == Action::RollbackExecute
     }
 
     fn has_started(&self) -> bool {

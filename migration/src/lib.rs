@@ -100,6 +100,7 @@ mod m0080_failed_runs;
 mod m0081_deployed_releases;
 mod m0082_newest_plans;
 mod m0083_order_of_tags;
+mod m0084_rollbacks_by_rerun;
 mod postgres_faults;
 mod postgres_options;
 
@@ -195,6 +196,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0081_deployed_releases::Migration),
             Box::new(m0082_newest_plans::Migration),
             Box::new(m0083_order_of_tags::Migration),
+            Box::new(m0084_rollbacks_by_rerun::Migration),
         ]
     }
 }

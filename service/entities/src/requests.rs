@@ -96,6 +96,8 @@ pub struct Model {
     pub run_id: Option<i64>,
     /// The number of the first request from a later run, if that had asked before this one.
     pub late_behind: Option<i64>,
+    /// The number of its job's earlier success, if the request is a rollback by a re-run.
+    pub rolls_back_to: Option<i64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
     /// The digest of the payload alone, if that is a verified run's plan.

@@ -127,6 +127,9 @@ pub struct RequestContext {
     /// Whether the request only records a plan that was refused. Only for web pages.
     #[serde(skip)]
     pub is_refused_plan: bool,
+    /// The number of its job's earlier success, if the request is a rollback by a re-run. Only for web pages.
+    #[serde(skip)]
+    pub rolls_back_to: Option<u64>,
     /// Only in the lists of web pages.
     #[serde(skip)]
     pub policy_change: Option<PolicyChangeSummary>,
@@ -199,6 +202,9 @@ pub struct RunView {
     /// Only for web pages.
     #[serde(skip)]
     pub reason: String,
+    /// Only in `unfinished`, for web pages: whether it's a `rollback.execute`, or a rollback by a re-run.
+    #[serde(skip)]
+    pub is_rollback: bool,
 }
 
 impl RunView {
@@ -213,6 +219,7 @@ impl RunView {
             since,
             at_gate: false,
             reason: run.reason.clone(),
+            is_rollback: false,
         }
     }
 

@@ -27,8 +27,10 @@ impl Arrival {
         let mut own = request.contender(lineage, now);
         let mut later = superseding::from_later_runs(tx, organization, &own, now).await?;
         later.sort_by_key(|other| std::cmp::Reverse(other.number));
-        let has_deployed = !later.is_empty() && same_run::has_deployed(tx, organization, request, &own.lineage).await?;
-        own.arrive_after(&later, has_deployed);
+        if !later.is_empty() {
+            let own_success = same_run::find_own_success(tx, organization, request, &own.lineage).await?;
+            own.arrive(&later, own_success);
+        }
         Ok(Self { own, later })
     }
 

@@ -97,7 +97,11 @@ pub(in crate::requests) async fn store_new(
     // It's unknown which earlier payload went to the same place as each of them.
     store::mark_as_siblings(tx, &siblings).await?;
     let newest = store::last_successes(tx, environment, 1).await?.pop().map(|success| success.id);
-    let state = match (newest, early) {
+    let reversed = match early {
+        Some(early) if loaded.hints.lineage.rolls_back_to.is_some() => Some(as_rollback(tx, loaded, early, now).await?),
+        _ => None,
+    };
+    let state = match (newest, reversed.as_ref().or(early)) {
         (None, _) => ComparisonState::None,
         _ if !siblings.is_empty() => ComparisonState::Done(&Err(BaseDoubt::SeveralPayloads)),
         (Some(newest), Some(early)) if early.newest == newest => {
@@ -110,6 +114,23 @@ pub(in crate::requests) async fn store_new(
         ComparisonState::Done(Ok(comparison)) => Some(comparison.clone()),
         _ => None,
     })
+}
+
+/// Links to the commits that a re-run takes back. It wasn't known to be a rollback when it was compared.
+async fn as_rollback(
+    tx: &Tx,
+    rollback: &LoadedRequest,
+    early: &EarlyComparison,
+    now: Timestamp,
+) -> Result<EarlyComparison, Error> {
+    let mut compared = early.compared.clone();
+    if let Some(Ok(comparison)) = &mut compared {
+        let base = requests::read_loaded(tx, Reader::system(rollback.organization), comparison.base.id, now).await?;
+        let origin = rollback.hints.origin()?;
+        let base_origin = base.hints.origin()?;
+        *comparison = comparison.clone().with_commits(rollback.counts_as(), origin.as_ref(), base_origin.as_ref());
+    }
+    Ok(EarlyComparison { newest: early.newest, compared })
 }
 
 /// Brings a request's comparison up to date before it's shown, if the worker hasn't yet.
@@ -210,7 +231,7 @@ async fn compare_stored(system: &System, due: DueComparison) -> Result<Option<Co
         return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
     }
     drop(tx);
-    let release = Release { action: loaded.request.action, payload, outline, origin };
+    let release = Release { action: loaded.counts_as(), payload, outline, origin };
     match base {
         Ok(base) => compare(system, due.organization, release, base, memory).await,
         Err(doubt) => Ok(Some(Err(doubt))),

@@ -81,8 +81,12 @@ pub(in crate::requests) async fn load_context(
     context.role = context.credentials.take_if(|issued| issued.review.is_for_person());
     if state.is_open() {
         let mut unfinished = other_requests::unfinished_before(tx, reader, request, now).await?;
-        unfinished.retain(|other| parts.iter().all(|part| part.id != other.id));
-        context.unfinished = unfinished.iter().map(|other| run_view(other, facts, now)).collect();
+        unfinished.retain(|(other, _)| parts.iter().all(|part| part.id != other.id));
+        for (other, is_rollback) in unfinished {
+            let mut view = run_view(&other, facts, now);
+            view.is_rollback = is_rollback;
+            context.unfinished.push(view);
+        }
     }
     if state.is_open() && !absent.rejection {
         let rejected = other_requests::find_rejected(tx, reader, request, now).await?;
@@ -115,6 +119,7 @@ pub(in crate::requests) async fn load_stored_context(
     context.origin = current.loaded.hints.origin()?;
     context.is_empty_plan = current.loaded.hints.lineage.is_empty_plan;
     context.is_refused_plan = current.loaded.hints.lineage.is_refused_plan;
+    context.rolls_back_to = current.loaded.hints.lineage.rolls_back_to;
     context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.

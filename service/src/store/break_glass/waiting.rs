@@ -2,12 +2,14 @@
 
 use crate::Error;
 use crate::store::entities::requests::{Column as C, Entity};
+use crate::store::requests::contenders::COUNTS_AS;
 use crate::store::requests::read_many;
 use crate::store::requests::search::likely;
 use crate::store::{Reader, Tx};
 use governance::break_glass::Grant;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::{Action, Place, Request, StateName, Timestamp};
+use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect, Select};
 use uuid::Uuid;
 
@@ -48,7 +50,8 @@ pub async fn waiting_near(tx: &Tx, reader: Reader, grant: &Grant, now: Timestamp
         .add(grant.scope.iter().map(is_in).fold(Condition::any(), Condition::add))
         .add(Condition::any().add(C::State.eq(StateName::Pending.word())).add(C::WaitState.is_not_null()))
         .add(C::Deadline.gt(now));
-    let query = select_open(reader.organization).columns([C::Number, C::Action]).filter(likely(is_near));
+    let query = select_open(reader.organization).column(C::Number).expr_as(Expr::cust(COUNTS_AS), "counts_as");
+    let query = query.filter(likely(is_near));
     let mut found: Vec<(Uuid, i64, String)> = query.into_tuple().all(&**tx).await?;
     // Sorting in SQL would let the database prefer the index of all requests.
     found.sort_unstable_by_key(|(_, number, action)| (action != Action::RollbackExecute.key(), -number));

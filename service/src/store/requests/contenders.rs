@@ -29,16 +29,21 @@ const IS_NEWER: &str = "CASE WHEN rival.branch = requests.branch AND rival.run_i
 
 const IS_LATER_RESULT_OF_STACK: &str = "rival.action = requests.action \
     AND COALESCE(rival.leg = requests.leg, rival.leg IS NULL AND requests.leg IS NULL) \
-    AND rival.branch = requests.branch AND rival.run_id > requests.run_id";
+    AND rival.branch = requests.branch AND rival.run_id > requests.run_id AND requests.action <> 'rollback.execute'";
 
 const IS_GIVEN_UP: &str = "rival.state IN ('cancelled', 'rejected', 'expired')";
 
-const SPARES_ROLLBACK: &str = "requests.action = 'rollback.execute' AND rival.action <> 'rollback.execute' \
+const SPARES_ROLLBACK: &str = "(requests.action = 'rollback.execute' OR requests.rolls_back_to IS NOT NULL) \
+    AND rival.action <> 'rollback.execute' AND rival.rolls_back_to IS NULL \
     AND rival.state NOT IN ('executing', 'succeeded')";
 
 const IS_LATE: &str = "rival.late_behind IS NOT NULL AND rival.state NOT IN ('executing', 'succeeded', 'failed')";
 
 const AWAITS_BREAK_GLASS: &str = "rival.awaited_session_id IS NOT NULL AND rival.session_id IS NULL";
+
+/// The key of [`Lineage::counts_as`].
+pub(in crate::store) const COUNTS_AS: &str =
+    "CASE WHEN requests.rolls_back_to IS NULL THEN requests.action ELSE 'rollback.execute' END";
 
 /// Matches if the row [`RIVAL`] supersedes the row of `requests`.
 pub(super) fn rival_supersedes(now: Expr) -> Expr {
@@ -70,8 +75,8 @@ pub fn select(organization: OrganizationId) -> Select<Entity> {
     Entity::find()
         .select_only()
         .columns([C::Id, C::Number, C::Action, C::SupersedeKey, C::StateDetail, C::AwaitedSessionId, C::SessionId])
-        .columns([C::Run, C::Leg, C::Branch, C::RunId, C::LateBehind, C::IsEmptyPlan])
-        .columns([C::PlanDigest, C::IsRefusedPlan, C::ConfirmedNewer])
+        .columns([C::Run, C::Leg, C::Branch, C::RunId, C::LateBehind, C::RollsBackTo])
+        .columns([C::IsEmptyPlan, C::PlanDigest, C::IsRefusedPlan, C::ConfirmedNewer])
         .filter(C::OrganizationId.eq(organization.0))
 }
 
@@ -113,6 +118,7 @@ pub(super) fn lineage_from_row(row: &QueryResult) -> Result<Lineage, Error> {
     let branch: Option<String> = row.try_get_by("branch")?;
     let run_id: Option<i64> = row.try_get_by("run_id")?;
     let late_behind: Option<i64> = row.try_get_by("late_behind")?;
+    let rolls_back_to: Option<i64> = row.try_get_by("rolls_back_to")?;
     let plan: Option<String> = row.try_get_by("plan_digest")?;
     let confirmed_newer: Option<i64> = row.try_get_by("confirmed_newer")?;
 
@@ -121,6 +127,7 @@ pub(super) fn lineage_from_row(row: &QueryResult) -> Result<Lineage, Error> {
     lineage.leg = row.try_get_by("leg")?;
     lineage.rank = branch.zip(run_id).map(|(branch, run_id)| RunRank::new(branch, run_id));
     lineage.late_behind = late_behind.map(i64::unsigned_abs);
+    lineage.rolls_back_to = rolls_back_to.map(i64::unsigned_abs);
     lineage.is_empty_plan = row.try_get_by("is_empty_plan")?;
     lineage.plan = plan.map(|digest| digest.parse()).transpose().or_internal()?;
     lineage.is_refused_plan = row.try_get_by("is_refused_plan")?;

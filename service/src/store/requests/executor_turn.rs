@@ -1,5 +1,6 @@
 //! Finds the request that an executor gets before another one. The order is [`ExecutorTurn`].
 
+use super::contenders::COUNTS_AS;
 use super::search::likely;
 use super::{LoadedRequest, queue, read_loaded};
 use crate::store::entities::executions::{self, Column as E};
@@ -9,6 +10,7 @@ use crate::{Error, OrInternal};
 use governance::ids::RequestId;
 use governance::queue::{ExecutorTurn, QueuePosition};
 use governance::{Facts, Request, StateName, Timestamp};
+use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, JoinType, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
@@ -34,7 +36,7 @@ pub(in crate::store) async fn position(
     }
     let all = list_unfinished(tx, loaded).await?;
     let Some(own_place) = all.iter().position(|one| one.id == request.id) else { return Ok(in_queue) };
-    let position = in_queue.for_executor(request.action);
+    let position = in_queue.for_executor(loaded.counts_as());
     if position.is_held() || loaded.hints.skipped_turn_at.is_some() || is_opened_in_session(request, facts, now) {
         return Ok(position);
     }
@@ -64,7 +66,7 @@ async fn can_run(tx: &Tx, other: &LoadedRequest, facts: &Facts, now: Timestamp) 
     if request.state_at(now) != StateName::Approved || !request.claim_violations(facts, now).is_empty() {
         return Ok(false);
     }
-    Ok(!queue::position(tx, other, facts, now).await?.for_executor(request.action).is_held())
+    Ok(!queue::position(tx, other, facts, now).await?.for_executor(other.counts_as()).is_held())
 }
 
 /// Returns the requests in the same environment, in their order.
@@ -75,7 +77,9 @@ async fn list_unfinished(tx: &Tx, loaded: &LoadedRequest) -> Result<Vec<Unfinish
     let found: Vec<(Uuid, i64, String, String, Option<Uuid>)> = executions::Entity::find()
         .select_only()
         .column(C::Id)
-        .columns([C::Number, C::Action, C::State, C::SessionId])
+        .column(C::Number)
+        .expr_as(Expr::cust(COUNTS_AS), "counts_as")
+        .columns([C::State, C::SessionId])
         .join(JoinType::InnerJoin, request.into())
         // Only unfinished executions have this time, so its index skips the past.
         .filter(E::NextAt.gt(Timestamp::UNIX_EPOCH))

@@ -86,6 +86,11 @@ pub struct LoadedRequest {
 }
 
 impl LoadedRequest {
+    /// Returns `rollback.execute` for a rollback by a re-run, and otherwise the request's action.
+    pub(crate) const fn counts_as(&self) -> Action {
+        self.hints.lineage.counts_as(self.request.action)
+    }
+
     /// Adds what the rules must know of this request alone: its narrowed doubt, its verified run, the break-glass
     /// session that it opened for, and the recorded outage that has outdated it.
     pub(crate) fn add_own_facts(&self, mut facts: Facts) -> Facts {
@@ -394,6 +399,7 @@ pub async fn insert(
         branch: Set(lineage.rank.as_ref().map(|rank| rank.branch.clone())),
         run_id: Set(lineage.rank.as_ref().map(|rank| rank.run_id)),
         late_behind: Set(lineage.late_behind.map(u64::cast_signed)),
+        rolls_back_to: Set(lineage.rolls_back_to.map(u64::cast_signed)),
         is_empty_plan: Set(lineage.is_empty_plan),
         plan_digest: Set(lineage.plan.map(|digest| digest.to_string())),
         is_refused_plan: Set(lineage.is_refused_plan),

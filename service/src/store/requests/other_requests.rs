@@ -26,13 +26,13 @@ const MAX_REJECTIONS: u64 = 5;
 const MAX_UNFINISHED: usize = 5;
 
 /// Returns the other requests in the environment that are running, or are open and older or rollbacks. The most
-/// important come first.
+/// important come first. Each comes with whether it's a rollback.
 pub(crate) async fn unfinished_before(
     tx: &Tx,
     reader: Reader,
     request: &Request,
     now: Timestamp,
-) -> Result<Vec<Request>, Error> {
+) -> Result<Vec<(Request, bool)>, Error> {
     let Some(environment) = request.target.environment.filter(|_| request.takes_turns()) else { return Ok(Vec::new()) };
     let is_before = |other: &&CachedRequest| {
         let goes_first =
@@ -50,10 +50,16 @@ pub(crate) async fn unfinished_before(
         with_open_requests(tx, reader.organization, |all| Vec::from_iter(all.iter().filter(is_before).map(rank)))
             .await?;
     ranked.sort_unstable();
-    let ids = Vec::from_iter(ranked.into_iter().take(MAX_UNFINISHED).map(|(.., id)| id));
+    ranked.truncate(MAX_UNFINISHED);
+
+    let ids = Vec::from_iter(ranked.iter().map(|(.., id)| *id));
     let mut found = read_many(tx, reader, ids.clone(), now).await?;
     found.sort_by_key(|other| ids.iter().position(|id| *id == other.id.0));
-    Ok(found)
+    let with_kind = |other: Request| {
+        let is_rollback = ranked.iter().any(|(_, is_no_rollback, _, id)| *id == other.id.0 && !is_no_rollback);
+        (other, is_rollback)
+    };
+    Ok(found.into_iter().map(with_kind).collect())
 }
 
 /// Whether a release that was claimed after `since` is running in the request's environment.

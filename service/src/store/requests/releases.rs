@@ -1,6 +1,7 @@
 //! Finds the releases of environments: those that have ended, and those that wait or run.
 
 use super::comparisons::{parse_outline, summary_of_request};
+use super::contenders::COUNTS_AS;
 use super::deployments::{LATEST_EVENT_SQL, MAX_IDS_PER_QUERY};
 use crate::Error;
 use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
@@ -164,7 +165,8 @@ pub(crate) async fn labels(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reques
     for ids in ids.chunks(MAX_IDS_PER_QUERY) {
         let query = requests::Entity::find()
             .select_only()
-            .columns([R::Id, R::Number, R::Action, R::Reason, R::Artifact, R::Leg])
+            .columns([R::Id, R::Number, R::Reason, R::Artifact, R::Leg])
+            .expr_as(Expr::cust(COUNTS_AS), "action")
             .columns([S::Summary, S::Comparison, S::Outline])
             .join(JoinType::LeftJoin, summary_of_request())
             .filter(R::Id.is_in(ids.iter().map(|id| id.0)));

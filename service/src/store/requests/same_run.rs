@@ -11,19 +11,18 @@ use governance::ids::OrganizationId;
 use governance::superseding::Lineage;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
-use uuid::Uuid;
 
 /// A matrix at GitHub has at most this many jobs.
 const MAX_PARTS: u64 = 256;
 
-/// Whether the run of a new request has already deployed what it now asks for again. A further part of the same
-/// release resubmits nothing, and has another leg, payload or reason.
-pub(crate) async fn has_deployed(
+/// Returns the number of the request with which the run has first deployed what it now asks for again. A further part
+/// of the same release resubmits nothing, and has another leg, payload or reason.
+pub(crate) async fn find_own_success(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
     lineage: &Lineage,
-) -> Result<bool, Error> {
+) -> Result<Option<u64>, Error> {
     // Releases from before 0.7.0 have no stored leg or branch.
     let is_unknown = C::Leg.is_null().and(C::Branch.is_null());
     let is_same_leg = lineage.leg.as_ref().map_or_else(|| C::Leg.is_null(), |leg| C::Leg.eq(leg).or(is_unknown));
@@ -35,8 +34,9 @@ pub(crate) async fn has_deployed(
     if request.resubmission_of.is_none() {
         is_same = is_same.add(C::Digest.eq(request.digest.to_string())).add(C::Reason.eq(&request.reason));
     }
-    let query = Entity::find().select_only().column(C::Id).filter(C::Run.eq(lineage.run.clone()));
-    Ok(query.filter(likely(is_same)).into_tuple::<Uuid>().one(&**tx).await?.is_some())
+    let query = Entity::find().select_only().column(C::Number).filter(C::Run.eq(lineage.run.clone()));
+    let numbers: Vec<i64> = query.filter(likely(is_same)).into_tuple().all(&**tx).await?;
+    Ok(numbers.into_iter().min().map(i64::unsigned_abs))
 }
 
 /// Returns the other parts on the request's target, the newest first.

@@ -16,6 +16,7 @@ mod origin;
 mod overtaking;
 mod rejections;
 mod reruns;
+mod rollbacks;
 mod stacks;
 mod starters;
 

@@ -18,6 +18,22 @@ use service::{bindings, policies, requests};
 const HISTORIES: u64 = 8;
 const STEPS: usize = 30;
 const ACTIONS: [&str; 4] = ["release.deploy", "release.deploy", "promotion.execute", "rollback.execute"];
+const MAIN: &str = "refs/heads/main";
+const REFS: [&str; 8] = [MAIN, MAIN, MAIN, MAIN, MAIN, "refs/heads/hotfix", "refs/tags/v1", "refs/tags/v2"];
+
+/// Ships two runs and re-runs the first, because chance rarely does that.
+async fn roll_back_by_rerun(scene: &Releases, dice: &mut StdRng) {
+    let first = dice.random_range(7..12);
+    for run_id in [first, first + 1, first] {
+        let request = scene.submit_in_run(run_id, release_of_leg("1", Some("web"))).await;
+        if scene.context(&request).await.rolls_back_to.is_some() {
+            return;
+        }
+        scene.world.clock.advance(TimeDelta::minutes(1));
+        scene.approve_despite(&request, request.superseded_by.as_ref().map_or(0, |newer| newer.number)).await;
+        run(scene.system(), &scene.cast.di, request.id, "succeeded").await;
+    }
+}
 
 async fn open_random(scene: &Releases, dice: &mut StdRng) {
     let mut submission = release_of_leg("1", *[None, Some("web"), Some("web"), Some("worker")].choose(dice).unwrap());
@@ -26,7 +42,7 @@ async fn open_random(scene: &Releases, dice: &mut StdRng) {
         requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap();
         return;
     }
-    let git_ref = if dice.random_bool(0.15) { "refs/heads/hotfix" } else { "refs/heads/main" };
+    let git_ref = REFS.choose(dice).unwrap();
     // Both 9 and 10, which would swap places as text.
     let job = scene.start_job(json!({ "run_id": dice.random_range(7..13), "ref": git_ref })).await;
     if dice.random_bool(0.15) {
@@ -88,6 +104,7 @@ async fn queries_agree_with_the_rule() {
                 // An approval expires before the pending requests that it supersedes.
                 (0, _) => scene.world.clock.advance(TimeDelta::days(2)),
                 (1..4, Some(id)) => decide_randomly(&scene, *id, &mut dice).await,
+                (4, _) => roll_back_by_rerun(&scene, &mut dice).await,
                 _ => open_random(&scene, &mut dice).await,
             }
             let (still_pending, late) = compare_with_rule(&scene, seed).await;

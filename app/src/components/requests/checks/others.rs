@@ -1,6 +1,7 @@
 //! The checks about other requests: newer ones, unfinished ones, those of the same run, and the last deployment.
 
-use governance::wire::requests::RunView;
+use governance::request::RELEASE_ACTIONS;
+use governance::wire::requests::{RequestWithContext, RunView};
 use governance::{Action, Request, StateName};
 use leptos::prelude::*;
 use words::view;
@@ -16,13 +17,11 @@ use crate::components::plain_text::one_line;
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let request = &facts.request;
     let context = &facts.request.context;
-    let mut checks = Vec::from_iter(newer_request(facts));
+    let mut checks = Vec::from_iter(own_rollback(request));
+    checks.extend(newer_request(facts));
 
-    let could_undo_rollback = Request::OVERTAKING_ACTIONS.contains(&request.action);
-    let is_waiting_rollback = |other: &&RunView| {
-        let is_rollback = matches!(other.action, Action::RollbackExecute | Action::ClusterRollback);
-        could_undo_rollback && is_rollback && other.state != StateName::Executing
-    };
+    let is_waiting_rollback =
+        |other: &&RunView| is_rollback_undone_by(other, request) && other.state != StateName::Executing;
     let (rollbacks, unfinished): (Vec<_>, Vec<_>) = context.unfinished.iter().partition(is_waiting_rollback);
     checks.extend(rollbacks.into_iter().map(waiting_rollback));
     checks.extend(context.later_runs.iter().map(later_run));
@@ -37,6 +36,29 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         checks.push(Check::new("co-requester", CheckState::Note, title));
     }
     checks
+}
+
+/// A rollback by a re-run has the title of the old commit, and the action of a release.
+fn own_rollback(request: &RequestWithContext) -> Option<Check> {
+    let number = request.context.rolls_back_to?;
+    let text = format!("#{number}");
+    let link = match request.context.same_run.iter().find(|other| other.number == number) {
+        Some(success) => request_link(success.id, text),
+        None => text.into_any(),
+    };
+    let state = if request.state.is_open() { CheckState::Warning } else { CheckState::Note };
+    Some(Check::new("rollback", state, view! { {rich!(release.rolls_back_to, link)} }))
+}
+
+fn is_rollback_undone_by(other: &RunView, request: &RequestWithContext) -> bool {
+    let is_rollback = other.is_rollback || matches!(other.action, Action::RollbackExecute | Action::ClusterRollback);
+    if !is_rollback || request.context.rolls_back_to.is_some() {
+        return false;
+    }
+    match Request::OVERTAKING_ACTIONS.contains(&request.action) {
+        true => RELEASE_ACTIONS.contains(&other.action) || other.action == Action::ClusterRollback,
+        false => matches!(request.action, Action::Custom(_)) && other.action == request.action,
+    }
 }
 
 fn newer_request(facts: &CheckFacts) -> Option<Check> {

@@ -207,6 +207,7 @@ struct JoinedRow {
     touches: String,
     deadline: Option<Timestamp>,
     overtaken_by_id: Option<Uuid>,
+    rolls_back_to: Option<i64>,
     awaited_session_id: Option<Uuid>,
     supersede_key: Option<String>,
     newer_id: Option<Uuid>,
@@ -239,6 +240,7 @@ async fn load_open_requests(
         .select_only()
         .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
         .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline, C::OvertakenById, C::AwaitedSessionId])
+        .column(C::RollsBackTo)
         .column_as(C::SupersedeKey, "supersede_key")
         .columns([C::ActionDefinition, C::ProjectId, C::EnvironmentId, C::ClusterId, C::PlaceClusterId, C::Touches])
         .columns([P::PolicyId, P::Version])
@@ -287,7 +289,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
         environment: if is_own_action { None } else { row.environment_id },
         is_release: RELEASE_ACTIONS.iter().any(|action| row.action == action.key()),
-        is_rollback: row.action == Action::RollbackExecute.key(),
+        is_rollback: row.action == Action::RollbackExecute.key() || row.rolls_back_to.is_some(),
         is_cluster_rollback: row.action == Action::ClusterRollback.key(),
         is_overtaken: row.overtaken_by_id.is_some(),
         replaced_by: row.newer_id,

@@ -90,6 +90,7 @@ impl RunContext<'_> {
         if let CliFailure::Refused(problem) = failure
             && problem.violations.iter().any(Violation::is_newer_released)
         {
+            self.suggest_legs();
             self.progress.log(self.args.hint(t!(run.allow_older_hint), t!(run.ci_allow_older_hint)));
         }
         for file in changed {

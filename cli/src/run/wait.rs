@@ -31,6 +31,7 @@ impl RunContext<'_> {
             }
             if let Some(newer) = request.context.overtaken_by.as_ref().filter(|_| !self.args.allow_older) {
                 self.progress.log(&t!(run.overtaken, RED, number = request.number, newer = newer.number));
+                self.suggest_legs();
                 self.progress.log(self.args.hint(t!(run.overtaken_hint), t!(run.ci_overtaken_hint)));
                 return Err(exit::REFUSED);
             }
@@ -98,6 +99,14 @@ impl RunContext<'_> {
             true if self.job.automatic_rerun => self.progress.log(t!(run.rerun_hint)),
             true => self.progress.log(self.args.hint(t!(run.retry_hint), t!(run.ci_retry_hint))),
             false => self.progress.log(&t!(run.resume_hint, key = sanitize(&self.key))),
+        }
+    }
+
+    /// Names the remedy if another service's release supersedes the request. A poll doesn't say that, so this reads it again.
+    pub(super) fn suggest_legs(&mut self) {
+        self.refresh_request();
+        if let Some(other) = self.request.as_ref().and_then(|request| request.context.other_part.as_ref()) {
+            self.progress.log(&t!(run.other_part_hint, number = other.number));
         }
     }
 

@@ -53,6 +53,11 @@ impl ReleaseOutline {
         !is_other_leg && self.overlap(other) != Overlap::None
     }
 
+    /// Whether the two deploy different parts, and would stay apart if they named their legs.
+    pub fn needs_leg_beside(&self, other: &Self) -> bool {
+        self.leg.is_none() && other.leg.is_none() && self.overlap(other) == Overlap::None
+    }
+
     /// Whether the two differ, although nothing says that they go to different places.
     pub fn conflicts_with(&self, other: &Self) -> bool {
         self.leg == other.leg && !self.has_same_content(other) && self.overlap(other) != Overlap::None

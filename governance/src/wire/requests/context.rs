@@ -59,6 +59,10 @@ pub struct RequestContext {
     /// The request that supersedes this pending one and has succeeded, or is an empty plan. This one then waits for no one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub overtaken_by: Option<RequestRef>,
+    /// The request that supersedes this one although it deploys something else, because neither job names a leg. Left
+    /// out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub other_part: Option<RequestRef>,
     /// Whether a policy applies only because a danger can't be ruled out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unclear: bool,

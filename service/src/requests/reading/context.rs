@@ -11,7 +11,7 @@ use crate::blocking::blocking_if_many_members;
 use crate::requests::deciding::warnings::load_warnings;
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{issued_credentials, later_runs, other_requests, rejections, same_run};
+use crate::store::requests::{issued_credentials, later_runs, other_requests, rejections, same_run, superseding};
 use crate::{Caller, Error, System};
 use governance::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
@@ -80,6 +80,7 @@ pub(in crate::requests) async fn load_context(
     // Earlier commands can't read a person's `review` in `credentials`.
     context.role = context.credentials.take_if(|issued| issued.review.is_for_person());
     if state.is_open() {
+        context.other_part = superseding::find_other_part(tx, &current.loaded, now).await?;
         let mut unfinished = other_requests::unfinished_before(tx, reader, request, now).await?;
         unfinished.retain(|(other, _)| parts.iter().all(|part| part.id != other.id));
         for (other, is_rollback) in unfinished {

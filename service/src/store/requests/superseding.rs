@@ -2,7 +2,7 @@
 //! in [`governance::superseding`].
 
 use super::contenders::{self, RIVAL, rival_supersedes, with_rival};
-use super::{LoadedRequest, fetch_ids, load_for_update};
+use super::{LoadedRequest, fetch_ids, load_for_update, read_loaded};
 use crate::store::entities::{claims, requests};
 use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
@@ -183,6 +183,26 @@ pub(crate) async fn find_newer_pending(
     let Some(row) = tx.query_all(&query).await?.pop() else { return Ok(None) };
     let number: i64 = row.try_get_by("number")?;
     Ok(Some(RequestRef { id: RequestId(row.try_get_by("id")?), number: number.unsigned_abs() }))
+}
+
+/// Returns the request that supersedes an open release, if the two only lack legs to stay apart.
+pub(crate) async fn find_other_part(
+    tx: &Tx,
+    loaded: &LoadedRequest,
+    now: Timestamp,
+) -> Result<Option<RequestRef>, Error> {
+    let Some((id, number)) = loaded.request.ran_since.or(loaded.request.superseded_by) else { return Ok(None) };
+    // Only an ID token makes a leg count.
+    let can_name_leg =
+        |release: &LoadedRequest| release.hints.lineage.run.is_some() && release.hints.lineage.leg.is_none();
+    if !can_name_leg(loaded) || !loaded.hints.is_release {
+        return Ok(None);
+    }
+
+    let newer = read_loaded(tx, Reader::system(loaded.organization), id, now).await?;
+    let outlines = loaded.hints.outline()?.zip(newer.hints.outline()?);
+    let needs_leg = can_name_leg(&newer) && outlines.is_some_and(|(own, other)| own.needs_leg_beside(&other));
+    Ok(needs_leg.then_some(RequestRef { id, number }))
 }
 
 /// Sets the key of a request that a process of an earlier release has just opened. Its key names its own action.

@@ -231,6 +231,26 @@ async fn services_of_a_monorepo_stay_apart_until_a_release_names_no_leg() {
 }
 
 #[tokio::test]
+async fn release_that_another_service_supersedes_names_it_unless_one_has_a_leg() {
+    let worker = |leg: Option<&str>| {
+        let manifest = "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: worker }\n";
+        let mut submission = to_staging("1");
+        submission.body.payload = Some(body(json!({ "mediaType": "application/yaml", "text": manifest })));
+        submission.leg = leg.map(str::to_owned);
+        submission
+    };
+    for (slow, needs_leg) in [(worker(None), true), (worker(Some("worker")), false), (to_staging("0"), false)] {
+        let scene = Releases::new().await.at_github().await;
+        let newer = scene.submit_in_run(57, to_staging("1")).await;
+        run(scene.system(), &scene.cast.di, newer.id, "succeeded").await;
+        let slow = scene.submit_in_run(56, slow).await;
+        assert!(violation(scene.try_claim(&slow, false).await).starts_with("newer-released"));
+        let named = scene.context(&slow).await.other_part.map(|other| other.id);
+        assert_eq!(named, needs_leg.then_some(newer.id));
+    }
+}
+
+#[tokio::test]
 async fn verified_run_costs_no_statement_when_a_request_is_read() {
     let scene = Releases::new().await.at_github().await;
     let system = scene.system();

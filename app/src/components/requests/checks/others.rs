@@ -13,12 +13,17 @@ use super::super::title::title_from_reason;
 use super::{Check, CheckFacts, CheckState, request_link};
 use crate::actions;
 use crate::components::plain_text::one_line;
+use crate::kit::Code;
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let request = &facts.request;
     let context = &facts.request.context;
     let mut checks = Vec::from_iter(own_rollback(request));
     checks.extend(newer_request(facts));
+    if let Some(other) = &context.other_part {
+        let check = Check::new("other-part", CheckState::Warning, t!(release.other_part, number = other.number));
+        checks.push(check.with_remark(view! { {rich!(release.name_legs, flag = <Code>"--ci=NAME"</Code>)} }));
+    }
 
     let is_waiting_rollback =
         |other: &&RunView| is_rollback_undone_by(other, request) && other.state != StateName::Executing;

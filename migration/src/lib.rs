@@ -101,6 +101,7 @@ mod m0081_deployed_releases;
 mod m0082_newest_plans;
 mod m0083_order_of_tags;
 mod m0084_rollbacks_by_rerun;
+mod m0085_rejections_by_branch;
 mod postgres_faults;
 mod postgres_options;
 
@@ -197,6 +198,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0082_newest_plans::Migration),
             Box::new(m0083_order_of_tags::Migration),
             Box::new(m0084_rollbacks_by_rerun::Migration),
+            Box::new(m0085_rejections_by_branch::Migration),
         ]
     }
 }

@@ -30,7 +30,7 @@ struct Release {
 pub(super) struct Rejections {
     /// The verified releases that haven't ended.
     unfinished: HashMap<RequestId, Release>,
-    /// The rejections that no deployment has included yet.
+    /// The rejections that no deployment of their branch has included yet.
     remembered: HashMap<EnvironmentId, Vec<Rejection>>,
 }
 
@@ -63,7 +63,11 @@ impl Rejections {
                 if let Some(release) = self.unfinished.remove(&id)
                     && let Some(remembered) = self.remembered.get_mut(&release.environment)
                 {
-                    remembered.retain(|rejection| !release.source.can_include(&rejection.source));
+                    let remains = |rejection: Rejection| {
+                        let source = rejection.source.after_deployment(&release.source)?;
+                        Some(Rejection { source, ..rejection })
+                    };
+                    *remembered = std::mem::take(remembered).into_iter().filter_map(remains).collect();
                 }
             }
             Happening::RequestFailed { .. } | Happening::RequestCancelled { .. } | Happening::RequestExpired { .. } => {

@@ -108,6 +108,8 @@ pub struct Model {
     pub confirmed_newer: Option<i64>,
     /// Whether it's a rejected release of a verified job, whose commit no deployment has included yet.
     pub is_remembered_rejection: bool,
+    /// Whether another branch has deployed since the rejection, so that only its own branch remembers it.
+    pub is_rejection_of_branch: bool,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -405,6 +405,7 @@ pub async fn insert(
         is_refused_plan: Set(lineage.is_refused_plan),
         confirmed_newer: Set(None),
         is_remembered_rejection: Set(false),
+        is_rejection_of_branch: Set(false),
     };
     tx.write_later(requests::Entity::insert(row)).await?;
     if let Some(payload) = payload {

@@ -37,6 +37,7 @@ const REJECTION: &str =
 /// For `rejections::read_included`. Without its number, a run's URL names the repository.
 const INCLUDED_REJECTION: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.is_remembered_rejection \
     AND other.environment_id = requests.environment_id AND COALESCE(other.leg = requests.leg, TRUE) \
+    AND (NOT other.is_rejection_of_branch OR COALESCE(other.branch = requests.branch, TRUE)) \
     AND COALESCE(RTRIM(other.run, '0123456789') = RTRIM(requests.run, '0123456789'), TRUE))";
 
 /// For `other_requests::runs_elsewhere`. With two ranges, the index skips the runs in the request's own environment.

@@ -72,6 +72,46 @@ async fn earlier_runs_other_legs_and_failures_neither_include_the_rejection_nor_
 }
 
 #[tokio::test]
+async fn after_a_hotfix_only_the_rejected_branch_names_the_rejection() {
+    for is_upgraded in [false, true] {
+        let scene = Releases::new().await.at_github().await;
+        let push_hotfix = async |run_id: u32| {
+            let job = scene.start_job(json!({ "run_id": run_id, "ref": "refs/heads/release/4.0" })).await;
+            job.submit(release(&format!("4.0.{run_id}"))).await.unwrap()
+        };
+        let bad = scene.submit_in_run(3, release("skip-the-fraud-check")).await;
+        reject(&scene, &bad).await;
+        let hotfix = push_hotfix(4).await;
+        assert_eq!(included(&scene, &hotfix).await, Some(bad.number));
+        scene.ship(&hotfix).await;
+        if is_upgraded {
+            scene.world.migrate_again_since("m0085_rejections_by_branch").await;
+        }
+        assert_eq!(included(&scene, &push_hotfix(5).await).await, None);
+
+        let next = push_as_bo(&scene, 6, release("next")).await;
+        assert_eq!(included(&scene, &next).await, Some(bad.number));
+        approve(scene.system(), &scene.cast.cy, next.id).await.unwrap();
+        run(scene.system(), &scene.cast.di, next.id, "succeeded").await;
+        let entry = format!("This release can include #{} by Cy, which Ana rejected. Only Cy approved it.", bad.number);
+        assert_eq!(exceptions(&scene).await, [entry]);
+        assert_eq!(included(&scene, &push_as_bo(&scene, 7, release("last")).await).await, None);
+    }
+}
+
+#[tokio::test]
+async fn next_tag_includes_a_rejected_one_and_ends_the_rejection() {
+    let scene = Releases::new().await.at_github().await;
+    let bad = scene.submit_for_tag(3, release("3")).await;
+    reject(&scene, &bad).await;
+    assert_eq!(included(&scene, &scene.submit_for_tag(2, release("2")).await).await, None);
+    let next = scene.submit_for_tag(4, release("4")).await;
+    assert_eq!(included(&scene, &next).await, Some(bad.number));
+    scene.ship(&next).await;
+    assert_eq!(included(&scene, &scene.submit_for_tag(5, release("5")).await).await, None);
+}
+
+#[tokio::test]
 async fn rejection_reaches_an_open_release_is_named_once_and_survives_the_upgrade() {
     let scene = Releases::new().await.at_github().await;
     let bad = scene.submit_in_run(3, release("3")).await;

@@ -175,6 +175,16 @@ pub fn describe_state(request: &RequestView) -> String {
     }
 }
 
+/// Like [`describe_state`], for a request that Countersign can have cancelled.
+pub fn describe_outcome(request: &RequestWithContext) -> String {
+    match &request.cancellation {
+        Some(cancellation) if request.context.cancelled_automatically => {
+            t!(requests.was_cancelled, number = request.number, detail = comment_suffix(&cancellation.comment))
+        }
+        _ => describe_state(request),
+    }
+}
+
 /// Describes what the request is still waiting for when `--timeout` is reached.
 pub fn describe_timeout(request: &RequestView, waited: Duration) -> String {
     let (number, waited) = (request.number, humantime::format_duration(waited));
@@ -332,6 +342,17 @@ mod tests {
             view["blockedBy"] = json!([{ "code": "environment-frozen", "message": "production is frozen" }]);
         });
         assert_eq!(describe_state(&frozen), "#42 is approved, but can't run now: production is frozen");
+    }
+
+    #[test]
+    fn automatic_cancellation_names_no_person() {
+        let mut request = RequestWithContext::from(request_fixture(|view| {
+            view["state"] = json!("cancelled");
+            view["cancellation"] = json!({ "by": { "id": uuid("b"), "name": "Bo" }, "comment": "Superseded by #45",
+                "at": "2026-01-05T13:00:00Z" });
+        }));
+        request.context.cancelled_automatically = true;
+        assert_eq!(describe_outcome(&request), "#42 was cancelled: “Superseded by #45”");
     }
 
     #[test]

@@ -3,8 +3,9 @@
 mod describe;
 
 pub use describe::{
-    ProgressChange, blocked_reason, change_lines, changes_between, describe_execution, describe_state,
-    describe_timeout, start_notice, status_summary, superseded_notice, token_not_covered_notice, whole_payload_note,
+    ProgressChange, blocked_reason, change_lines, changes_between, describe_execution, describe_outcome,
+    describe_state, describe_timeout, start_notice, status_summary, superseded_notice, token_not_covered_notice,
+    whole_payload_note,
 };
 
 use crate::output::DIM;

@@ -2,7 +2,7 @@
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_duration, join_names, quote_line, sanitize, sanitize_lines};
 use crate::progress::{
-    blocked_reason, change_lines, describe_execution, describe_state, start_notice, superseded_notice,
+    blocked_reason, change_lines, describe_execution, describe_outcome, start_notice, superseded_notice,
     token_not_covered_notice, whole_payload_note,
 };
 use anstyle::Style;
@@ -106,7 +106,7 @@ pub(super) fn print_with(
         sanitize_lines(&claim.detail).iter().try_for_each(|line| writeln!(out, "{}", quote_line(line)))?;
     }
     if request.cancellation.is_some() {
-        writeln!(out, "  {}", describe_state(request))?;
+        writeln!(out, "  {}", describe_outcome(request))?;
     }
     if let Some(reason) = &request.can_approve.reason {
         writeln!(out, "  {DIM}{}{DIM:#}", sanitize(reason))?;

@@ -4,8 +4,8 @@ use super::{RequestSelector, exit_status_for, poll, resolve_request_id};
 use crate::client::{CliFailure, Client, Retrier, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::progress::{
-    ProgressChange, ProgressWriter, changes_between, describe_execution, describe_state, describe_timeout,
-    status_summary, superseded_notice,
+    ProgressChange, ProgressWriter, changes_between, describe_execution, describe_outcome, describe_state,
+    describe_timeout, status_summary, superseded_notice,
 };
 use crate::{Streams, exit, value_or_status};
 use governance::wire::requests::{RequestView, RequestWithContext};
@@ -86,8 +86,9 @@ fn wait_for_request(args: &Args, client: &Client, streams: &mut Streams) -> Resu
         last_execution = log_execution_change(&request, last_execution, &mut progress);
     }
     let timed_out_after = args.timeout.filter(|_| should_keep_waiting(args, &request));
-    progress
-        .log(&timed_out_after.map_or_else(|| describe_state(&request), |timeout| describe_timeout(&request, timeout)));
+    progress.log(
+        &timed_out_after.map_or_else(|| describe_outcome(&request), |timeout| describe_timeout(&request, timeout)),
+    );
     Ok(request)
 }
 

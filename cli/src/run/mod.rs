@@ -204,7 +204,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     drop(run);
     if args.ci.is_some() {
         step_summary::set_outcome(status, has_claimed);
-        step_summary::append(request.as_deref(), status, &String::from_utf8_lossy(&failure), hint);
+        step_summary::append(request.as_ref(), status, &String::from_utf8_lossy(&failure), hint);
     }
     if let (OutputFormat::Json, Some(request)) = (args.output, request) {
         // Keep COMMAND's exit status even if stdout was closed.

@@ -2,15 +2,15 @@
 
 use crate::exit;
 use crate::output::sanitize;
-use crate::progress::describe_state;
+use crate::progress::describe_outcome;
 use governance::request::Verdict;
 use governance::terminal::strip_colours;
-use governance::wire::requests::{RequestView, ReviewView};
+use governance::wire::requests::{RequestWithContext, ReviewView};
 use std::fs::OpenOptions;
 use std::io::Write;
 
 /// A summary only informs, so a failure to write it is ignored. `hint` says how an open request goes on.
-pub(super) fn append(request: Option<&RequestView>, status: u8, failure: &str, hint: &str) {
+pub(super) fn append(request: Option<&RequestWithContext>, status: u8, failure: &str, hint: &str) {
     let text = match request {
         Some(request) => describe(request, status, hint),
         // Only an empty plan succeeds without a request.
@@ -44,11 +44,11 @@ fn describe_refusal(failure: &str) -> String {
     format!("{}\n\n{}", t!(run.summary_not_opened), lines.join("\n\n"))
 }
 
-fn describe(request: &RequestView, status: u8, hint: &str) -> String {
+fn describe(request: &RequestWithContext, status: u8, hint: &str) -> String {
     let approvals = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
     let names = Vec::from_iter(approvals.map(ReviewView::reviewer_label)).join(", ");
     let approvers = if names.is_empty() { t!(run.summary_no_one).to_owned() } else { escape(&names) };
-    let (target, result) = (escape(&request.target.name), escape(&describe_state(request)));
+    let (target, result) = (escape(&request.target.name), escape(&describe_outcome(request)));
     let summary = t!(
         run.summary,
         number = request.number,

@@ -7,7 +7,7 @@ use crate::client::Retrier;
 use crate::exit;
 use crate::output::{GREEN, RED, YELLOW, format_duration, sanitize};
 use crate::progress::{
-    ProgressChange, blocked_reason, changes_between, describe_state, describe_timeout, status_summary,
+    ProgressChange, blocked_reason, changes_between, describe_outcome, describe_state, describe_timeout, status_summary,
 };
 use crate::request::{exit_status_for, is_temporarily_blocked, poll};
 use governance::wire::requests::{RequestView, RequestWithContext};
@@ -153,8 +153,8 @@ impl RunContext<'_> {
     }
 
     /// Prints the decision. Returns `Ok` if the request is approved, and the exit status otherwise.
-    fn handle_decision(&mut self, request: &RequestView) -> Result<(), u8> {
-        let message = describe_state(request);
+    fn handle_decision(&mut self, request: &RequestWithContext) -> Result<(), u8> {
+        let message = describe_outcome(request);
         if request.state == StateName::Approved {
             let colour = if request.blocked_by.is_empty() { GREEN } else { YELLOW };
             self.progress.log(&format!("{colour}{message}{colour:#}"));

@@ -18,7 +18,7 @@ impl Request {
         if state == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        // The system actor never cancels a request.
+        // The system actor cancels only through `cancel_for`.
         let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
         if by.token_id().is_some() || !self.can_stop(member, facts, now) {
             self.check_can_manage(member, facts)?;

@@ -6,7 +6,7 @@
 use super::{Outcome, Request, RequestInput, State};
 use crate::Timestamp;
 use crate::danger::Assessment;
-use crate::event::Happening;
+use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::gate::{Gate, MissingGrant, Origin};
 use crate::refusal::Refusal;
@@ -62,6 +62,6 @@ impl RequestInput {
             observed_schedules: Vec::new(),
         };
         let closed = Happening::RequestCancelled { comment: comment.to_owned() };
-        Ok(Outcome::new(request, actor, now, opened).and(actor, now, closed))
+        Ok(Outcome::new(request, actor, now, opened).and(Actor::System, now, closed))
     }
 }

@@ -138,8 +138,8 @@ impl Request {
         Ok(Some(Outcome::new(self, by, now, Happening::OlderAllowed { newer })))
     }
 
-    /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it in the name
-    /// of the newer request's requester. Returns `None` if `newer` doesn't supersede it.
+    /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it.
+    /// Returns `None` if `newer` doesn't supersede it.
     pub fn supersede_by(mut self, newer: &Self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         if self.state_at(now) != StateName::Pending || !newer.replaces(&self, facts, now) {
             return None;
@@ -151,8 +151,8 @@ impl Request {
         Some(Outcome::new(self, newer.opener(), now, Happening::RequestSuperseded { by: newer.number }))
     }
 
-    /// Cancels the request in the name of the requester of `newer`, which replaces it. Returns `None` unless it's
-    /// pending or approved.
+    /// Cancels the request, because `newer` replaces it. Countersign does that, but the state can only name a member, so
+    /// it has the requester of `newer`. Returns `None` unless the request is pending or approved.
     pub fn cancel_for(mut self, newer: &Self, now: Timestamp) -> Option<Outcome> {
         if !matches!(self.state_at(now), StateName::Pending | StateName::Approved) {
             return None;
@@ -160,6 +160,6 @@ impl Request {
         self.state = State::Cancelled { at: now, by: newer.requester };
         let (actor, comment) = (newer.opener(), t!(requests.superseded_comment, number = newer.number));
         let superseded = Outcome::new(self, actor, now, Happening::RequestSuperseded { by: newer.number });
-        Some(superseded.and(actor, now, Happening::RequestCancelled { comment }))
+        Some(superseded.and(Actor::System, now, Happening::RequestCancelled { comment }))
     }
 }

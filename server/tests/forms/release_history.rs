@@ -63,5 +63,6 @@ async fn slow_build_links_to_the_empty_plan_that_supersedes_it() {
     bo.main().assert_shows(&format!("Superseded by request {number}, which is from a later run."));
     bo.find("#checks").follow(&number).await;
     bo.main().assert_shows("The plan has no changes, so there is nothing to run");
+    bo.main().assert_shows("Cancelled by Countersign.");
     bo.find("#checks").assert_shows("An empty plan needs no approval.");
 }

@@ -45,6 +45,9 @@ pub fn OutcomeCard(
     given_up: Option<String>,
     /// Whether the user can open requests, and so can resubmit this one.
     can_open_requests: bool,
+    /// Whether Countersign cancelled the request, and no member did.
+    #[prop(optional)]
+    is_cancelled_automatically: bool,
     /// Whether the user started the run in the browser, and must report its result.
     #[prop(optional)]
     is_run_by_user: bool,
@@ -89,6 +92,7 @@ pub fn OutcomeCard(
             let who = rejection.map_or_else(|| t!(request_run.unknown_approver).to_owned(), ReviewView::reviewer_label);
             t!(request_run.rejected_by, name = who)
         }
+        StateName::Cancelled if is_cancelled_automatically => t!(request_run.cancelled_by, name = "Countersign"),
         StateName::Cancelled => {
             let who = cancellation.map_or(t!(request_run.former_member), |cancellation| cancellation.by.name.as_str());
             t!(request_run.cancelled_by, name = who)

@@ -63,6 +63,9 @@ pub struct RequestContext {
     /// out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub other_part: Option<RequestRef>,
+    /// Whether Countersign cancelled the request, and not the member in `cancellation.by`. Left out in lists.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub cancelled_automatically: bool,
     /// Whether a policy applies only because a danger can't be ruled out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unclear: bool,

@@ -9,8 +9,8 @@ use super::trigger::RequesterAttribution;
 use super::{proposed_changes, refused_plan};
 use crate::requests::reading::comparison::{self, EarlyComparison};
 use crate::requests::reading::context::load_stored_context;
+use crate::requests::reading::view::ViewContext;
 use crate::requests::running::execute;
-use crate::requests::transition::commit_with_view;
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
@@ -265,8 +265,12 @@ async fn commit_for_requester(
 ) -> Result<RequestWithContext, Error> {
     let now = call.system.now();
     let session = current.loaded.request.session_without_token(&current.facts, now).map(|session| session.id);
-    let context = load_stored_context(&tx, call.caller, &current, comparison, now).await?;
-    let view = commit_with_view(tx, call.system, call.caller, current).await?;
+    let mut context = load_stored_context(&tx, call.caller, &current, comparison, now).await?;
+    let parts = ViewContext::load(&tx, call.system, call.caller, &current).await?;
+    tx.commit().await?;
+
+    context.cancelled_automatically = parts.cancellation.is_automatic;
+    let view = parts.build_view_async(current).await?;
     Ok(RequestWithContext::new(RequestView { token_not_covered_by: session, ..view }, context))
 }
 

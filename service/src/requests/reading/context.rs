@@ -62,6 +62,7 @@ pub(in crate::requests) async fn load_context(
     let (request, facts, now) = (&current.loaded.request, &current.facts, parts.now);
     let (reader, state) = (caller.reader(), request.state_at(now));
     let mut context = load_stored_context(tx, caller, current, current.loaded.hints.comparison()?, now).await?;
+    context.cancelled_automatically = parts.cancellation.is_automatic;
 
     let absent = current.loaded.hints.absent;
     if state == StateName::Pending {

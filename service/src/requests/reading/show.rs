@@ -92,7 +92,8 @@ pub(in crate::requests) async fn read_for_poll(
     let parts = ViewContext::load(&tx, system, caller, &current).await?;
     drop(tx);
     super::job::record_poll(system, caller, &current.loaded).await;
-    let context = RequestContext::new(&current.loaded.request, parts.now);
+    let mut context = RequestContext::new(&current.loaded.request, parts.now);
+    context.cancelled_automatically = parts.cancellation.is_automatic;
     Ok(RequestWithContext::new(parts.build_view_async(current).await?, context))
 }
 

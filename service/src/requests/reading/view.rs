@@ -25,8 +25,8 @@ pub(crate) struct ViewContext {
     payload_removal: Option<PayloadRemoved>,
     /// The request's execution, if it was handed to an executor.
     execution: Option<Execution>,
-    /// The comment given on cancellation, or empty.
-    cancellation_comment: String,
+    /// The default, unless the request is cancelled.
+    pub(in crate::requests) cancellation: log::Cancellation,
     /// The organization's executors, to predict which one will run a pending request.
     executors: Vec<Executor>,
     /// Empty while the request is open, and if no policy applied.
@@ -48,8 +48,8 @@ impl ViewContext {
         let id = request.id;
         let payload_can_be_removed = hints.media_type.is_none() && request.state.name().is_final();
         let cancelled = match request.state.name() {
-            StateName::Cancelled => log::cancellation_reason(tx, caller.organization, id).await?,
-            _ => String::new(),
+            StateName::Cancelled => log::find_cancellation(tx, caller.organization, id).await?,
+            _ => log::Cancellation::default(),
         };
         let mut histories = request_history::for_views(tx, caller.organization, std::slice::from_ref(request)).await?;
         Ok(Self {
@@ -57,7 +57,7 @@ impl ViewContext {
             execution: executions::find_if_hinted(tx, id, hints).await?,
             summary: hints.summary()?,
             media_type: hints.media_type.clone(),
-            cancellation_comment: cancelled,
+            cancellation: cancelled,
             executors: store::list(tx, caller.organization).await?,
             history: histories.remove(&id).unwrap_or_default(),
             viewer: caller.viewer(),
@@ -80,7 +80,7 @@ impl ViewContext {
             summary,
             payload_removal: removed,
             execution,
-            cancellation_comment: cancelled,
+            cancellation: cancelled,
             executors,
             history,
             viewer,
@@ -93,7 +93,7 @@ impl ViewContext {
         view.verb = request.verb(summary.as_ref());
         view.payload.summary = summary;
         if let Some(cancellation) = &mut view.cancellation {
-            cancellation.comment = cancelled;
+            cancellation.comment = cancelled.reason;
         }
         match execution {
             Some(execution) => {

@@ -33,6 +33,10 @@ async fn revert_cancels_the_approved_and_the_pending_plan_also_in_a_freeze() {
     assert_eq!(Vec::from_iter(revert.cancelled.iter().map(|one| one.id)), [approved.id, pending.id]);
     gated::unfreeze(system, &scene.cast.di, scene.cast.production, "").await.unwrap();
     assert_eq!(show(&scene, &approved).await.state, StateName::Cancelled);
+    assert!(scene.context(&approved).await.cancelled_automatically);
+    let log = scene.world.audit_lines(&scene.cast.di).await;
+    let cancellations = Vec::from_iter(log.iter().filter(|line| line.contains("cancelled the request")));
+    assert!(cancellations.len() == 3 && cancellations.iter().all(|line| line.starts_with("Countersign")), "{log:?}");
     assert!(scene.try_claim(&approved, true).await.is_err());
     assert_eq!(find_nothing_to_change(&scene, 3).await.request, revert.request, "a repeat records nothing new");
 }

@@ -150,6 +150,7 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
             approvers=overview.approvers.clone()
             given_up=executor::given_up_message(&overview.detail.timeline)
             can_open_requests={data.can_open_requests && !is_record}
+            is_cancelled_automatically={overview.context.cancelled_automatically || is_record}
             is_run_by_user={was_started_in_person && can_report}
             is_only_approver=data.is_only_approver()
             can_manage=data.can_manage_requests

@@ -121,8 +121,20 @@ pub(crate) async fn for_requests(
     build_views(tx, rows, roster).await
 }
 
-/// Returns the reason given for cancelling a request, or an empty string if it's missing or unreadable.
-pub async fn cancellation_reason(tx: &Tx, organization: OrganizationId, request: RequestId) -> Result<String, Error> {
+/// The event that cancelled a request.
+#[derive(Debug, Default)]
+pub(crate) struct Cancellation {
+    /// Empty if it's missing or unreadable.
+    pub reason: String,
+    /// Whether no member caused it.
+    pub is_automatic: bool,
+}
+
+pub(crate) async fn find_cancellation(
+    tx: &Tx,
+    organization: OrganizationId,
+    request: RequestId,
+) -> Result<Cancellation, Error> {
     let rows = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::RequestId.eq(request.0))
@@ -131,8 +143,10 @@ pub async fn cancellation_reason(tx: &Tx, organization: OrganizationId, request:
         .order_by_desc(events::Column::Sequence)
         .limit(1);
     let found = rows::read(tx, rows.as_query()).await?;
-    let happening = found.first().and_then(|row| json::deserialize::<Happening>(&row.happening).ok());
-    Ok(happening.as_ref().and_then(Happening::text).unwrap_or_default().to_owned())
+    let Some(row) = found.first() else { return Ok(Cancellation::default()) };
+    let happening = json::deserialize::<Happening>(&row.happening).ok();
+    let reason = happening.as_ref().and_then(Happening::text).unwrap_or_default().to_owned();
+    Ok(Cancellation { reason, is_automatic: row.actor_id.is_none() })
 }
 
 /// Returns the comments on these requests, each with its request and author.

@@ -90,8 +90,7 @@ impl RunContext<'_> {
         if let CliFailure::Refused(problem) = failure
             && problem.violations.iter().any(Violation::is_newer_released)
         {
-            self.suggest_legs();
-            self.progress.log(self.args.hint(t!(run.allow_older_hint), t!(run.ci_allow_older_hint)));
+            self.say_how_to_run_older(t!(run.allow_older_hint), |next_step| t!(run.ci_allow_older_hint, next_step));
         }
         for file in changed {
             self.progress.log(&t!(run.payload_changed_hint, file));

@@ -31,8 +31,7 @@ impl RunContext<'_> {
             }
             if let Some(newer) = request.context.overtaken_by.as_ref().filter(|_| !self.args.allow_older) {
                 self.progress.log(&t!(run.overtaken, RED, number = request.number, newer = newer.number));
-                self.suggest_legs();
-                self.progress.log(self.args.hint(t!(run.overtaken_hint), t!(run.ci_overtaken_hint)));
+                self.say_how_to_run_older(t!(run.overtaken_hint), |next_step| t!(run.ci_overtaken_hint, next_step));
                 return Err(exit::REFUSED);
             }
             let timed_out_after = self.args.timeout.filter(|timeout| started_at.elapsed() >= *timeout);
@@ -102,12 +101,23 @@ impl RunContext<'_> {
         }
     }
 
-    /// Names the remedy if another service's release supersedes the request. A poll doesn't say that, so this reads it again.
-    pub(super) fn suggest_legs(&mut self) {
+    /// Says how a superseded request can still run. `for_ci` gets the sentence about the job's re-run.
+    pub(super) fn say_how_to_run_older(&mut self, usual: &str, for_ci: fn(&str) -> String) {
+        // A poll lacks this part of the context.
         self.refresh_request();
-        if let Some(other) = self.request.as_ref().and_then(|request| request.context.other_part.as_ref()) {
+        let context = self.request.as_ref().map(|request| request.context.clone()).unwrap_or_default();
+        if let Some(other) = context.other_part {
             self.progress.log(&t!(run.other_part_hint, number = other.number));
         }
+        if self.args.ci.is_none() {
+            self.progress.log(usual);
+            return;
+        }
+
+        self.job = context.job.unwrap_or_default();
+        self.await_check_of_run();
+        let next_step = if self.job.automatic_rerun { t!(run.then_automatic_rerun) } else { t!(run.then_rerun) };
+        self.progress.log(&for_ci(next_step));
     }
 
     /// Whether an approved request only has to wait, such as for the end of a freeze. With `--no-wait`, the claim is

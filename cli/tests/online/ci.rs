@@ -171,3 +171,23 @@ fn job_that_ends_at_once_promises_a_rerun_only_after_the_servers_check() {
         sandbox.run(&server, &["--ci", "--no-wait"], "true").envs(GITHUB.to_vec()).finish().expect(20, &[hint]);
     }
 }
+
+#[test]
+fn log_of_a_superseded_job_names_the_remedy_and_who_reruns_it() {
+    let newer = json!({ "id": REQUEST_ID, "number": 57 });
+    for (is_held, is_rerun) in [(false, false), (false, true), (true, false), (true, true)] {
+        let server = FakeServer::new(|_, _| None);
+        if is_held {
+            server.request().view["state"] = json!("approved");
+            server.request().view["blockedBy"] = json!([{ "code": "newer-released", "message": "superseded by #57" }]);
+        } else {
+            server.request().view["overtakenBy"] = newer.clone();
+        }
+        server.request().view["otherPart"] = newer.clone();
+        server.request().view["job"] = json!({ "automaticRerun": is_rerun });
+
+        let next_step = if is_rerun { "Countersign then re-runs this job" } else { "Then re-run this job" };
+        let done = Sandbox::new().run(&server, &["--ci"], "true").envs(GITHUB.to_vec()).finish();
+        done.expect(13, &["#57 deploys something else. Give each service's job its own --ci=NAME", next_step]);
+    }
+}

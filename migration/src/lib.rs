@@ -102,6 +102,7 @@ mod m0082_newest_plans;
 mod m0083_order_of_tags;
 mod m0084_rollbacks_by_rerun;
 mod m0085_rejections_by_branch;
+mod m0086_rate_limits;
 mod postgres_faults;
 mod postgres_options;
 
@@ -199,6 +200,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0083_order_of_tags::Migration),
             Box::new(m0084_rollbacks_by_rerun::Migration),
             Box::new(m0085_rejections_by_branch::Migration),
+            Box::new(m0086_rate_limits::Migration),
         ]
     }
 }

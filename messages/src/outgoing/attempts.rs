@@ -117,7 +117,7 @@ pub enum NextDeliveryStep {
 }
 
 /// Parses `Retry-After` as a delay. Returns `None` if it's invalid or not positive.
-pub(crate) fn parse_retry_after(retry_after: &str, now: Timestamp) -> Option<TimeDelta> {
+pub fn parse_retry_after(retry_after: &str, now: Timestamp) -> Option<TimeDelta> {
     let text = retry_after.trim();
     let wait = if text.bytes().all(|byte| byte.is_ascii_digit()) {
         // A number that overflows counts as the maximum delay.

@@ -42,7 +42,7 @@ mod targets;
 pub mod teams;
 
 pub use address::{AllowedNetwork, ForbiddenAddress, ParseNetworkError, check_address};
-pub(crate) use attempts::parse_retry_after;
+pub use attempts::parse_retry_after;
 pub use attempts::{
     DeliveryOutcome, MAX_ATTEMPTS, MAX_DEAD_DELIVERIES, MAX_RESPONSE_BYTES, NextDeliveryStep, TransportError,
     auto_disable_reason, response_excerpt,

@@ -1,9 +1,10 @@
 //! The requests and error responses that both code hosts share.
 
-use governance::CodeHost;
+use chrono::{TimeDelta, Utc};
 use governance::visible::one_line;
-use messages::outgoing::TransportError;
-use reqwest::header::{ACCEPT, CONTENT_LENGTH, RETRY_AFTER};
+use governance::{CodeHost, Timestamp};
+use messages::outgoing::{TransportError, parse_retry_after};
+use reqwest::header::{ACCEPT, CONTENT_LENGTH, HeaderMap, RETRY_AFTER};
 use reqwest::{Method, Response, StatusCode};
 use secrecy::ExposeSecret;
 use serde::de::DeserializeOwned;
@@ -72,17 +73,19 @@ impl HostCalls<'_> {
         let status = response.status();
         let headers = response.headers();
         // GitHub's rate limits can also answer 403.
-        let is_limited = status == StatusCode::TOO_MANY_REQUESTS
-            || headers.contains_key(RETRY_AFTER)
-            || headers.get("x-ratelimit-remaining").is_some_and(|remaining| remaining == "0");
+        let is_limited =
+            status == StatusCode::TOO_MANY_REQUESTS || headers.contains_key(RETRY_AFTER) || is_quota_used(headers);
+        let retry_after = requested_wait(headers, Utc::now());
         let body = self.read_body(response).await.unwrap_or_default();
         let answer = self.describe(status, &body);
-        match status {
+        let mut error = match status {
             StatusCode::UNAUTHORIZED => HostError::token_refused(answer),
             StatusCode::REQUEST_TIMEOUT => HostError::unavailable(answer),
             _ if status.is_server_error() || is_limited => HostError::unavailable(answer),
             _ => HostError::refused(answer),
-        }
+        };
+        error.retry_after = retry_after;
+        error
     }
 
     /// Returns the status and the host's message: "403 Resource not accessible by personal access token".
@@ -110,6 +113,47 @@ impl HostCalls<'_> {
     }
 }
 
+fn is_quota_used(headers: &HeaderMap) -> bool {
+    headers.get("x-ratelimit-remaining").is_some_and(|remaining| remaining == "0")
+}
+
+/// GitHub names the end of its quota's hour in every answer. That's a limit only once the quota is used up.
+fn requested_wait(headers: &HeaderMap, now: Timestamp) -> Option<TimeDelta> {
+    let text = |name: &str| headers.get(name)?.to_str().ok();
+    let retry_after = text(RETRY_AFTER.as_str()).and_then(|text| parse_retry_after(text, now));
+    if !is_quota_used(headers) {
+        return retry_after;
+    }
+    let reset = text("x-ratelimit-reset").and_then(|seconds| Timestamp::from_timestamp(seconds.parse().ok()?, 0));
+    retry_after.max(reset.map(|at| at - now))
+}
+
 fn unanswered(error: TransportError) -> HostError {
     HostError::unavailable(error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use reqwest::header::HeaderName;
+
+    #[test]
+    fn wait_is_the_longer_of_retry_after_and_the_reset_of_a_used_quota() {
+        let now = Timestamp::from_timestamp(1_000, 0).unwrap();
+        let table = [
+            ("600", "0", "1030", Some(600)),
+            ("30", "0", "1600", Some(600)),
+            ("", "0", "1600", Some(600)),
+            ("30", "4000", "1600", Some(30)),
+            ("", "4000", "1600", None),
+            ("soon", "0", "99999999999999999", None),
+        ];
+        for (retry_after, remaining, reset, expected) in table {
+            let values =
+                [("retry-after", retry_after), ("x-ratelimit-remaining", remaining), ("x-ratelimit-reset", reset)];
+            let headers = values.map(|(name, value)| (HeaderName::from_static(name), value.parse().unwrap()));
+            let wait = requested_wait(&HeaderMap::from_iter(headers), now);
+            assert_eq!(wait.map(|wait| wait.num_seconds()), expected, "{values:?}");
+        }
+    }
 }

@@ -17,6 +17,8 @@ pub struct Model {
     pub saved_at: DateTimeUtc,
     /// The host's answer, once it has refused the token.
     pub refusal: Option<String>,
+    /// The end of the host's last rate limit.
+    pub paused_until: Option<DateTimeUtc>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

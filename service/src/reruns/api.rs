@@ -1,5 +1,6 @@
 //! The calls that Countersign makes to GitHub and GitLab.
 
+use chrono::TimeDelta;
 use governance::CodeHost;
 use governance::pipelines::{HostRun, Origin};
 use secrecy::SecretString;
@@ -52,6 +53,8 @@ pub struct HostError {
     pub kind: HostErrorKind,
     /// The host's answer on one line, or the reason why there was none.
     pub answer: String,
+    /// The time for which the host wants no further call with this token.
+    pub retry_after: Option<TimeDelta>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,14 +70,14 @@ pub enum HostErrorKind {
 
 impl HostError {
     pub fn token_refused(answer: impl Into<String>) -> Self {
-        Self { kind: HostErrorKind::TokenRefused, answer: answer.into() }
+        Self { kind: HostErrorKind::TokenRefused, answer: answer.into(), retry_after: None }
     }
 
     pub fn refused(answer: impl Into<String>) -> Self {
-        Self { kind: HostErrorKind::Refused, answer: answer.into() }
+        Self { kind: HostErrorKind::Refused, answer: answer.into(), retry_after: None }
     }
 
     pub fn unavailable(answer: impl Into<String>) -> Self {
-        Self { kind: HostErrorKind::Unavailable, answer: answer.into() }
+        Self { kind: HostErrorKind::Unavailable, answer: answer.into(), retry_after: None }
     }
 }

@@ -46,6 +46,7 @@ pub async fn save_token(
         account_name: account.name,
         saved_at: system.now(),
         refusal: None,
+        paused_until: None,
     };
     code_host_tokens::save(&tx, &token).await?;
     request_jobs::try_new_token(&tx, &token).await?;
@@ -73,7 +74,7 @@ fn parse_secret(secret: &SecretString) -> Result<SecretString, Error> {
     Ok(text.into())
 }
 
-fn explain(access: &HostAccess, HostError { kind, answer }: HostError) -> Error {
+fn explain(access: &HostAccess, HostError { kind, answer, .. }: HostError) -> Error {
     let url = &access.api_url;
     let message = match kind {
         HostErrorKind::TokenRefused | HostErrorKind::Refused => t!(reruns.not_accepted, url, answer),

@@ -28,6 +28,9 @@ const MAX_JOBS_PER_POLL: u64 = 50;
 /// Longer than the three calls of an attempt can take.
 const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
 
+/// GitHub counts calls by the hour, so a longer wait is a mistake.
+const MAX_PAUSE: TimeDelta = TimeDelta::hours(1);
+
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
 pub struct Reruns;
@@ -56,8 +59,7 @@ enum AttemptResult {
     Started,
     /// The run or the job is still going.
     Busy,
-    /// The host's answer, or the reason why there was none.
-    Unavailable(String),
+    Unavailable(HostError),
     /// The ID of the job that was started, and has ended without a claim.
     Ended(u64),
     GiveUp(RerunFailure),
@@ -67,11 +69,11 @@ enum AttemptResult {
 }
 
 impl From<HostError> for AttemptResult {
-    fn from(HostError { kind, answer }: HostError) -> Self {
-        match kind {
-            HostErrorKind::TokenRefused => Self::TokenRefused(answer),
-            HostErrorKind::Refused => Self::GiveUp(RerunFailure::refused(answer)),
-            HostErrorKind::Unavailable => Self::Unavailable(answer),
+    fn from(error: HostError) -> Self {
+        match error.kind {
+            HostErrorKind::TokenRefused => Self::TokenRefused(error.answer),
+            HostErrorKind::Refused => Self::GiveUp(RerunFailure::refused(error.answer)),
+            HostErrorKind::Unavailable => Self::Unavailable(error),
         }
     }
 }
@@ -121,6 +123,7 @@ impl Outbox for Reruns {
             }
             Readiness::Ready | Readiness::NotYet => match round.find_token().await? {
                 None => result = Err(RerunFailure::NoToken),
+                Some(token) if token.paused_until > Some(now) => round.job.rerun.next_at = token.paused_until,
                 Some(token) => {
                     round.job.attempts += 1;
                     if !is_check {
@@ -143,6 +146,9 @@ impl Outbox for Reruns {
         let mut round = Round::load(system, outgoing.job.organization, outgoing.job.request).await?;
         let now = round.now;
         round.job.rerun.posts.retain(|post| Some(post.job) != attempt.refused_job);
+        if let AttemptResult::Unavailable(HostError { retry_after: Some(wait), .. }) = attempt.result {
+            pause(&round, &outgoing.token, wait).await?;
+        }
         if round.job.attempts != outgoing.job.attempts {
             return round.commit(Ok(())).await;
         }
@@ -164,8 +170,8 @@ impl Outbox for Reruns {
                 round.job.rerun.plan_next_check(now);
                 Ok(())
             }
-            AttemptResult::Unavailable(answer) if is_last_try => Err(RerunFailure::host(answer)),
-            AttemptResult::Unavailable(answer) => {
+            AttemptResult::Unavailable(HostError { answer, .. }) if is_last_try => Err(RerunFailure::host(answer)),
+            AttemptResult::Unavailable(HostError { answer, .. }) => {
                 return round.look_again(Some(t!(reruns.unavailable, host, answer))).await;
             }
             AttemptResult::Ended(job) => {
@@ -185,10 +191,22 @@ impl Outbox for Reruns {
     }
 }
 
+/// Returns the token that an attempt has used, unless it was replaced or refused since.
+async fn find_used(round: &Round, used: &CodeHostToken) -> Result<Option<CodeHostToken>, Error> {
+    let is_used = |token: &CodeHostToken| token.secret.expose_secret() == used.secret.expose_secret();
+    Ok(round.find_token().await?.filter(is_used))
+}
+
+/// A rate limit binds the token, so it also delays the looks at all other jobs.
+async fn pause(round: &Round, used: &CodeHostToken, wait: TimeDelta) -> Result<(), Error> {
+    let Some(mut token) = find_used(round, used).await? else { return Ok(()) };
+    token.paused_until = token.paused_until.max(Some(round.now + wait.min(MAX_PAUSE)));
+    code_host_tokens::save(&round.tx, &token).await
+}
+
 /// Stops using the token and alerts its admins, unless that has happened or they have replaced it.
 async fn mark_refused(round: &Round, used: &CodeHostToken, answer: &str) -> Result<(), Error> {
-    let is_used = |token: &CodeHostToken| token.secret.expose_secret() == used.secret.expose_secret();
-    let Some(mut token) = round.find_token().await?.filter(is_used) else { return Ok(()) };
+    let Some(mut token) = find_used(round, used).await? else { return Ok(()) };
     token.refusal = Some(answer.to_owned());
     code_host_tokens::save(&round.tx, &token).await?;
     let change = t!(reruns.refused, url = token.host.api_url(&token.issuer), answer);

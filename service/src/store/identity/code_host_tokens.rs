@@ -22,6 +22,8 @@ pub(crate) struct CodeHostToken {
     pub saved_at: Timestamp,
     /// The host's answer, once it has refused the token.
     pub refusal: Option<String>,
+    /// The end of the host's last rate limit.
+    pub paused_until: Option<Timestamp>,
 }
 
 pub(in crate::store) fn select_usable(organization: OrganizationId) -> Select<Entity> {
@@ -44,6 +46,7 @@ pub(crate) async fn find_usable(
         account_name: row.account_name,
         saved_at: row.saved_at,
         refusal: None,
+        paused_until: row.paused_until,
     }))
 }
 
@@ -69,9 +72,10 @@ pub(crate) async fn save(tx: &Tx, token: &CodeHostToken) -> Result<(), Error> {
         account_name: token.account_name.clone(),
         saved_at: token.saved_at,
         refusal: token.refusal.clone(),
+        paused_until: token.paused_until,
     };
     let replace = OnConflict::columns([C::OrganizationId, C::Issuer])
-        .update_columns([C::Host, C::Token, C::AccountId, C::AccountName, C::SavedAt, C::Refusal])
+        .update_columns([C::Host, C::Token, C::AccountId, C::AccountName, C::SavedAt, C::Refusal, C::PausedUntil])
         .to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(&**tx).await?;
     Ok(())

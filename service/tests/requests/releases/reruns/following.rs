@@ -2,6 +2,7 @@
 
 use super::super::run;
 use super::Scene;
+use chrono::TimeDelta;
 use governance::CodeHost;
 use governance::pipelines::{HostJob, JobStatus};
 use service::reruns::HostError;
@@ -66,6 +67,25 @@ async fn request_says_why_it_waits_and_its_job_is_rerun_however_long_that_takes(
             assert_eq!(scene.posts(), [1]);
             assert_eq!(scene.job_view(&request).await.rerun_delay, None);
         }
+    }
+}
+
+#[tokio::test]
+async fn rate_limit_pauses_the_calls_for_every_job_for_an_hour_at_most() {
+    for (asked, paused) in [(10, 10), (5_000, 60)] {
+        let scene = Scene::new(CodeHost::GitLab).await;
+        scene.approved_after_timeout().await;
+        let mut limit = HostError::unavailable("429");
+        limit.retry_after = Some(TimeDelta::minutes(asked));
+        scene.fake.state().error = Some(limit);
+        scene.after(15).await;
+        scene.fake.state().error = None;
+
+        scene.open_unchecked(2).await;
+        scene.run_for(paused - 2).await;
+        assert_eq!(scene.fake.state().reads, 1);
+        scene.run_for(1).await;
+        assert_eq!(scene.posts(), [1]);
     }
 }
 

@@ -126,7 +126,8 @@ impl RerunFailure {
             Self::Blocked(reason) => return reason.clone(),
             Self::NoToken => t!(reruns.no_token, host),
             Self::NotFound => t!(reruns.not_found, host),
-            Self::Succeeded => t!(reruns.succeeded, host),
+            // A job with `--wait-only` leaves the claim to a later one.
+            Self::Succeeded => return t!(reruns.succeeded, host),
             Self::Cancelled => t!(reruns.cancelled, host),
             Self::Busy => t!(reruns.busy, host),
             // Another re-run would probably end in the same way.

@@ -4,7 +4,7 @@ use super::round::{Readiness, Round};
 use super::{AttemptResult, OutgoingRerun, RerunAttempt};
 use crate::reruns::{CodeHostApi, HostAccess, HostErrorKind};
 use crate::{Error, System};
-use governance::pipelines::{HostJob, JobLink, RerunFailure, RerunPost};
+use governance::pipelines::{HostJob, JobLink, JobStatus, RerunFailure, RerunPost};
 
 /// The newest attempt of a job, which has failed.
 struct FailedJob {
@@ -75,7 +75,10 @@ impl OutgoingRerun {
             Err(error) => return error.into(),
         };
         match run.ended_rerun(post, self.job.id) {
-            Ok(Some(job)) => AttemptResult::Ended(job.claimed_id),
+            Ok(Some(job)) if job.status == JobStatus::Succeeded => {
+                AttemptResult::Ended(job.claimed_id, RerunFailure::Succeeded)
+            }
+            Ok(Some(job)) => AttemptResult::Ended(job.claimed_id, RerunFailure::NoClaim),
             Ok(None) => AttemptResult::Busy,
             Err(failure) => AttemptResult::GiveUp(failure),
         }

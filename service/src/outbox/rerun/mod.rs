@@ -61,7 +61,7 @@ enum AttemptResult {
     Busy,
     Unavailable(HostError),
     /// The ID of the job that was started, and has ended without a claim.
-    Ended(u64),
+    Ended(u64, RerunFailure),
     GiveUp(RerunFailure),
     TokenRefused(String),
     /// The request has changed since the lease, or the database failed.
@@ -174,10 +174,10 @@ impl Outbox for Reruns {
             AttemptResult::Unavailable(HostError { answer, .. }) => {
                 return round.look_again(Some(t!(reruns.unavailable, host, answer))).await;
             }
-            AttemptResult::Ended(job) => {
+            AttemptResult::Ended(job, reason) => {
                 // Links now lead to the log of that attempt.
                 round.job.id = job;
-                Err(RerunFailure::NoClaim)
+                Err(reason)
             }
             AttemptResult::GiveUp(reason) => Err(reason),
             AttemptResult::TokenRefused(answer) => {

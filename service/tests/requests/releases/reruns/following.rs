@@ -32,6 +32,18 @@ async fn people_hear_once_and_at_once_of_a_rerun_that_ends_without_a_claim() {
 }
 
 #[tokio::test]
+async fn rerun_that_only_waited_points_to_the_manual_job() {
+    let scene = Scene::new(CodeHost::GitLab).await;
+    scene.approved_after_timeout().await;
+    scene.fake.state().jobs.push(HostJob::new(9, "deploy by hand".into(), 1, JobStatus::Stopped));
+    scene.run_for(1).await;
+    scene.fake.state().end(101, JobStatus::Succeeded);
+    scene.run_for(1).await;
+    let sentence = scene.newest_notification(&scene.releases.cast.cy).await;
+    assert!(sentence.contains("such as a manual one, start that job") && !sentence.contains("new run"), "{sentence}");
+}
+
+#[tokio::test]
 async fn slow_job_is_read_ever_less_often_until_it_claims() {
     for host in CodeHost::ALL {
         let scene = Scene::new(host).await;

@@ -1,6 +1,6 @@
 //! Tests of `run --ci`.
 
-use crate::fake_server::{FakeServer, REQUEST_ID};
+use crate::fake_server::{FakeServer, REQUEST_ID, violations};
 use crate::process::{RunToCompletion, Sandbox};
 use crate::stub::Reply;
 use serde_json::{Value, json};
@@ -176,10 +176,12 @@ fn job_that_ends_at_once_promises_a_rerun_only_after_the_servers_check() {
 fn log_of_a_superseded_job_names_the_remedy_and_who_reruns_it() {
     let newer = json!({ "id": REQUEST_ID, "number": 57 });
     for (is_held, is_rerun) in [(false, false), (false, true), (true, false), (true, true)] {
-        let server = FakeServer::new(|_, _| None);
+        let server = FakeServer::new(|call, _| {
+            let is_claim = call.matches_route("POST", &format!("/requests/{REQUEST_ID}/claim"));
+            is_claim.then(|| violations("newer-released", "superseded by #57"))
+        });
         if is_held {
             server.request().view["state"] = json!("approved");
-            server.request().view["blockedBy"] = json!([{ "code": "newer-released", "message": "superseded by #57" }]);
         } else {
             server.request().view["overtakenBy"] = newer.clone();
         }

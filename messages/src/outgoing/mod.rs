@@ -42,10 +42,9 @@ mod targets;
 pub mod teams;
 
 pub use address::{AllowedNetwork, ForbiddenAddress, ParseNetworkError, check_address};
-pub use attempts::parse_retry_after;
 pub use attempts::{
     DeliveryOutcome, MAX_ATTEMPTS, MAX_DEAD_DELIVERIES, MAX_RESPONSE_BYTES, NextDeliveryStep, TransportError,
-    auto_disable_reason, response_excerpt,
+    auto_disable_reason, parse_retry_after, response_excerpt,
 };
 pub use cdevents::CdEventsVersion;
 pub use chat::Chat;

@@ -1,10 +1,10 @@
-//! The pages of requests from verified jobs: a slow build, an empty plan, and a release after a rejection.
+//! The pages of requests from verified jobs: their order, plans, rollbacks, and a release after a rejection.
 
 use serde_json::json;
 use service::service_accounts::job;
 
-use super::acme::{Installation, OWNER_EMAIL, acme, deployment, one_approval};
-use super::releases::release;
+use super::acme::{Installation, OWNER_EMAIL, acme, deployment, merged, one_approval};
+use super::releases::{release, ship};
 use super::steps::{open_request, reject};
 use crate::driver::Rest;
 
@@ -20,7 +20,7 @@ async fn acme_with_pipeline() -> Installation {
 
 async fn job_of_run(acme: &Installation, run: &str) -> Rest {
     let claims = json!({
-        "iss": "https://gitlab.com", "jti": run, "project_path": "acme/api", "ref": "main", "pipeline_id": run,
+        "iss": "https://gitlab.com", "jti": uuid::Uuid::now_v7(), "project_path": "acme/api", "ref": "main", "pipeline_id": run,
         "user_email": OWNER_EMAIL,
     });
     let run = serde_json::from_value(claims.clone()).unwrap();
@@ -65,4 +65,50 @@ async fn slow_build_links_to_the_empty_plan_that_supersedes_it() {
     bo.main().assert_shows("The plan has no changes, so there is nothing to run");
     bo.main().assert_shows("Cancelled by Countersign.");
     bo.find("#checks").assert_shows("An empty plan needs no approval.");
+}
+
+#[tokio::test]
+async fn approved_release_links_to_the_newer_pending_one() {
+    let acme = acme_with_pipeline().await;
+    let bo = acme.join("Bo").await;
+    let approved = open_request(&job_of_run(&acme, "1").await, release("1.0")).await;
+    bo.rest().post(&format!("/requests/{}/reviews", approved.id), json!({ "verdict": "approve" })).await;
+    let newer = open_request(&job_of_run(&acme, "2").await, release("1.1")).await;
+
+    bo.open(&approved.page).await;
+    bo.find("#checks").assert_shows(&format!("A newer request, #{}, is waiting for approval.", newer.number));
+    assert_eq!(bo.find("#check-newer").link(&format!("#{}", newer.number)).attribute("href"), newer.page);
+}
+
+#[tokio::test]
+async fn rollback_by_a_rerun_says_so_and_the_next_release_names_it() {
+    let acme = acme_with_pipeline().await;
+    let bo = acme.join("Bo").await;
+    let push = async |run, version| open_request(&job_of_run(&acme, run).await, release(version)).await;
+    let good = ship(&acme, &bo, push("1", "2.0").await).await;
+    ship(&acme, &bo, push("2", "2.1").await).await;
+    let rollback = push("1", "2.0").await;
+    let next = push("3", "2.2").await;
+
+    bo.open(&rollback.page).await;
+    bo.find("#checks").assert_shows(&format!("Rolls back to #{}", good.number));
+    assert_eq!(bo.find("#check-rollback").link(&format!("#{}", good.number)).attribute("href"), good.page);
+    bo.main().assert_lacks("Superseded");
+    bo.save_for_axe();
+    bo.open(&next.page).await;
+    bo.find("#checks").assert_shows("A rollback waits here, too");
+}
+
+#[tokio::test]
+async fn service_that_another_one_supersedes_is_told_to_name_its_leg() {
+    let acme = acme_with_pipeline().await;
+    let bo = acme.join("Bo").await;
+    let queue = open_request(&job_of_run(&acme, "57").await, release("1.0")).await;
+    let manifest = "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: worker }\n";
+    let worker = merged(deployment(), json!({ "payload": { "mediaType": "application/yaml", "text": manifest } }));
+
+    bo.open(&open_request(&job_of_run(&acme, "56").await, worker).await.page).await;
+    bo.find("#checks").assert_shows(&format!("#{} deploys something else", queue.number));
+    bo.find("#checks").assert_shows("Give each service's job its own --ci=NAME");
+    bo.save_for_axe();
 }

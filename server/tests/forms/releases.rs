@@ -25,7 +25,11 @@ spec: {{ type: LoadBalancer }}
 }
 
 pub(super) async fn deploy(acme: &Installation, approver: &Page, release: Value) -> OpenedRequest {
-    let request = open_request(&acme.rest, release).await;
+    ship(acme, approver, open_request(&acme.rest, release).await).await
+}
+
+/// Approves a request, and runs it.
+pub(super) async fn ship(acme: &Installation, approver: &Page, request: OpenedRequest) -> OpenedRequest {
     let path = format!("/requests/{}", request.id);
     let approved = approver.rest().post(&format!("{path}/reviews"), json!({ "verdict": "approve" })).await;
     let claim = json!({ "payloadDigest": approved["payload"]["digest"] });

@@ -161,7 +161,12 @@ impl History<'_> {
             run_id: Set(None),
             late_behind: Set(None),
             is_empty_plan: Set(false),
+            rolls_back_to: Set(None),
+            plan_digest: Set(None),
+            is_refused_plan: Set(false),
+            confirmed_newer: Set(None),
             is_remembered_rejection: Set(false),
+            is_rejection_of_branch: Set(false),
         }
     }
 

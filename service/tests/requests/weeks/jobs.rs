@@ -1,9 +1,10 @@
 //! The jobs of a trusted pipeline, which El starts, and the promises about their order.
 
 use super::promises::{Kept, Model, Tracked, promise};
-use super::story::Job;
+use super::story::{Job, Kind};
 use crate::organization::resource_access::body;
 use crate::support::SampleOrganization;
+use governance::StateName;
 use governance::wire::requests::RequestView;
 use serde_json::json;
 use service::accounts::code_hosts;
@@ -21,10 +22,16 @@ pub async fn trust_pipeline(system: &System, cast: &SampleOrganization) {
     code_hosts::set(system, &cast.el, &body(json!({ "github": "el" }))).await.unwrap();
 }
 
-pub async fn submit(system: &System, job: Job, mut submission: Submission) -> Result<RequestView, Error> {
+pub async fn submit(
+    system: &System,
+    job: Job,
+    has_tag: bool,
+    mut submission: Submission,
+) -> Result<RequestView, Error> {
+    let git_ref = if has_tag { format!("refs/tags/v{}", job.run) } else { "refs/heads/main".to_owned() };
     let claims = json!({
         "iss": "https://token.actions.githubusercontent.com", "jti": Uuid::now_v7(), "actor": "el",
-        "repository": "acme/shop", "ref": "refs/heads/main", "run_id": job.run,
+        "repository": "acme/shop", "ref": git_ref, "run_id": job.run,
     });
     let run = body(claims.clone());
     let session =
@@ -43,7 +50,12 @@ impl Tracked {
     }
 
     pub fn is_apart_from(&self, other: &Self) -> bool {
-        self.job.zip(other.job).is_some_and(|(own, other)| own.leg != other.leg || own.run == other.run)
+        let Some((own, other)) = self.job.zip(other.job) else { return false };
+        own.kind == other.kind && (own.leg != other.leg || own.run == other.run)
+    }
+
+    pub fn is_rollback(&self) -> bool {
+        self.kind == Kind::Rollback || self.goes_back
     }
 
     /// A rollback by a re-run is newer or older than another job only if its run and its opening agree.
@@ -55,10 +67,32 @@ impl Tracked {
     }
 }
 
+impl Job {
+    fn is_later_than(self, other: Self) -> bool {
+        self.kind == other.kind && self.leg == other.leg && self.run > other.run
+    }
+}
+
 impl Model {
     fn later_runs_of(&self, job: Job) -> impl Iterator<Item = &Tracked> {
-        let is_later = move |other: Job| other.leg == job.leg && other.run > job.run;
-        self.requests.iter().filter(move |other| other.forward_job().is_some_and(is_later))
+        self.requests.iter().filter(move |other| other.forward_job().is_some_and(|other| other.is_later_than(job)))
+    }
+
+    /// Whether the job has succeeded, and a later run has started.
+    pub fn is_rerun_a_rollback(&self, job: Job) -> bool {
+        let has_succeeded =
+            self.requests.iter().any(|one| one.job == Some(job) && one.view.state == StateName::Succeeded);
+        has_succeeded && self.later_runs_of(job).any(|later| later.started_at.is_some())
+    }
+
+    pub fn check_start_of_plan(&self, request: &Tracked) -> Kept {
+        let Some((job, plan)) = request.forward_job().zip(request.plan) else { return Ok(()) };
+        let other = self.plans.iter().find(|(later, planned)| later.is_later_than(job) && *planned != plan);
+        promise(
+            "unless a person confirms it, a plan never starts after a later run of its stack has planned something else",
+            other.is_none() || request.is_confirmed,
+            || format!("#{} started after {other:?}", request.view.number),
+        )
     }
 
     pub fn check_start_of_job(&self, request: &Tracked) -> Kept {

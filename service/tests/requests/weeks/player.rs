@@ -55,6 +55,7 @@ struct Player {
     model: Model,
     /// The kinds that the executor runs.
     executor: Vec<Kind>,
+    has_tags: bool,
     running: BTreeMap<usize, Run>,
 }
 
@@ -76,7 +77,7 @@ const COUNTS_AS: &str = "live";
 
 fn policy_file(rules: Rules) -> Value {
     let releases = [Kind::Release, Kind::Promotion, Kind::Rollback].map(Kind::action);
-    let all = [&releases[..], &[Kind::Migration.action()]].concat();
+    let all = [&releases[..], &[Kind::Migration.action(), Kind::Plan.action()]].concat();
     let (nothing, owner) = (json!({ "minApprovals": 0 }), json!({ "teams": ["security"] }));
     let staging = json!({ "environments": ["staging"], "soakMinutes": rules.soak_minutes });
     let policies = [
@@ -110,7 +111,10 @@ fn policy_file(rules: Rules) -> Value {
     });
     let window = json!({ "kind": "deny", "start": "2026-01-02T16:00", "end": "2026-01-05T08:00", "repeat": "FREQ=WEEKLY;BYDAY=FR" });
     json!({
-        "actions": [{ "key": Kind::Migration.action(), "name": "Migrate" }],
+        "actions": [
+            { "key": Kind::Migration.action(), "name": "Migrate" },
+            { "key": Kind::Plan.action(), "name": "Apply", "replacesOlder": true },
+        ],
         "schedules": [{ "name": "Weekend", "timezone": "UTC", "windows": [window] }],
         "policies": policies,
         "bindings": bindings,
@@ -149,6 +153,7 @@ impl Player {
             requests: Vec::new(),
             runs: Vec::new(),
             staging: Vec::new(),
+            plans: Vec::new(),
         };
         world.create_team(&cast.di, "developers", &[&cast.el]).await;
         jobs::trust_pipeline(&world.system, &cast).await;
@@ -162,8 +167,16 @@ impl Player {
         let limited =
             json!({ "schedule": schedule, "bindings": [{ "organization": true }], "environments": [COUNTS_AS] });
         service::schedules::save_input(&world.system, &cast.di, None, &body(limited)).await.unwrap();
-        let player =
-            Self { world, cast, pipeline, outsider, model, executor: story.executor.clone(), running: BTreeMap::new() };
+        let player = Self {
+            world,
+            cast,
+            pipeline,
+            outsider,
+            model,
+            executor: story.executor.clone(),
+            has_tags: story.has_tags,
+            running: BTreeMap::new(),
+        };
         player.apply(story.rules).await;
         if !story.executor.is_empty() {
             let actions: Vec<&str> = story.executor.iter().map(|kind| kind.action()).collect();
@@ -263,7 +276,8 @@ impl Player {
         match step {
             Step::Until(hour, minute) => return self.wait_until(time(hour, minute)).await,
             Step::Open { kind, artifact, start, fails } => return self.open(kind, artifact, start, fails).await,
-            Step::Push { job, start, fails } => self.push(job, start, fails).await,
+            Step::Push { job, plan, start, fails } => self.push(job, plan, start, fails).await,
+            Step::RollBack(pick) => self.roll_back(pick).await,
             Step::RunInStaging { kind, artifact, fails } => self.run_in_staging(kind, artifact, fails).await,
             Step::Approve { request, approver } => {
                 if let Some((position, _)) = self.pick(request) {
@@ -414,7 +428,7 @@ impl Player {
         let opened = attempt(self.request(&self.cast.el, "production", kind, artifact, start).await);
         let is_for_session = self.model.is_frozen && start == Start::NextWindow && self.model.has_session(self.now());
         if is_for_session {
-            let has_access = self.model.access.mode == "open" || self.model.access.can_request;
+            let has_access = self.model.has_access();
             promise("a freeze refuses no request that a session covers", opened.is_some() || !has_access, String::new)?;
             opened.into_iter().for_each(|view| self.track(view, kind, artifact, start, fails));
             return Ok(());
@@ -433,23 +447,43 @@ impl Player {
     }
 
     /// As `countersign run --ci` does, a re-run asks again only if its last request has ended and no one stopped it.
-    async fn push(&mut self, job: Job, start: Start, fails: bool) {
+    async fn push(&mut self, job: Job, plan: u8, start: Start, fails: bool) {
         let attempts =
             Vec::from_iter(self.model.requests.iter().filter(|one| one.job == Some(job)).map(|one| &one.view));
         if attempts.last().is_some_and(|last| !last.state.is_final() || last.state == StateName::Cancelled) {
             return;
         }
-        let goes_back = attempts.iter().any(|attempt| attempt.state == StateName::Succeeded);
+        let goes_back = self.model.is_rerun_a_rollback(job);
         let artifact = u8::try_from(job.run % 4 + 1).unwrap();
-        let request = json!({ "action": Kind::Release.action(), "target": { "environment": "api/production" } });
-        let mut submission = Submission::new(body(request));
+        let plan = (job.kind == Kind::Plan).then_some(plan);
+        let payload = plan.map(|plan| json!({ "mediaType": "text/plain", "text": format!("Plan {plan}") }));
+        let target = json!({ "environment": "api/production" });
+        let mut submission =
+            Submission::new(body(json!({ "action": job.kind.action(), "target": target, "payload": payload })));
         submission.body.resubmission_of = attempts.first().map(|first| first.id);
         submission.options = self.options(artifact, start);
-        let Some(view) = attempt(jobs::submit(self.system(), job, submission).await) else { return };
-        self.track(view, Kind::Release, artifact, start, fails);
+
+        if let Some(plan) = plan
+            && self.model.has_access()
+            && !goes_back
+        {
+            self.model.plans.push((job, plan));
+        }
+        let Some(view) = attempt(jobs::submit(self.system(), job, self.has_tags, submission).await) else { return };
+        self.track(view, job.kind, artifact, start, fails);
         let tracked = self.model.requests.last_mut().unwrap();
         tracked.job = Some(job);
+        tracked.plan = plan;
         tracked.goes_back = goes_back;
+    }
+
+    async fn roll_back(&mut self, pick: usize) {
+        let succeeded = self.model.requests.iter().rev().filter(|one| one.view.state == StateName::Succeeded);
+        let jobs = Vec::from_iter(succeeded.filter_map(|one| Some((one.job?, one.plan.unwrap_or_default()))));
+        if let Some(position) = pick.checked_rem(jobs.len()) {
+            let (job, plan) = jobs[position];
+            self.push(job, plan, Start::NextWindow, false).await;
+        }
     }
 
     fn track(&mut self, view: RequestView, kind: Kind, artifact: u8, start: Start, fails: bool) {
@@ -473,6 +507,7 @@ impl Player {
             can_skip_turn: false,
             is_allowed_older: false,
             job: None,
+            plan: None,
             goes_back: false,
             is_confirmed: false,
             started_at: None,
@@ -514,7 +549,7 @@ impl Player {
 
     /// Starts the owner's session, unless one is active.
     async fn start_session(&mut self) {
-        let actions = [Kind::Release, Kind::Promotion, Kind::Rollback, Kind::Migration].map(Kind::action);
+        let actions = [Kind::Release, Kind::Promotion, Kind::Rollback, Kind::Migration, Kind::Plan].map(Kind::action);
         let session = json!({ "reason": "Outage", "actions": actions, "scope": { "organization": true }, "minutes": 30, "understood": true });
         if attempt(break_glass::start(self.system(), &self.cast.di, &body(session), None).await).is_some() {
             self.model.session_ends_at = Some(self.now() + TimeDelta::minutes(30));

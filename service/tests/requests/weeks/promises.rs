@@ -65,7 +65,9 @@ pub struct Tracked {
     pub can_skip_turn: bool,
     pub is_allowed_older: bool,
     pub job: Option<Job>,
-    /// Whether it's a re-run of a job that has deployed.
+    /// The number that stands for its plan's text.
+    pub plan: Option<u8>,
+    /// Whether it's a rollback by a re-run.
     pub goes_back: bool,
     /// Whether a person wanted it although another request superseded it.
     pub is_confirmed: bool,
@@ -91,6 +93,8 @@ pub struct Model {
     /// The positions of the requests that ran, in the order of their start.
     pub runs: Vec<usize>,
     pub staging: Vec<StagingRun>,
+    /// What the jobs with access have planned, whether it became a request or was refused.
+    pub plans: Vec<(Job, u8)>,
 }
 
 impl Tracked {
@@ -118,11 +122,12 @@ impl Model {
         let ran = |how: &str| format!("#{} ran at {now} {how}", request.view.number);
         promise("nothing runs twice", request.started_at.is_none(), || ran("again"))?;
         self.check_start_of_job(request)?;
+        self.check_start_of_plan(request)?;
         if !request.is_bypassed {
             let is_frozen = self.is_frozen || (self.rules.weekend == Weekend::Frozen && is_weekend(now));
             promise("nothing runs in a freeze", !is_frozen, || ran("in a freeze"))?;
             promise("only break-glass runs what opened in a freeze", !request.opened_in_freeze, || ran("by itself"))?;
-            let has_access = self.access.mode == "open" || self.access.can_request || request.is_by_owner;
+            let has_access = self.has_access() || request.is_by_owner;
             promise("nothing runs without access", has_access, || ran("without access"))?;
             promise("nothing runs short of its quorum", self.has_quorum(request, now), || {
                 ran(&format!("with {:?}", request.approvals))
@@ -165,11 +170,9 @@ impl Model {
     }
 
     fn is_promoted(&self, request: &Tracked, now: Timestamp) -> bool {
-        let Some(soak) = request.rules.soak_minutes.filter(|_| request.kind != Kind::Migration) else { return true };
+        let Some(soak) = request.rules.soak_minutes.filter(|_| request.kind.is_release()) else { return true };
         let has_run_here = |other: &Tracked| {
-            other.kind != Kind::Migration
-                && other.artifact == request.artifact
-                && other.view.state == StateName::Succeeded
+            other.kind.is_release() && other.artifact == request.artifact && other.view.state == StateName::Succeeded
         };
         let (mut since, mut has_soaked, mut is_current) = (None, false, false);
         for run in &self.staging {
@@ -226,7 +229,7 @@ impl Model {
         if !request.is_for_executor || request.can_skip_turn || request.is_by_owner {
             return Ok(());
         }
-        let rank = |one: &Tracked| (one.kind != Kind::Rollback, one.view.number);
+        let rank = |one: &Tracked| (!one.is_rollback(), one.view.number);
         let broken = |other: Option<&Tracked>| format!("#{} and #{}", request.view.number, other.unwrap().view.number);
         let others = self.requests.iter().filter(|other| other.is_for_executor);
         let running = others.clone().find(|other| other.is_running());
@@ -270,8 +273,7 @@ impl Model {
             .as_ref()
             .and_then(|newer| self.requests.iter().find(|one| one.view.id == newer.id));
         if let Some(newer) = newer {
-            let is_spared =
-                request.kind == Kind::Rollback && newer.kind != Kind::Rollback && newer.started_at.is_none();
+            let is_spared = request.is_rollback() && !newer.is_rollback() && newer.started_at.is_none();
             promise("a release that hasn't run replaces no rollback", !is_spared, shows)?;
             promise(
                 "what opened in a freeze replaces nothing yet",
@@ -294,7 +296,8 @@ impl Model {
         let is_late = announced(&request.view).is_some_and(|at| Some(at) >= *expires_at);
         promise("no start is announced after the expiry", !is_late || warns(&request.view), shows)?;
         let has_rival =
-            self.requests.iter().any(|other| other.view.number != *number && other.kind.replaces(request.kind));
+            self.requests.iter().any(|other| other.view.number != *number && other.kind.replaces(request.kind))
+                || request.plan.is_some_and(|own| self.plans.iter().any(|(_, other)| *other != own));
         let has_cause = (request.saw_other_rules || !request.is_blocked_by("policy-added"))
             && (has_rival || !request.is_blocked_by("newer-released"));
         promise("an approved request runs, unless something changed", has_cause, shows)
@@ -302,7 +305,7 @@ impl Model {
 
     /// Returns the numbers of the pending requests that are overtaken, or that only break-glass can run.
     pub fn dead_requests(&self) -> BTreeSet<u64> {
-        let is_release = |request: &Tracked| matches!(request.kind, Kind::Release | Kind::Promotion);
+        let is_release = |request: &Tracked| request.kind.is_release() && !request.is_rollback();
         let has_shipped = |request: &Tracked| is_release(request) && request.view.state == StateName::Succeeded;
         let is_dead = |request: &&Tracked| {
             let mut newer =
@@ -311,6 +314,11 @@ impl Model {
             request.view.state == StateName::Pending && (is_overtaken || request.opened_in_freeze)
         };
         self.requests.iter().filter(is_dead).map(|request| request.view.number).collect()
+    }
+
+    /// Whether El and the pipeline can request in production.
+    pub fn has_access(&self) -> bool {
+        self.access.mode == "open" || self.access.can_request
     }
 
     pub fn has_session(&self, now: Timestamp) -> bool {

@@ -12,6 +12,7 @@ pub enum Kind {
     Promotion,
     Rollback,
     Migration,
+    Plan,
 }
 
 impl Kind {
@@ -21,11 +22,16 @@ impl Kind {
             Self::Promotion => "promotion.execute",
             Self::Rollback => "rollback.execute",
             Self::Migration => "db.migrate",
+            Self::Plan => "terraform.apply",
         }
     }
 
+    pub const fn is_release(self) -> bool {
+        matches!(self, Self::Release | Self::Promotion | Self::Rollback)
+    }
+
     pub fn replaces(self, other: Self) -> bool {
-        self != Self::Migration && other != Self::Migration
+        (self.is_release() && other.is_release()) || (self, other) == (Self::Plan, Self::Plan)
     }
 }
 
@@ -71,6 +77,8 @@ pub struct Access {
 /// A job with an ID token. One whose run and leg have asked before is a person's re-run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Job {
+    /// A release or a plan.
+    pub kind: Kind,
     pub run: u32,
     pub leg: &'static str,
 }
@@ -90,9 +98,13 @@ pub enum Step {
     },
     Push {
         job: Job,
+        /// Plans with the same number read the same.
+        plan: u8,
         start: Start,
         fails: bool,
     },
+    /// Re-runs a job that has succeeded, counted back from the last one.
+    RollBack(Pick),
     RunInStaging {
         kind: Kind,
         artifact: u8,
@@ -133,6 +145,8 @@ pub struct Story {
     pub rules: Rules,
     /// The kinds that an executor runs. Pipelines run the others.
     pub executor: Vec<Kind>,
+    /// Whether each run has a tag of its own, instead of all being on one branch.
+    pub has_tags: bool,
     pub steps: Vec<Step>,
 }
 
@@ -177,15 +191,24 @@ impl Dice {
     /// Each push has a later run than the one before, unless its build is slow or someone re-runs it.
     fn push(&mut self) -> Step {
         self.1 += 1;
-        let job = Job { run: self.1 - self.one_of(&[0, 0, 1, 2, 3]), leg: self.one_of(&["web", "web", "worker"]) };
-        Step::Push { job, start: self.one_of(&[Start::Now, Start::NextWindow]), fails: self.0.random_bool(0.15) }
+        let job = Job {
+            kind: self.one_of(&[Kind::Release, Kind::Plan]),
+            run: self.1 - self.one_of(&[0, 0, 1, 2, 3]),
+            leg: self.one_of(&["web", "web", "web", "worker"]),
+        };
+        Step::Push {
+            job,
+            plan: self.0.random_range(0..3),
+            start: self.one_of(&[Start::Now, Start::NextWindow]),
+            fails: self.0.random_bool(0.15),
+        }
     }
 
     fn step(&mut self) -> Step {
         let (request, person) = (self.0.random_range(0..4), self.0.random_range(0..3));
         let (kind, artifact) =
             (self.one_of(&[Kind::Release, Kind::Release, Kind::Rollback]), self.0.random_range(1..5));
-        match self.0.random_range(0..51) {
+        match self.0.random_range(0..60) {
             0..8 => self.open(),
             8..14 => Step::RunInStaging { kind, artifact, fails: self.0.random_bool(0.15) },
             14..17 => Step::Approve { request, approver: person },
@@ -206,7 +229,8 @@ impl Dice {
             }),
             41 => Step::Incident { kind, artifact },
             42 => Step::ToggleFreeze,
-            43..49 => self.push(),
+            43..54 => self.push(),
+            54..58 => Step::RollBack(request),
             _ => Step::Restart,
         }
     }
@@ -219,6 +243,7 @@ impl Story {
         let rules = dice.rules();
         let all = [Kind::Migration, Kind::Release, Kind::Promotion, Kind::Rollback];
         let executor = all[..dice.one_of(&[0, 1, 4])].to_vec();
+        let has_tags = dice.0.random_bool(0.3);
         let mut steps = Vec::new();
         for week in 0..i64::try_from(WEEKS_PER_STORY).unwrap() {
             // The day of the week, the hour, the minute, and the most steps.
@@ -234,13 +259,13 @@ impl Story {
                 steps.extend((0..dice.0.random_range(0..=most)).map(|_| dice.step()).collect::<Vec<_>>());
             }
         }
-        Self { rules, executor, steps }
+        Self { rules, executor, has_tags, steps }
     }
 }
 
 impl fmt::Display for Story {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(out, "{:?}\nAn executor runs {:?}.", self.rules, self.executor)?;
+        writeln!(out, "{:?}\nAn executor runs {:?}. Tags: {}.", self.rules, self.executor, self.has_tags)?;
         self.steps.iter().try_for_each(|step| match step {
             Step::Until(hour, minute) => {
                 writeln!(out, "{}", super::promises::time(*hour, *minute).format("%A %-d, %H:%M"))

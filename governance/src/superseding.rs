@@ -7,9 +7,11 @@ use crate::Timestamp;
 use crate::action::Action;
 use crate::change_summary::PayloadFormat;
 use crate::ids::RequestId;
-use crate::payload::Digest;
+use crate::payload::{Digest, Payload};
 use crate::state::StateName;
+use serde_json::value::RawValue;
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 
 /// The place of a verified run among the runs of its branch.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +51,7 @@ pub struct Lineage {
     pub rolls_back_to: Option<u64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
-    /// The digest of the payload alone, if the request [is a plan](is_plan).
+    /// The [`plan_digest`], if the request [is a plan](is_plan).
     pub plan: Option<Digest>,
     /// Whether the request only records a plan that was refused, as in a freeze.
     pub is_refused_plan: bool,
@@ -234,6 +236,14 @@ impl Contender {
         self.has_planned_otherwise(other) && !is_confirmed
     }
 
+    /// Forgets a confirmation that was about anything but a later run of this plan's stack. It then showed no revert.
+    pub fn check_confirmation<'a>(&mut self, mut others: impl Iterator<Item = &'a Self>) {
+        let confirmed = others.find(|other| Some(other.number) == self.lineage.confirmed_newer);
+        if !confirmed.is_some_and(|other| other.is_later_result_of_stack(self)) {
+            self.lineage.confirmed_newer = None;
+        }
+    }
+
     fn is_rollback(&self) -> bool {
         self.lineage.counts_as(self.action) == Action::RollbackExecute
     }
@@ -247,6 +257,17 @@ impl Contender {
 /// it can't be read as one.
 pub fn is_plan(action: Action, format: Option<PayloadFormat>) -> bool {
     matches!(format, Some(PayloadFormat::Plan | PayloadFormat::PlanJson)) || action.key() == "terraform.apply"
+}
+
+/// Returns a digest that is equal for plans that read the same. A plan as JSON also says when it was made.
+pub fn plan_digest(plan: &Payload) -> Digest {
+    let text = match plan {
+        Payload::Json { json, .. } => json.as_str(),
+        Payload::Text { text, .. } => text,
+    };
+    let Ok(mut fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(text) else { return plan.digest() };
+    fields.remove("timestamp");
+    serde_json::to_vec(&fields).map_or_else(|_| plan.digest(), Digest::compute)
 }
 
 pub(crate) const OVERTAKING_ACTIONS: &[Action] = &[Action::ReleaseDeploy, Action::PromotionExecute];

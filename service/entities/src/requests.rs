@@ -100,7 +100,7 @@ pub struct Model {
     pub rolls_back_to: Option<i64>,
     /// Whether the request only records that its run found nothing to change.
     pub is_empty_plan: bool,
-    /// The digest of the payload alone, if that is a verified run's plan.
+    /// The digest by which plans are compared, if the payload is a verified run's plan.
     pub plan_digest: Option<String>,
     /// Whether the request only records a plan that was refused.
     pub is_refused_plan: bool,

@@ -31,7 +31,7 @@ use governance::payload::{self, BoundInputs, Payload};
 use governance::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob};
 use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
-use governance::superseding::is_plan;
+use governance::superseding::{is_plan, plan_digest};
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext, check_text};
 use governance::{Action, Executor, Facts, FieldErrors, Permission, Timestamp};
 use std::collections::BTreeSet;
@@ -488,7 +488,7 @@ pub(crate) async fn open_in_transaction(
     let mut outcome = outcome.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
     let mut lineage = outcome.origin().map(|origin| origin.lineage(new.leg)).unwrap_or_default();
     if lineage.rank.is_some() && is_plan(new.action, summary.as_ref().map(|summary| summary.format)) {
-        lineage.plan = Some(new.payload.as_ref().map_or(outcome.request.digest, Payload::digest));
+        lineage.plan = Some(new.payload.as_ref().map_or(outcome.request.digest, plan_digest));
     }
     let arrival = Arrival::find(tx, caller.organization, &outcome.request, lineage, system.now()).await?;
     outcome.request.ran_since = arrival.overtaken_by();

@@ -8,7 +8,7 @@ use crate::store::requests::{self, plans};
 use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
 use governance::pipelines::VerifiedJob;
-use governance::superseding::is_plan;
+use governance::superseding::{is_plan, plan_digest};
 use governance::wire::requests::{EmptyPlanBody, check_text};
 use governance::{Permission, Request, payload};
 
@@ -46,7 +46,7 @@ async fn try_record(
     let plan = body.payload.clone().and_then(|payload| payload.check().ok());
     let digest = payload::digest(plan.as_ref());
     let mut lineage = origin.lineage(submission.leg.clone());
-    lineage.plan = Some(digest);
+    lineage.plan = Some(plan.as_ref().map_or(digest, plan_digest));
     lineage.is_refused_plan = true;
 
     let organization = caller.organization;

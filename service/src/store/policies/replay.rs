@@ -176,6 +176,7 @@ impl ReplayReader {
             .column(requests::Column::Assessment)
             .filter(requests::Column::OrganizationId.eq(self.period.organization.0))
             .filter(requests::Column::IsEmptyPlan.eq(false))
+            .filter(requests::Column::IsRefusedPlan.eq(false))
             .filter(requests::Column::OpenedAt.gte(self.period.since));
         if let Some((at, number)) = self.cursor {
             let earlier =

@@ -102,7 +102,7 @@ pub(super) async fn find_newer_run(
     now: Timestamp,
 ) -> Result<Option<(RequestId, u64)>, Error> {
     use requests::Column as C;
-    let own = request.contender(lineage.clone(), now);
+    let mut own = request.contender(lineage.clone(), now);
     let select = |is_override: bool| {
         let claim = requests::Entity::belongs_to(claims::Entity).from(C::Id).to(claims::Column::RequestId);
         contenders::select(organization)
@@ -132,9 +132,12 @@ pub(super) async fn find_newer_run(
     let mut parts = parts.into_iter().map(QueryTrait::into_query);
     let Some(mut query) = parts.next() else { return Ok(None) };
     query.unions(parts.map(|part| (UnionType::All, part)));
+    let rows = tx.query_all(&query).await?;
+    let others: Vec<Contender> = rows.iter().map(|row| contenders::from_row(row, now)).collect::<Result<_, _>>()?;
+    own.check_confirmation(others.iter());
+
     let mut last = None;
-    for row in tx.query_all(&query).await? {
-        let other = contenders::from_row(&row, now)?;
+    for (row, other) in rows.iter().zip(&others) {
         let claimed_at: Option<Timestamp> = row.try_get_by("claimed_at")?;
         let is_override: bool = row.try_get_by("is_override")?;
         if is_override || other.holds(claimed_at, &own, cutoff) {

@@ -158,6 +158,35 @@ async fn confirming_or_allowing_a_plan_lasts_until_the_next_one() {
 }
 
 #[tokio::test]
+async fn confirming_a_request_from_elsewhere_confirms_no_revert() {
+    let scene = with_terraform().await;
+    let removal = scene.submit_in_run(1, plan_to(&["-db"])).await;
+    let revert = scene.submit_in_run(2, plan_to(&["+cache"])).await;
+    let by_hand = requests::submit(scene.system(), &scene.cast.el, plan_to(&["+queue"]), None).await.unwrap().request;
+    assert_eq!(scene.context(&removal).await.warnings.len(), 1);
+    scene.approve_despite(&removal, by_hand.number).await;
+    assert_held_by(&scene, &removal, revert.number).await;
+}
+
+#[tokio::test]
+async fn plans_as_json_read_the_same_whenever_they_were_made() {
+    let as_json = |day: u32, address: &str| {
+        let changes = json!([{ "address": address, "change": { "actions": ["delete"] } }]);
+        let made_at = format!("2026-01-0{day}T03:00:00Z");
+        let mut plan = plan_to(&[]);
+        plan.body.payload = Some(body(json!({ "json": { "timestamp": made_at, "resource_changes": changes } })));
+        plan
+    };
+    let scene = with_terraform().await;
+    let removal = scene.submit_in_run(1, as_json(1, "db")).await;
+    approve(scene.system(), &scene.cast.ana, removal.id).await.unwrap();
+    scene.submit_in_run(2, as_json(2, "db")).await;
+    assert!(scene.world.can_run(&scene.cast.di, removal.id).await);
+    let other = scene.submit_in_run(3, as_json(3, "cache")).await;
+    assert_held_by(&scene, &removal, other.number).await;
+}
+
+#[tokio::test]
 async fn approver_is_warned_of_a_later_plan_that_was_given_up() {
     for is_slow in [false, true] {
         let scene = with_terraform().await;
@@ -175,6 +204,10 @@ async fn approver_is_warned_of_a_later_plan_that_was_given_up() {
         let warnings = scene.context(&removal).await.warnings;
         assert!(warnings[0].starts_with(&format!("Superseded by #{}, another plan", revert.number)), "{warnings:?}");
         approve(scene.system(), &scene.cast.ana, removal.id).await.unwrap();
+        assert_held_by(&scene, &removal, revert.number).await;
+
+        scene.world.execute_sql("UPDATE requests SET late_behind = NULL").await;
+        scene.world.migrate_again_since("m0082_newest_plans").await;
         assert_held_by(&scene, &removal, revert.number).await;
     }
 }

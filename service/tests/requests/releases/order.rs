@@ -178,8 +178,15 @@ async fn upgrade_puts_the_requests_of_tags_in_order() {
     let slow = scene.submit_for_tag(31, release("3.1")).await;
     scene.world.execute_sql("UPDATE requests SET branch = branch || '/v' || run_id, late_behind = NULL").await;
     assert_eq!(scene.superseded_by(&newer).await, Some(slow.number));
+    let mistake = format!(
+        "UPDATE requests SET overtaken_by_number = {0}, overtaken_by_id = (SELECT id FROM requests WHERE number = {0}) \
+         WHERE run_id = 32",
+        slow.number
+    );
+    scene.world.execute_sql(&mistake).await;
 
     scene.world.migrate_again_since("m0083_order_of_tags").await;
+    assert_eq!(scene.context(&newer).await.overtaken_by, None);
     assert_eq!(scene.superseded_by(&newer).await, None);
     assert_eq!(scene.superseded_by(&slow).await, Some(newer.number));
     assert!(scene.submit_for_tag(30, release("3.0")).await.superseded_by.is_some());

@@ -176,20 +176,21 @@ impl Contender {
         is_same_target && reads_differently && self.is_later_result_of_stack(other)
     }
 
-    /// Places a new request behind those that later runs have opened already. A rollback goes back on purpose, so it
-    /// ranks by its opening instead. `own_success` is the number of the request with which its job has succeeded before.
+    /// Places a new request behind those that later runs have opened for the same thing. A rollback goes back on
+    /// purpose, so it ranks by its opening instead. `own_success` is the number of the request
+    /// with which its job has succeeded before.
     ///
     /// Run 41 has deployed, and someone re-runs its job. That's a rollback if run 42 has started. If run 42 still waits,
     /// there is nothing to roll back, and the re-run is merely late.
     pub fn arrive(&mut self, later_runs: &[Self], own_success: Option<u64>) {
-        let is_ahead = |other: &&Self| other.outranks(self) || other.has_planned_otherwise(self);
-        let ahead = Vec::from_iter(later_runs.iter().filter(is_ahead));
-        if ahead.iter().any(|other| other.has_started()) {
+        let has_changed_target = |other: &Self| other.has_started() && !other.lineage.is_other_leg(&self.lineage);
+        if later_runs.iter().any(has_changed_target) {
             self.lineage.rolls_back_to = own_success;
         }
 
-        let first = ahead.iter().map(|other| other.number).min();
-        if first.is_some() && self.is_rollback() {
+        let is_ahead = |other: &&Self| other.outranks(self) || other.has_planned_otherwise(self);
+        let first = later_runs.iter().filter(is_ahead).map(|other| other.number).min();
+        if self.lineage.rolls_back_to.is_some() || (first.is_some() && self.is_rollback()) {
             self.lineage.rank = None;
         } else {
             self.lineage.late_behind = first;

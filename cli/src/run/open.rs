@@ -177,7 +177,10 @@ impl RunContext<'_> {
 
 /// A retry doesn't overrule a person who stopped the request. An executor can finish a request while a lost response to
 /// its opening is retried, so asking again would run it twice.
-fn can_ask_again(request: &RequestView) -> bool {
+fn can_ask_again(request: &RequestWithContext) -> bool {
+    if request.context.resubmit_to_roll_back {
+        return true;
+    }
     request.state.is_final() && !is_stopped(request) && (request.executor.is_none() || request.claim.is_none())
 }
 

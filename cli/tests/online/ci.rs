@@ -193,3 +193,16 @@ fn log_of_a_superseded_job_names_the_remedy_and_who_reruns_it() {
         done.expect(13, &["#57 deploys something else. Give each service's job its own --ci=NAME", next_step]);
     }
 }
+
+#[test]
+fn rerun_passes_over_a_superseded_retry_to_roll_back() {
+    let server = FakeServer::new(|call, request| {
+        if call.matches_route("POST", "/requests") {
+            request.view["resubmitToRollBack"] = json!(request.opened == 0);
+        }
+        None
+    });
+    Sandbox::new().run(&server, &["--ci", "--no-wait"], "true").envs(GITHUB.to_vec()).finish().expect(20, &[]);
+    let keys = server.stub.calls_to("POST", "/requests");
+    assert!(keys.len() == 2 && keys[1].header("idempotency-key").unwrap().ends_with("#42"));
+}

@@ -87,6 +87,9 @@ pub struct Evidence {
     /// The repository, commit and run of the job that opened the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) origin: Option<Box<Origin>>,
+    /// The number of its job's earlier success, if the request is a rollback by a re-run.
+    #[serde(rename = "rollsBackTo", skip_serializing_if = "Option::is_none")]
+    pub(crate) rolls_back_to: Option<u64>,
     /// The digest of the request's payload and bound inputs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) digest: Option<Digest>,

@@ -62,7 +62,15 @@ impl Evidence {
             EventKind::RequestOpened => {
                 let scope = scope().filter(|_| request.needs_grant() && request.session.is_none());
                 let origin = outcome.origin().cloned().map(Box::new);
-                Self { request: Some(Opening::new(request, facts)), origin, digest, scope, ..Self::default() }
+                let rolls_back_to = facts.directory.lineage(request.id).rolls_back_to;
+                Self {
+                    request: Some(Opening::new(request, facts)),
+                    origin,
+                    rolls_back_to,
+                    digest,
+                    scope,
+                    ..Self::default()
+                }
             }
             EventKind::RequestApproved | EventKind::RequestClaimed | EventKind::RequestReevaluated => {
                 let quorums =

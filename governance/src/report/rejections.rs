@@ -36,6 +36,9 @@ pub(super) struct Rejections {
 
 impl Release {
     fn from_opening(entry: &SealedEntry, evidence: &Evidence) -> Option<Self> {
+        if evidence.rolls_back_to.is_some() {
+            return None;
+        }
         let opening = evidence.request.as_ref()?;
         let source = ReleaseSource::new(opening.number, opening.action, evidence.origin.as_ref()?)?;
         Some(Self {

@@ -66,6 +66,10 @@ pub struct RequestContext {
     /// Whether Countersign cancelled the request, and not the member in `cancellation.by`. Left out in lists.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub cancelled_automatically: bool,
+    /// Only if `POST /requests` is repeated: whether this request was superseded, and one that resubmits it would now be
+    /// a rollback.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub resubmit_to_roll_back: bool,
     /// Whether a policy applies only because a danger can't be ruled out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unclear: bool,

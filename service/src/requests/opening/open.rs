@@ -4,7 +4,7 @@ use super::checked_payload::{CheckedPayload, schema_for};
 use super::earlier_starters::Attempt;
 use super::gated::{authorize_end_of_bindings, authorize_unless_supplied};
 use super::summarize::{PayloadReading, summarize};
-use super::superseding::Arrival;
+use super::superseding::{Arrival, gives_way_to_rollback};
 use super::trigger::RequesterAttribution;
 use super::{proposed_changes, refused_plan};
 use crate::requests::reading::comparison::{self, EarlyComparison};
@@ -215,11 +215,15 @@ async fn try_open(
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = find_created(&tx, caller, key).await? {
         let mut current = RequestWithFacts::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
-        if let Some(job) = call.job {
+        let gives_way = gives_way_to_rollback(&tx, &current, system.now()).await?;
+        if let Some(job) = call.job
+            && !gives_way
+        {
             continue_with_job(&tx, &mut current.loaded, job, system.now()).await?;
         }
         let comparison = current.loaded.hints.comparison()?;
-        let request = commit_for_requester(tx, call, current, comparison).await?;
+        let mut request = commit_for_requester(tx, call, current, comparison).await?;
+        request.context.resubmit_to_roll_back = gives_way;
         return Ok(Ok(SubmittedRequest { request, created: false }));
     }
     let schema = schema_for(body, &facts.directory);

@@ -1,12 +1,13 @@
 //! Places a new request among those for the same thing. It supersedes the older ones, unless a later run has asked first.
 
 use crate::Error;
-use crate::store::requests::request_with_facts::with_newer_run;
+use crate::store::audit::log;
+use crate::store::requests::request_with_facts::{RequestWithFacts, with_newer_run};
 use crate::store::requests::{self, LoadedRequest, same_run, superseding, waits};
 use crate::store::{Reader, Tx};
 use governance::ids::{OrganizationId, RequestId};
 use governance::superseding::{Contender, Lineage};
-use governance::{Facts, Request, StateName, Superseding, Timestamp};
+use governance::{Facts, Request, StateName, Superseding, Timestamp, Violation};
 
 /// The place of a request that isn't stored yet.
 pub(super) struct Arrival {
@@ -26,11 +27,16 @@ impl Arrival {
     ) -> Result<Self, Error> {
         let mut own = request.contender(lineage, now);
         let mut later = superseding::from_later_runs(tx, organization, &own, now).await?;
-        later.sort_by_key(|other| std::cmp::Reverse(other.number));
-        if !later.is_empty() {
-            let own_success = same_run::find_own_success(tx, organization, request, &own.lineage).await?;
-            own.arrive(&later, own_success);
+        let mut own_success = None;
+        if !later.is_empty() || (own.lineage.rank.is_some() && request.resubmission_of.is_some()) {
+            own_success = same_run::find_own_success(tx, organization, request, &own.lineage).await?;
         }
+        if let Some(number) = own_success {
+            later.extend(superseding::started_on_other_branch(tx, organization, &own, number, now).await?);
+        }
+
+        later.sort_by_key(|other| std::cmp::Reverse(other.number));
+        own.arrive(&later, own_success);
         Ok(Self { own, later })
     }
 
@@ -69,6 +75,30 @@ impl Arrival {
         let loaded = record_superseded(tx, loaded, &newer, &facts, now).await?;
         with_newer_run(tx, loaded, now).await
     }
+}
+
+/// Whether a re-run should pass over this earlier request of its job, because a new one would be a rollback.
+///
+/// Someone retries the job of 8.1 while 8.2 waits, so that request opens as superseded. Then 8.2 ships, and is bad. The
+/// next re-run of 8.1 finds the retry's request, but means to roll back.
+pub(super) async fn gives_way_to_rollback(tx: &Tx, earlier: &RequestWithFacts, now: Timestamp) -> Result<bool, Error> {
+    let RequestWithFacts { loaded, facts } = earlier;
+    let LoadedRequest { request, organization, hints, .. } = loaded;
+    let Some(origin) = hints.origin()? else { return Ok(false) };
+    let is_set_aside = match request.state_at(now) {
+        StateName::Pending => hints.lineage.is_late() && request.superseded_by.is_some(),
+        StateName::Approved if hints.lineage.is_late() => {
+            request.claim_violations(facts, now).iter().any(Violation::is_newer_released)
+        }
+        StateName::Cancelled => log::find_cancellation(tx, *organization, request.id).await?.is_automatic,
+        _ => false,
+    };
+    if !is_set_aside {
+        return Ok(false);
+    }
+
+    let arrival = Arrival::find(tx, *organization, request, origin.lineage(hints.lineage.leg.clone()), now).await?;
+    Ok(arrival.own.lineage.rolls_back_to.is_some())
 }
 
 /// Marks older pending requests for the same action and target as superseded by `newer`, and cancels them if the

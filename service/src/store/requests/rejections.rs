@@ -88,8 +88,7 @@ async fn included_in(
 }
 
 fn source(loaded: &LoadedRequest) -> Result<Option<ReleaseSource>, Error> {
-    let Request { number, action, .. } = loaded.request;
-    Ok(loaded.hints.origin()?.and_then(|origin| ReleaseSource::new(number, action, &origin)))
+    Ok(loaded.hints.origin()?.and_then(|origin| ReleaseSource::new(loaded.request.number, loaded.counts_as(), &origin)))
 }
 
 async fn mark(tx: &Tx, ids: &[Uuid], column: C, value: bool) -> Result<(), Error> {

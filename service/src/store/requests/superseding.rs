@@ -2,6 +2,7 @@
 //! in [`governance::superseding`].
 
 use super::contenders::{self, RIVAL, rival_supersedes, with_rival};
+use super::search::likely;
 use super::{LoadedRequest, fetch_ids, load_for_update, read_loaded};
 use crate::store::entities::{claims, requests};
 use crate::store::{Reader, Tx};
@@ -13,7 +14,7 @@ use governance::wire::requests::RequestRef;
 use governance::{Superseding, Timestamp};
 use sea_orm::sea_query::{Expr, JoinType, Order, Query, SelectStatement, SubQueryStatement, UnionType};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect,
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect,
     QueryTrait, Select,
 };
 use uuid::Uuid;
@@ -88,6 +89,28 @@ pub(crate) async fn from_later_runs(
     let (Some(key), Some(rank)) = (&own.key, &own.lineage.rank) else { return Ok(Vec::new()) };
     let of_branch = contenders::select(organization).filter(C::SupersedeKey.eq(key)).filter(C::Branch.eq(&rank.branch));
     contenders::fetch(tx, of_branch.filter(C::RunId.gt(rank.run_id)), now).await
+}
+
+/// Returns a request for the same thing and leg that a later run of another branch has started since `own_success`.
+pub(crate) async fn started_on_other_branch(
+    tx: &Tx,
+    organization: OrganizationId,
+    own: &Contender,
+    own_success: u64,
+    now: Timestamp,
+) -> Result<Vec<Contender>, Error> {
+    use requests::Column as C;
+    let (Some(key), Some(rank)) = (&own.key, &own.lineage.rank) else { return Ok(Vec::new()) };
+    let started = [StateName::Executing, StateName::Succeeded, StateName::Failed].map(StateName::word);
+    let has_started = Condition::all()
+        .add(C::Branch.ne(&rank.branch))
+        .add(C::RunId.gt(rank.run_id))
+        .add(C::State.is_in(started))
+        .add_option(own.lineage.leg.as_ref().map(|leg| C::Leg.is_null().or(C::Leg.eq(leg))));
+    let since = contenders::select(organization)
+        .filter(C::SupersedeKey.eq(key))
+        .filter(C::Number.gt(own_success.cast_signed()));
+    contenders::fetch(tx, since.filter(likely(has_started)).limit(1), now).await
 }
 
 /// Returns the id and number of the request that keeps this one from running, and of several the last to do so.

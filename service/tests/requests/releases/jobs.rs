@@ -4,7 +4,7 @@ use super::{Releases, manifests, request_body};
 use crate::organization::resource_access::body;
 use chrono::TimeDelta;
 use governance::pipelines::JobClaims;
-use governance::wire::requests::{EmptyPlanView, RequestView};
+use governance::wire::requests::{EmptyPlanView, RequestView, RequestWithContext};
 use serde_json::{Value, json};
 use service::accounts::code_hosts;
 use service::requests::{self, Submission};
@@ -73,9 +73,17 @@ impl Job {
     }
 
     pub async fn submit_with_key(&self, submission: Submission, key: Option<&str>) -> Result<RequestView, Error> {
+        Ok(self.submit_for_context(submission, key).await?.view)
+    }
+
+    pub async fn submit_for_context(
+        &self,
+        submission: Submission,
+        key: Option<&str>,
+    ) -> Result<RequestWithContext, Error> {
         let key = key.map(|key| Idempotency::new(key, "requests", &submission.body).unwrap());
         let submission = submission.with_token_secret(Some(&self.secret));
-        Ok(requests::submit(&self.system, &self.caller, submission, key.as_ref()).await?.request.view)
+        Ok(requests::submit(&self.system, &self.caller, submission, key.as_ref()).await?.request)
     }
 }
 

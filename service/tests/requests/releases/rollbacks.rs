@@ -3,7 +3,7 @@
 use super::jobs::{release, release_of_leg};
 use super::stacks::{plan_to, show, with_terraform};
 use super::{Releases, run};
-use crate::organization::resource_access::{approve, violation};
+use crate::organization::resource_access::{approve, body, violation};
 use crate::requests::superseding::enable_auto_cancel;
 use governance::wire::requests::RequestView;
 use governance::{Action, StateName};
@@ -72,6 +72,59 @@ async fn retry_of_a_flaky_test_does_not_supersede_the_next_release() {
     assert_eq!(scene.superseded_by(&retry).await, Some(next.number));
     assert_eq!(scene.superseded_by(&next).await, None);
     scene.ship(&next).await;
+}
+
+#[tokio::test]
+async fn retry_gives_way_to_a_rollback_once_the_next_release_has_started() {
+    for cancels in [false, true] {
+        let scene = Releases::new().await.at_github().await;
+        if cancels {
+            enable_auto_cancel(&scene.world, &scene.cast).await;
+        }
+        let rerun = async || {
+            let job = scene.start_job(json!({ "run_id": 81 })).await;
+            job.submit_for_context(release("8.1"), Some("retry")).await.unwrap().context.resubmit_to_roll_back
+        };
+        scene.ship(&scene.submit_in_run(81, release("8.1")).await).await;
+        let next = scene.submit_in_run(82, release("8.2")).await;
+        assert!(!rerun().await && !rerun().await);
+
+        scene.ship(&next).await;
+        scene.submit_in_run(83, release("8.3")).await;
+        assert!(rerun().await, "{cancels}");
+    }
+}
+
+#[tokio::test]
+async fn rerun_after_a_hotfix_from_another_branch_is_a_rollback() {
+    let scene = Releases::new().await.at_github().await;
+    let good = scene.submit_in_run(1, release("4.0")).await;
+    scene.ship(&good).await;
+    let hotfix = scene.start_job(json!({ "run_id": 2, "ref": "refs/heads/hotfix" })).await;
+    scene.ship(&hotfix.submit(release("4.0.1")).await.unwrap()).await;
+
+    let mut again = release("4.0");
+    again.body.resubmission_of = Some(good.id);
+    let rollback = scene.submit_in_run(1, again).await;
+    scene.submit_in_run(3, release("4.1")).await;
+    assert_eq!(scene.context(&rollback).await.rolls_back_to, Some(good.number));
+    assert_eq!(scene.superseded_by(&rollback).await, None);
+}
+
+#[tokio::test]
+async fn rejected_rollback_is_no_rejected_commit() {
+    let scene = Releases::new().await.at_github().await;
+    let system = scene.system();
+    let (_, rollback) = roll_back(&scene, release("2.0"), release("2.1")).await;
+    requests::review(system, &scene.cast.ana, rollback.id, body(json!({ "verdict": "reject" }))).await.unwrap();
+    let job = scene.start_job(json!({ "run_id": 3, "actor": "hubot" })).await;
+    let fix = job.submit(release("2.2")).await.unwrap();
+    assert_eq!(scene.context(&fix).await.included_rejection, None);
+
+    approve(system, &scene.cast.cy, fix.id).await.unwrap();
+    run(system, &scene.cast.di, fix.id, "succeeded").await;
+    let report = service::audit::report(system, &scene.cast.di, Default::default()).await.unwrap().report;
+    assert!(report.rows().all(|row| row.exceptions.is_empty()));
 }
 
 #[tokio::test]

@@ -103,15 +103,16 @@ impl RunContext<'_> {
 
     /// Says how a superseded request can still run. `for_ci` gets the sentence about the job's re-run.
     pub(super) fn say_how_to_run_older(&mut self, usual: &str, for_ci: fn(&str) -> String) {
+        if self.args.ci.is_none() {
+            self.progress.log(usual);
+            return;
+        }
+
         // A poll lacks this part of the context.
         self.refresh_request();
         let context = self.request.as_ref().map(|request| request.context.clone()).unwrap_or_default();
         if let Some(other) = context.other_part {
             self.progress.log(&t!(run.other_part_hint, number = other.number));
-        }
-        if self.args.ci.is_none() {
-            self.progress.log(usual);
-            return;
         }
 
         self.job = context.job.unwrap_or_default();

@@ -1,6 +1,6 @@
 //! The requests and error responses that both code hosts share.
 
-use chrono::{TimeDelta, Utc};
+use chrono::TimeDelta;
 use governance::visible::one_line;
 use governance::{CodeHost, Timestamp};
 use messages::outgoing::{TransportError, parse_retry_after};
@@ -9,6 +9,7 @@ use reqwest::{Method, Response, StatusCode};
 use secrecy::ExposeSecret;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use service::clock::{Clock, SystemClock};
 use service::reruns::{HostAccess, HostError};
 
 use crate::outgoing::connections::EgressClient;
@@ -75,7 +76,7 @@ impl HostCalls<'_> {
         // GitHub's rate limits can also answer 403.
         let is_limited =
             status == StatusCode::TOO_MANY_REQUESTS || headers.contains_key(RETRY_AFTER) || is_quota_used(headers);
-        let retry_after = requested_wait(headers, Utc::now());
+        let retry_after = requested_wait(headers, SystemClock.now());
         let body = self.read_body(response).await.unwrap_or_default();
         let answer = self.describe(status, &body);
         let mut error = match status {

@@ -236,7 +236,7 @@ async fn older_requests_are_cancelled_if_the_organization_enables_it() {
                 "Bo opened #{number}, which supersedes this request [#{} release.deploy to api / production]",
                 older.number
             ),
-            format!("Bo cancelled the request [#{} release.deploy to api / production]", older.number),
+            format!("Countersign cancelled the request [#{} release.deploy to api / production]", older.number),
         ]
     );
 }

@@ -8,8 +8,8 @@ use governance::ids::RequestId;
 use governance::superseding::Cutoff;
 use governance::wire::directory::TokenScope;
 
-/// Returns a sentence if break-glass or a later plan has outdated the request or its planned start has passed, and for each policy
-/// that the caller's approval as a delegate would leave without enough approvers.
+/// Returns a sentence if break-glass or a later plan has outdated the request or its planned start has passed, and for
+/// each policy that the caller's approval as a delegate would leave without enough approvers.
 #[operation]
 pub async fn approval_warnings(system: &System, caller: &Caller, id: RequestId) -> Result<Vec<String>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;

@@ -46,13 +46,17 @@ async fn refusal_because_someone_was_quicker_is_no_failure() {
 
 #[tokio::test]
 async fn job_that_did_not_fail_is_left_alone_and_people_hear_it_at_once() {
-    for (status, reason) in [(JobStatus::Stopped, "was cancelled"), (JobStatus::Succeeded, "succeeded without")] {
+    let table = [
+        (JobStatus::Stopped, "was cancelled", "Re-run the job"),
+        (JobStatus::Succeeded, "succeeded without", "start that job"),
+    ];
+    for (status, reason, advice) in table {
         let scene = Scene::new(CodeHost::GitLab).await;
         scene.approved_after_timeout().await;
         scene.fake.state().end(1, status);
         scene.after(15).await;
         let sentence = scene.newest_notification(&scene.releases.cast.cy).await;
-        assert!(sentence.contains(reason) && sentence.contains("Re-run the job"), "{sentence}");
+        assert!(sentence.contains(reason) && sentence.contains(advice), "{sentence}");
         assert!(scene.posts().is_empty());
     }
 }

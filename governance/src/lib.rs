@@ -60,87 +60,51 @@ extern crate words;
 
 words::track!();
 
-pub mod action;
-mod actor;
-#[allow(clippy::disallowed_methods, reason = "compares policies for any requester and roster")]
-pub mod analysis;
-pub mod audience;
 pub mod audit;
 pub mod break_glass;
-#[cfg(feature = "cases")]
-pub mod cases;
-pub mod change_summary;
-pub mod changes;
-pub mod comparison;
-pub mod credentials;
-pub mod danger;
 #[rustfmt::skip]
 #[allow(clippy::disallowed_methods)]
 mod deprecated;
-#[cfg(feature = "difference")]
-pub mod difference;
-pub mod erasure;
 #[allow(clippy::disallowed_methods, reason = "implements `ApproverPool`")]
 pub mod evaluation;
 pub mod event;
-pub mod evidence;
-pub mod execution;
-pub mod factor;
 pub mod facts;
-pub mod fields;
-mod finding;
 pub mod gate;
-mod glob;
-pub mod grants;
-pub mod ids;
-pub mod impact;
-pub mod insights;
-pub mod labels;
-pub mod letters;
-mod list;
-pub mod machine_text;
-pub mod markdown;
-mod memo;
-mod mode;
-pub mod names;
-pub mod nearest;
-#[cfg(feature = "openapi")]
-mod openapi;
-pub mod options;
-pub mod payload;
-pub mod people;
-mod permission;
-pub mod pipelines;
 pub mod policy;
-pub mod policy_file;
-pub mod preview;
-pub mod queue;
 pub mod refusal;
-pub mod replay;
-#[cfg(feature = "report")]
-pub mod report;
 pub mod request;
-mod requesters;
-pub mod resources;
-pub mod restore;
 pub mod samples;
-pub mod schedule;
-pub mod scim;
-mod scope;
-mod sessions;
-pub mod shared;
-pub mod simulation;
-pub mod single_sign_on;
-pub mod start;
-mod state;
-pub mod superseding;
-pub mod terminal;
-pub mod time;
-pub mod visible;
 pub mod wire;
+
+// These folders only group modules. A module's path is that of its re-export, such as `governance::schedule`.
+mod authoring;
+mod delivery;
+mod organization;
+mod payloads;
+mod reporting;
+mod support;
+mod timing;
+
 #[cfg(feature = "cases")]
-pub mod yaml;
-pub mod zone;
+pub use authoring::cases;
+use authoring::finding;
+pub use authoring::{analysis, changes, impact, policy_file, preview, replay, simulation};
+pub use delivery::{audience, credentials, execution, pipelines, restore};
+pub use organization::{action, factor, grants, labels, people, resources, scim, single_sign_on};
+use organization::{actor, permission, requesters};
+#[cfg(feature = "difference")]
+pub use payloads::difference;
+pub use payloads::{change_summary, comparison, danger, payload};
+#[cfg(feature = "report")]
+pub use reporting::report;
+pub use reporting::{erasure, evidence, insights};
+#[cfg(feature = "openapi")]
+use support::openapi;
+#[cfg(feature = "cases")]
+pub use support::yaml;
+pub use support::{fields, ids, letters, machine_text, markdown, names, nearest, shared, terminal, visible};
+use support::{glob, list, memo, mode, scope, sessions, state};
+pub use timing::{options, queue, schedule, start, superseding, time, zone};
 
 pub use action::{Action, ActionType, Category, Executor, Risk};
 pub use factor::{Confirmation, Factor};

@@ -3,15 +3,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Maps each top-level module to the modules that it imports.
 type ImportGraph = BTreeMap<String, BTreeSet<String>>;
+
+/// These folders only group modules, which the crate's root re-exports.
+const GROUPS: [&str; 7] = ["authoring", "delivery", "organization", "payloads", "reporting", "support", "timing"];
 
 #[test]
 fn governance_has_no_import_cycles() {
     let graph = build_import_graph("governance");
     assert!(graph["request"].contains("policy"), "imports are found");
+    assert!(graph["superseding"].contains("action"), "modules in folders are found");
     assert_no_cycle(graph);
 }
 
@@ -55,11 +59,10 @@ fn build_import_graph(package: &str) -> ImportGraph {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(package).join("src");
     let passed_on = parse_reexports(&fs::read_to_string(src.join("lib.rs")).unwrap());
     let mut imports = ImportGraph::new();
-    for entry in fs::read_dir(src).unwrap() {
-        let path = entry.unwrap().path();
+    for path in list_modules(&src) {
         let module = path.file_stem().unwrap().to_str().unwrap().to_owned();
         // `deprecated` holds only aliases, which the modules that they point to re-export.
-        if module != "lib" && module != "deprecated" {
+        if !matches!(module.as_str(), "lib" | "mod" | "deprecated") {
             // A file such as `resources.rs` and its folder `resources` count as one module.
             imports.entry(module).or_default().extend(imported_names(&read_source(&path)));
         }
@@ -72,6 +75,19 @@ fn build_import_graph(package: &str) -> ImportGraph {
     imports
 }
 
+fn list_modules(folder: &Path) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() && GROUPS.iter().any(|group| path.ends_with(Path::new("src").join(group))) {
+            found.extend(list_modules(&path));
+        } else {
+            found.push(path);
+        }
+    }
+    found
+}
+
 /// Maps each name that the crate root re-exports to its module, such as `Facts` to `facts`.
 fn parse_reexports(root: &str) -> BTreeMap<String, String> {
     let lines = root.lines().filter_map(|line| line.strip_prefix("pub use ")?.strip_suffix(';')?.split_once("::"));
@@ -79,7 +95,7 @@ fn parse_reexports(root: &str) -> BTreeMap<String, String> {
         let names = names.trim_matches(['{', '}']).split(", ").map(str::to_owned);
         names.map(|name| (name, module.to_owned())).collect::<Vec<_>>()
     };
-    lines.flat_map(names).collect()
+    lines.filter(|(module, _)| !GROUPS.contains(module)).flat_map(names).collect()
 }
 
 /// Reads the source of a file or folder, without comments and tests.

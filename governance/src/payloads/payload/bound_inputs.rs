@@ -98,7 +98,7 @@ mod tests {
         let file = BoundFile { path: "plan".into(), digest: payload, file_count: None };
         let bound = BoundInputs { files: vec![file], ..command(&["tofu", "apply", "plan"]) };
         let digest = bound.digest_with(payload).to_string();
-        assert!(include_str!("../../../docs/payload-digest.md").contains(&digest), "{digest}");
+        assert!(include_str!("../../../../docs/payload-digest.md").contains(&digest), "{digest}");
     }
 
     #[test]

@@ -1,0 +1,24 @@
+//! Small tools without rules of their own, such as IDs, names and text.
+//! Also the few types that several subjects share, which would otherwise close an import cycle.
+
+pub mod fields;
+pub(crate) mod glob;
+pub mod ids;
+pub mod letters;
+pub(crate) mod list;
+pub mod machine_text;
+pub mod markdown;
+pub(crate) mod memo;
+pub(crate) mod mode;
+pub mod names;
+pub mod nearest;
+#[cfg(feature = "openapi")]
+pub(crate) mod openapi;
+pub(crate) mod scope;
+pub(crate) mod sessions;
+pub mod shared;
+pub(crate) mod state;
+pub mod terminal;
+pub mod visible;
+#[cfg(feature = "cases")]
+pub mod yaml;

@@ -99,7 +99,6 @@ pub use payloads::{change_summary, comparison, danger, payload};
 pub use reporting::report;
 pub use reporting::{erasure, evidence, insights};
 #[cfg(feature = "openapi")]
-use support::openapi;
 #[cfg(feature = "cases")]
 pub use support::yaml;
 pub use support::{fields, ids, letters, machine_text, markdown, names, nearest, shared, terminal, visible};
@@ -108,7 +107,7 @@ pub use timing::{options, queue, schedule, start, superseding, time, zone};
 
 pub use action::{Action, ActionType, Category, Executor, Risk};
 pub use factor::{Confirmation, Factor};
-pub use facts::{Facts, Settings, Superseding};
+pub use facts::{Facts, RequestFacts, Settings, Superseding};
 pub use fields::{FieldError, FieldErrors};
 pub use gate::{Gate, GateDecision};
 pub use payload::{Digest, Payload};

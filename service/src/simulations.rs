@@ -6,6 +6,7 @@ use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::store::requests::{self, artifacts};
 use crate::{Caller, Error, System};
+use governance::RequestFacts;
 use governance::break_glass::Sessions;
 use governance::danger::Assessment;
 use governance::ids::RequestId;
@@ -62,7 +63,9 @@ pub async fn simulate_with_options(
         let scenario = body.check(&facts, member, now)?;
         let Scenario { input, reviews, at } = &scenario;
         let options = options.check(input.action, &input.target, &facts, *at)?;
-        let facts = Facts { directory: facts.directory.with_ruled_out([(input.id, ruled_out)]), ..facts };
+        let mut own = RequestFacts::default();
+        own.ruled_out = ruled_out;
+        let facts = facts.with_request(input.id, own);
         Ok((dry_run_with_options(input, &options, assessment, reviews, &facts, *at), scenario, facts))
     };
     let (mut played, scenario, facts) =

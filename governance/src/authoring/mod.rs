@@ -1,5 +1,5 @@
 //! What helps people to write and change policies: analysis, previews, replays, simulations, files and their tests.
-//! A request is decided without these.
+//! Also the findings that explain a decision.
 
 #[allow(clippy::disallowed_methods, reason = "compares policies for any requester and roster")]
 pub mod analysis;

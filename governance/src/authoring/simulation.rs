@@ -45,7 +45,7 @@ pub fn dry_run_with_options(
 ) -> DryRun {
     let (by, reason) = (&input.actor(), Some(input.reason.as_str()));
     let decision = Proposed { by, actions: &[input.action], targets: &[input.target], assessment, reason, options }
-        .decide_with(crate::gate::Origin::Caller, facts.directory.ruled_out(input.id), facts, at);
+        .decide_with(crate::gate::Origin::Caller, facts.for_request(input.id).ruled_out, facts, at);
     let authorized = facts_with_authorized_requester(input, facts);
     let opened = Request::open_with_options(input.clone(), options.clone(), None, assessment, &authorized, at);
     let mut opened = opened.map(|outcome| outcome.request);

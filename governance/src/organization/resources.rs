@@ -176,6 +176,7 @@ impl Directory {
     }
 
     /// Sets a request's position in the queue of its target, in place of any other request's.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_queue_position(mut self, request: RequestId, position: QueuePosition) -> Self {
         let queued = (position != QueuePosition::default()).then_some((request, position));
@@ -191,6 +192,7 @@ impl Directory {
     }
 
     /// Adds the verified runs of requests, which decide their order.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_lineages(mut self, requests: impl IntoIterator<Item = (RequestId, Lineage)>) -> Self {
         for (request, lineage) in requests.into_iter().filter(|(_, lineage)| lineage.run.is_some()) {
@@ -199,11 +201,13 @@ impl Directory {
         self
     }
 
+    #[doc(hidden)]
     pub fn lineage(&self, request: RequestId) -> Lineage {
         self.1.get(&request).cloned().unwrap_or_default()
     }
 
     /// Adds the dangers that the doubts of requests can't concern.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_ruled_out(mut self, requests: impl IntoIterator<Item = (RequestId, Dangers)>) -> Self {
         for (request, dangers) in requests.into_iter().filter(|(_, dangers)| !dangers.is_empty()) {

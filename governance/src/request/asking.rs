@@ -74,7 +74,7 @@ impl Request {
 
     /// Returns the holder of the session that the request waits for. No one else can run it, so they hear of it.
     pub fn awaited_holder(&self, facts: &Facts, now: Timestamp) -> Option<MemberId> {
-        let awaited = facts.sessions.awaited_session(self.id)?;
+        let awaited = facts.for_request(self.id).awaited_session?;
         let holder = facts.sessions.find_usable(awaited, &facts.roster, now)?.holder;
         self.awaits_break_glass(facts).then_some(holder)
     }

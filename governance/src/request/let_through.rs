@@ -31,7 +31,7 @@ impl Request {
 
     /// Whether the request opened despite a freeze, and no session has let it through yet. Nothing else can run it.
     pub fn awaits_break_glass(&self, facts: &Facts) -> bool {
-        self.session.is_none() && facts.sessions.awaited_session(self.id).is_some()
+        self.session.is_none() && facts.for_request(self.id).awaited_session.is_some()
     }
 
     /// Expires an open request, because the session that it awaits has ended early.

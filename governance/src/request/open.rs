@@ -167,8 +167,8 @@ impl Request {
             reason: Some(&input.reason),
             options: &options,
         }
-        .decide_with(origin, facts.directory.ruled_out(input.id), facts, now);
-        if facts.sessions.awaited_session(input.id).is_some() {
+        .decide_with(origin, facts.for_request(input.id).ruled_out, facts, now);
+        if facts.for_request(input.id).awaited_session.is_some() {
             decision.excuse_waits();
         }
         let unknown = match admission {

@@ -83,11 +83,11 @@ impl Request {
     }
 
     pub fn waits_only_for_executor(&self, facts: &Facts) -> bool {
-        facts.directory.queue_position(self.id).is_at_executor()
+        facts.for_request(self.id).queue_position.is_at_executor()
     }
 
     pub(super) fn predecessor(&self, facts: &Facts) -> Option<Predecessor> {
-        facts.directory.queue_position(self.id).behind
+        facts.for_request(self.id).queue_position.behind
     }
 
     /// Lets the request run without waiting for its turn. Returns `None` if it doesn't wait for one. Only the requester

@@ -15,7 +15,7 @@ use super::{Basis, Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::event::{Actor, Happening};
-use crate::facts::{Facts, Superseding};
+use crate::facts::{Facts, RequestFacts, Superseding};
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
 use crate::superseding::{Contender, Cutoff, Lineage};
@@ -68,7 +68,7 @@ impl Request {
 
     /// Asks [`Contender::supersedes`], with the verified runs that the facts have.
     pub(super) fn replaces(&self, older: &Self, facts: &Facts, now: Timestamp) -> bool {
-        let contender = |request: &Self| request.contender(facts.directory.lineage(request.id), now);
+        let contender = |request: &Self| request.contender(facts.for_request(request.id).lineage, now);
         contender(self).supersedes(&contender(older))
     }
 
@@ -107,13 +107,13 @@ impl Request {
     /// Returns the number of the request that has run or can run in this one's place, unless someone overrode that.
     pub(super) fn out_of_date_by(&self, facts: &Facts) -> Option<u64> {
         let State::Approved { despite, .. } = self.state else { return None };
-        let newer = self.ran_since.map(|(_, newer)| newer).or(facts.directory.queue_position(self.id).replaced_by);
+        let newer = self.ran_since.map(|(_, newer)| newer).or(facts.for_request(self.id).queue_position.replaced_by);
         newer.filter(|newer| despite != Some(*newer))
     }
 
     pub(super) fn outdated_violation(&self, facts: &Facts) -> Option<Violation> {
-        let is_outage = self.ran_since.is_some_and(|(id, _)| facts.sessions.is_outage_record(id));
-        let lineage = facts.directory.lineage(self.id);
+        let RequestFacts { lineage, outage_record, .. } = facts.for_request(self.id);
+        let is_outage = self.ran_since.is_some_and(|(id, _)| outage_record == Some(id));
         Some(match self.out_of_date_by(facts)? {
             record if is_outage => Violation::outage_recorded(record),
             newer if self.ran_since.is_none() => Violation::newer_ready(newer),

@@ -162,7 +162,7 @@ impl Request {
     /// Returns, once for each, the run of another request that keeps this one from going on by itself.
     fn note_new_obstacle(&mut self, facts: &Facts, now: Timestamp) -> Option<Violation> {
         let wait = self.wait.filter(|_| self.state_at(now) == StateName::Approved)?;
-        let is_stalled = facts.directory.queue_position(self.id).is_stalled;
+        let is_stalled = facts.for_request(self.id).queue_position.is_stalled;
         let (number, obstacle) = match (self.ran_since.and(self.out_of_date_by(facts)), self.predecessor(facts)) {
             (Some(newer), _) => (newer, self.outdated_violation(facts)?),
             (None, Some(failed @ Predecessor::Failed(number))) => (number, Violation::queued(failed)),

@@ -44,6 +44,7 @@ mod quorum;
 mod remaining_approvers;
 mod reminders;
 mod replay;
+mod request_facts;
 mod resolution;
 mod resubmission;
 mod result;

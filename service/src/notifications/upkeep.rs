@@ -12,6 +12,7 @@ use crate::store::outgoing::notifications::{
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
+use governance::RequestFacts;
 use governance::audience::{Attention, AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
 use governance::event::NotificationKind;
 use governance::ids::{OrganizationId, RequestId};
@@ -129,7 +130,9 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
         // Of a request's own facts, only this one changes who is asked.
         let mut facts = Cow::Borrowed(&facts);
         if let Some(session) = awaited_sessions.get(&request.id) {
-            facts.to_mut().sessions = facts.sessions.clone().awaited_by(request.id, *session);
+            let mut own = RequestFacts::default();
+            own.awaited_session = Some(*session);
+            facts = Cow::Owned(facts.into_owned().with_request(request.id, own));
         }
         let asked = request.asked_approvers(&facts, &muted);
         if asked.is_empty() {

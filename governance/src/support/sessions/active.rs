@@ -26,21 +26,29 @@ impl Sessions {
     }
 
     /// Notes that a request opens despite a freeze, so that a session's holder can let it through.
+    #[doc(hidden)]
     #[must_use]
     pub fn awaited_by(self, request: RequestId, session: BreakGlassSessionId) -> Self {
         Self { awaited: Some((request, session)), ..self }
     }
 
+    #[doc(hidden)]
     pub fn awaited_session(&self, request: RequestId) -> Option<BreakGlassSessionId> {
         self.awaited.filter(|(id, _)| *id == request).map(|(_, session)| session)
     }
 
     /// Notes that this request recorded an outage, so that a refusal can say so.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_outage_record(self, record: RequestId) -> Self {
         Self { outage_record: Some(record), ..self }
     }
 
+    pub(crate) const fn outage_record(&self) -> Option<RequestId> {
+        self.outage_record
+    }
+
+    #[doc(hidden)]
     pub fn is_outage_record(&self, request: RequestId) -> bool {
         self.outage_record == Some(request)
     }

@@ -30,7 +30,7 @@ pub(in crate::requests) async fn load_warnings(
     } else {
         current.loaded.find_newer_run(tx, Cutoff::reviewed(now), now).await?
     };
-    let outdated = fix.map(|(id, number)| match facts.sessions.is_outage_record(id) {
+    let outdated = fix.map(|(id, number)| match current.loaded.hints.outage_record == Some(id) {
         true => t!(requests.outdated_by_outage, number),
         false if current.loaded.hints.lineage.plan.is_some() => t!(requests.outdated_by_plan, number),
         false => t!(requests.outdated_by_break_glass, number),

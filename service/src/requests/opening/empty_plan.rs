@@ -7,6 +7,7 @@ use crate::store::organization::facts;
 use crate::store::requests::{self, LoadedRequest, plans};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System, secret};
+use governance::RequestFacts;
 use governance::pipelines::VerifiedJob;
 use governance::request::{Request, RequestInput};
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView, RequestRef, check_text};
@@ -25,7 +26,7 @@ pub async fn record_empty_plan(
     let job = load_job(system, caller, token_secret.map(secret::fingerprint).as_deref()).await?;
     let organization = caller.organization;
     let tx = system.store.write_as(caller).await?;
-    let mut facts = facts::load_and_pin_for_change(&tx, organization).await?;
+    let facts = facts::load_and_pin_for_change(&tx, organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     let (action, target) = resolve(&body, &facts)?;
     let reason = check_text("reason", &body.reason)?;
@@ -45,7 +46,9 @@ pub async fn record_empty_plan(
     let now = system.now();
     let mut input = record_input(&tx, system, caller, job.as_ref(), action, target, &facts).await?;
     input.reason = reason;
-    facts.directory = facts.directory.with_lineages([(input.id, lineage)]);
+    let mut own = RequestFacts::default();
+    own.lineage = lineage;
+    let facts = facts.with_request(input.id, own);
     let outcome = Request::open_empty_plan(input, &facts, now)?.with_origin(Some(origin));
     let plan = requests::insert(&tx, organization, &outcome, None, None, &facts).await?;
     view.request = Some(RequestRef { id: plan.request.id, number: plan.request.number });

@@ -20,6 +20,7 @@ use crate::store::outgoing::{executors, request_jobs};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters, watch};
 use crate::{Caller, Error, Idempotency, OrInternal, System, secret};
+use governance::RequestFacts;
 use governance::change_summary::ChangeSummary;
 use governance::change_summary::MAX_LEG_BYTES;
 use governance::comparison::Comparison;
@@ -462,10 +463,10 @@ pub(crate) async fn open_in_transaction(
     if let Some(member) = people.co_requester {
         facts.roster = facts.roster.with_co_requesters([(id, member)]);
     }
-    facts.directory = facts.directory.with_ruled_out([(id, new.ruled_out)]);
-    if let Some(session) = new.awaited_session {
-        facts.sessions = facts.sessions.awaited_by(id, session);
-    }
+    let mut own = RequestFacts::default();
+    own.ruled_out = new.ruled_out;
+    own.awaited_session = new.awaited_session;
+    facts = facts.with_request(id, own.clone());
     let input = RequestInput {
         id,
         number: u64::try_from(number).or_internal()?,
@@ -496,7 +497,8 @@ pub(crate) async fn open_in_transaction(
     }
     let arrival = Arrival::find(tx, caller.organization, &outcome.request, lineage, system.now()).await?;
     outcome.request.ran_since = arrival.overtaken_by();
-    facts.directory = facts.directory.with_lineages([(id, arrival.lineage())]);
+    own.lineage = arrival.lineage();
+    facts = facts.with_request(id, own);
     proposed_changes::add_to_evidence(tx, &outcome.request, new.payload.as_ref(), &facts, system.now()).await?;
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;

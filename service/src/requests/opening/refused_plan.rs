@@ -6,6 +6,7 @@ use super::summarize::PayloadReading;
 use crate::store::organization::facts;
 use crate::store::requests::{self, plans};
 use crate::{Caller, Error, System};
+use governance::RequestFacts;
 use governance::change_summary::ChangeSummary;
 use governance::pipelines::VerifiedJob;
 use governance::superseding::{is_plan, plan_digest};
@@ -51,7 +52,7 @@ async fn try_record(
 
     let organization = caller.organization;
     let tx = system.store.write_as(caller).await?;
-    let mut facts = facts::load_and_pin_for_change(&tx, organization).await?;
+    let facts = facts::load_and_pin_for_change(&tx, organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     let (action, target) = resolve(&EmptyPlanBody::new(body.action.clone(), body.target.clone()), &facts)?;
     let supersedes = facts.directory.actions().definition_or_placeholder(action).replaces_older;
@@ -63,7 +64,9 @@ async fn try_record(
     input.reason = check_text("reason", &body.reason).unwrap_or_default();
     input.digest = digest;
     let assessment = summary.map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
-    facts.directory = facts.directory.with_lineages([(input.id, lineage)]);
+    let mut own = RequestFacts::default();
+    own.lineage = lineage;
+    let facts = facts.with_request(input.id, own);
     let outcome = Request::open_refused_plan(input, assessment, &facts, system.now())?.with_origin(Some(origin));
     requests::insert(&tx, organization, &outcome, plan.as_ref(), summary, &facts).await?;
     tx.commit().await

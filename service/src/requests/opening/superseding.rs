@@ -120,8 +120,11 @@ async fn record_superseded(
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
     let mut facts = facts.clone();
-    facts.directory =
-        facts.directory.with_lineages([&older, newer].map(|one| (one.request.id, one.hints.lineage.clone())));
+    for LoadedRequest { request, hints, .. } in [&older, newer] {
+        let mut own = facts.for_request(request.id);
+        own.lineage = hints.lineage.clone();
+        facts = facts.with_request(request.id, own);
+    }
     match older.request.clone().supersede_by(&newer.request, &facts, now) {
         Some(outcome) => requests::record(tx, &older, &outcome, &facts).await,
         None => Ok(older),

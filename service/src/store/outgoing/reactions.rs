@@ -55,7 +55,7 @@ pub(in crate::store) async fn on_request_outcome(
     acting: &OutcomeActors,
     facts: &Facts,
 ) -> Result<bool, Error> {
-    if facts.directory.lineage(outcome.request.id).is_record() {
+    if facts.for_request(outcome.request.id).lineage.is_record() {
         return Ok(false);
     }
     let previous = before.map(|loaded| &loaded.request);

@@ -62,7 +62,7 @@ use governance::ids::{
 use governance::payload::{Digest, Payload};
 use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
 use governance::resources::Target;
-use governance::{Action, Facts, Place, Timestamp};
+use governance::{Action, Facts, Place, RequestFacts, Timestamp};
 pub use neighbours::select_with_probes;
 use related::{RelatedRowHints, RequestRelations};
 pub(crate) use request_with_facts::load_for_gate;
@@ -93,16 +93,13 @@ impl LoadedRequest {
 
     /// Adds what the rules must know of this request alone: its narrowed doubt, its verified run, the break-glass
     /// session that it opened for, and the recorded outage that has outdated it.
-    pub(crate) fn add_own_facts(&self, mut facts: Facts) -> Facts {
-        facts.directory = facts.directory.with_ruled_out([(self.request.id, self.hints.ruled_out)]);
-        facts.directory = facts.directory.with_lineages([(self.request.id, self.hints.lineage.clone())]);
-        if let Some(session) = self.hints.awaited_session {
-            facts.sessions = facts.sessions.awaited_by(self.request.id, session);
-        }
-        if let Some(record) = self.hints.outage_record {
-            facts.sessions = facts.sessions.with_outage_record(record);
-        }
-        facts
+    pub(crate) fn add_own_facts(&self, facts: Facts) -> Facts {
+        let mut own = facts.for_request(self.request.id);
+        own.ruled_out = self.hints.ruled_out;
+        own.lineage = self.hints.lineage.clone();
+        own.awaited_session = self.hints.awaited_session;
+        own.outage_record = self.hints.outage_record;
+        facts.with_request(self.request.id, own)
     }
 }
 
@@ -341,8 +338,7 @@ pub async fn insert(
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
-    let awaited_session = facts.sessions.awaited_session(request.id);
-    let lineage = facts.directory.lineage(request.id);
+    let RequestFacts { awaited_session, lineage, ruled_out, .. } = facts.for_request(request.id);
     let basis = if lineage.is_record() { None } else { request_history::basis(request, facts) };
     let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
@@ -432,7 +428,6 @@ pub async fn insert(
         let row = request_origins::ActiveModel { request_id: Set(request.id.0), origin: Set(origin) };
         tx.write_later(request_origins::Entity::insert(row)).await?;
     }
-    let ruled_out = facts.directory.ruled_out(request.id);
     narrowed_doubts::insert(tx, organization, request.id, ruled_out).await?;
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events =

@@ -5,7 +5,7 @@
 //! example, SQL that can't be parsed could destroy data, but can't expose a service to the network. This module stores
 //! the dangers that are ruled out in this way.
 //!
-//! The rules read them with `Directory::ruled_out`. They belong to one request, so they aren't in the organization's
+//! The rules read them from `RequestFacts`. They belong to one request, so they aren't in the organization's
 //! cached facts. `LoadedRequest::add_own_facts` adds them for a single request. Lists, queues, messages and replays
 //! must add them for their requests, with `add_to_facts` or `load`.
 
@@ -51,8 +51,12 @@ pub(in crate::store) async fn load(
 }
 
 /// Completes the facts for requests that weren't loaded as `RequestWithFacts`. Only open ones meet policies again.
-pub(crate) async fn add_to_facts(tx: &Tx, requests: &[Request], facts: Facts) -> Result<Facts, Error> {
+pub(crate) async fn add_to_facts(tx: &Tx, requests: &[Request], mut facts: Facts) -> Result<Facts, Error> {
     let open = requests.iter().filter(|request| request.state.name().is_open());
-    let ruled_out = load(tx, open.map(|request| (request.id, request.assessment)).collect()).await?;
-    Ok(Facts { directory: facts.directory.with_ruled_out(ruled_out), ..facts })
+    for (id, ruled_out) in load(tx, open.map(|request| (request.id, request.assessment)).collect()).await? {
+        let mut own = facts.for_request(id);
+        own.ruled_out = ruled_out;
+        facts = facts.with_request(id, own);
+    }
+    Ok(facts)
 }

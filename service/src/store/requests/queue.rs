@@ -9,7 +9,7 @@ use crate::{Error, OrInternal};
 use governance::ids::RequestId;
 use governance::queue::{QueuePosition, QueueRun};
 use governance::request::State;
-use governance::{Action, Executor, Facts, StateName, Target, Timestamp};
+use governance::{Action, Executor, Facts, RequestFacts, StateName, Target, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder,
@@ -82,8 +82,9 @@ pub(in crate::store) async fn position(
         let mut found = Vec::new();
         for result in tx.query_all(&query).await? {
             let row = rows::Model::from_query_result(&result, "")?;
-            let lineage = contenders::lineage_from_row(&result)?;
-            facts.directory = facts.directory.with_lineages([(RequestId(row.id), lineage)]);
+            let mut other = RequestFacts::default();
+            other.lineage = contenders::lineage_from_row(&result)?;
+            facts = facts.with_request(RequestId(row.id), other);
             found.push(row);
         }
         outages.extend(found.iter().filter_map(|row| Some((row.id, RequestId(row.outage_record_id?)))));
@@ -93,7 +94,7 @@ pub(in crate::store) async fn position(
         let Some(cutoff) = other.cutoff(true) else { continue };
         other.history = artifacts::load_history(tx, organization, other).await?;
         let outage = outages.remove(&other.id.0);
-        let lineage = facts.directory.lineage(other.id);
+        let lineage = facts.for_request(other.id).lineage;
         other.ran_since = superseding::find_newer_run(tx, organization, other, &lineage, cutoff, outage, now).await?;
     }
     let facts = &narrowed_doubts::add_to_facts(tx, &approved, facts).await?;

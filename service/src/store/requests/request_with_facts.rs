@@ -57,9 +57,9 @@ impl RequestWithFacts {
             facts = facts::add_deleted_for(tx, loaded.organization, loaded.request.action, facts).await?;
         }
         let in_queue = queue::position(tx, &loaded, &facts, now).await?;
-        let position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
-        let directory = facts.directory.with_queue_position(loaded.request.id, position);
-        Ok(Self { loaded, facts: Facts { directory, ..facts } })
+        let mut own = facts.for_request(loaded.request.id);
+        own.queue_position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
+        Ok(Self { facts: facts.with_request(loaded.request.id, own), loaded })
     }
 
     /// Records an outcome, and returns what loading the request again would.

@@ -1,5 +1,9 @@
 //! A snapshot of one organization's state, which is the input to every decision.
 
+mod request;
+
+pub use request::RequestFacts;
+
 use crate::people::Roster;
 use crate::policy::PolicySet;
 use crate::resources::Directory;
@@ -71,7 +75,9 @@ impl Default for Settings {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub settings: Settings,
+    /// The people: members, teams and roles.
     pub roster: Roster,
+    /// The places and actions: projects, environments and clusters, with their freezes and schedules.
     pub directory: Directory,
     /// The current versions of all unarchived policies, and their bindings.
     pub policies: Shared<PolicySet>,

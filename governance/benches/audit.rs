@@ -15,11 +15,12 @@ use governance::event::{Actor, Event};
 use governance::evidence::Evidence;
 use governance::ids::{ClaimId, EventId, OrganizationId, RequestId};
 use governance::report::{CheckResult, ReportFormat, ReportStream, Selection};
+use governance::request::ReviewInput;
 use governance::request::{RequestInput, Verdict};
 use governance::samples::{self, ANA, CY, EL, noon};
 use governance::{Facts, Refusal, Request, Timestamp};
 use organization::fastest_run;
-use serde_json::{Value, json};
+use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -41,8 +42,9 @@ fn request_events(number: u64, facts: &Facts) -> Result<Vec<(Event, Evidence)>, 
     let (id, claim) = (RequestId(Uuid::from_u128(number.into())), ClaimId(Uuid::nil()));
     let (digest, by, now) = (governance::Digest::compute(number.to_be_bytes()), Actor::member(EL), noon());
     let opened = Request::open(RequestInput { id, number, digest, ..samples::request_input() }, facts, now)?;
-    let first = opened.request.clone().review_with_options(facts, ANA, Verdict::Approve, "", None, None, now)?;
-    let second = first.request.clone().review_with_options(facts, CY, Verdict::Approve, "Fine", None, None, now)?;
+    let first = opened.request.clone().add_review(ReviewInput::new(ANA, Verdict::Approve), facts, now)?;
+    let second =
+        first.request.clone().add_review(ReviewInput::new(CY, Verdict::Approve).with_comment("Fine"), facts, now)?;
     let claimed = second.request.clone().claim(facts, by, claim, digest, now)?.outcome;
     let done = claimed.request.clone().report(facts, by, claim, Ok(String::new()), now)?;
     let all = opened.then(first).then(second).then(claimed).then(done);

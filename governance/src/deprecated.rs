@@ -185,7 +185,7 @@ pub mod people {
 }
 
 pub mod policy {
-    pub use super::policy_resolve::resolve_over;
+    pub use super::policy_resolve::{resolve_assessed, resolve_over};
     #[deprecated = "use `describe`"] pub use crate::policy::describe as words;
     #[deprecated = "use `RECOVERY_ACTIONS`"] pub const WAYS_OUT: [crate::Action; 2] = crate::policy::RECOVERY_ACTIONS;
     #[deprecated = "use `PolicyMatch`"] pub use crate::policy::PolicyMatch as Matched;
@@ -226,7 +226,8 @@ pub mod policy_quorum {
 }
 
 pub mod policy_resolve {
-    #[deprecated = "use `resolve_assessed`"] pub fn resolve_over(set: &crate::PolicySet, action: crate::Action, targets: &[crate::Target], directory: &crate::Directory, zone: crate::zone::Tz, at: crate::Timestamp) -> crate::policy::Resolution { crate::policy::resolve_assessed(set, action, targets, crate::danger::Assessment::NO_PAYLOAD, directory, zone, at) }
+    #[deprecated = "use `PolicySet::resolve`"] pub fn resolve_assessed(set: &crate::PolicySet, action: crate::Action, targets: &[crate::Target], assessment: crate::danger::Assessment, directory: &crate::Directory, zone: crate::zone::Tz, at: crate::Timestamp) -> crate::policy::Resolution { set.resolve(&crate::policy::ResolveInput { assessment, ..crate::policy::ResolveInput::new(&[action], targets, at) }, directory, zone) }
+    #[deprecated = "use `PolicySet::resolve`"] pub fn resolve_over(set: &crate::PolicySet, action: crate::Action, targets: &[crate::Target], directory: &crate::Directory, zone: crate::zone::Tz, at: crate::Timestamp) -> crate::policy::Resolution { crate::policy::resolve_assessed(set, action, targets, crate::danger::Assessment::NO_PAYLOAD, directory, zone, at) }
     #[deprecated = "use `PolicyMatch`"] pub use crate::policy::resolve::PolicyMatch as Matched;
 }
 
@@ -390,9 +391,11 @@ impl crate::Refusal {
 }
 
 impl crate::Request {
-    #[deprecated = "use `review_with_options`: this counts every review as confirmed with a passkey"] pub fn review(self, facts: &crate::Facts, by: crate::ids::MemberId, verdict: crate::request::Verdict, comment: &str, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { self.review_with_options(facts, by, verdict, comment, None, Some(crate::factor::Confirmation { by: crate::factor::Factor::Passkey, at: now }), now) }
+    #[deprecated = "use `add_review`: this counts every review as confirmed with a passkey"] pub fn review(self, facts: &crate::Facts, by: crate::ids::MemberId, verdict: crate::request::Verdict, comment: &str, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { self.review_with_options(facts, by, verdict, comment, None, Some(crate::factor::Confirmation { by: crate::factor::Factor::Passkey, at: now }), now) }
     #[deprecated = "use `can_stop`, which covers every wait"] pub fn can_stop_in_cool_off(&self, member: crate::ids::MemberId, facts: &crate::Facts, now: crate::Timestamp) -> bool { self.cool_off(now).is_some() && self.can_stop(member, facts, now) }
-    #[deprecated = "use `open_with_options`"] pub fn open_assessed(input: crate::request::RequestInput, assessment: crate::danger::Assessment, facts: &crate::Facts, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::open_with_options(input, Default::default(), None, assessment, facts, now) }
+    #[deprecated = "use `open_with`"] pub fn open_with_options(input: crate::request::RequestInput, options: crate::options::RequestOptions, admission: Option<crate::request::Admission>, assessment: crate::danger::Assessment, facts: &crate::Facts, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::open_with(crate::request::OpenInput::new(input).with_options(options).with_assessment(assessment).with_admission(admission), facts, now) }
+    #[deprecated = "use `add_review`"] pub fn review_with_options(self, facts: &crate::Facts, reviewer: impl Into<crate::policy::Approval>, verdict: crate::request::Verdict, comment: &str, newer: Option<u64>, confirmation: Option<crate::Confirmation>, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { self.add_review(crate::request::ReviewInput::new(reviewer, verdict).with_comment(comment).despite_newer(newer).with_confirmation(confirmation), facts, now) }
+    #[deprecated = "use `open_with`"] pub fn open_assessed(input: crate::request::RequestInput, assessment: crate::danger::Assessment, facts: &crate::Facts, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::open_with_options(input, Default::default(), None, assessment, facts, now) }
     #[deprecated = "use `nudge_recipients`"] pub fn nudged(&self, by: crate::ids::MemberId, roster: &crate::Roster) -> Result<Vec<crate::ids::MemberId>, crate::Refusal> { Self::nudge_recipients(self, by, roster) }
     #[deprecated = "use `check_nudge_timing`"] pub fn nudge_due(&self, now: crate::Timestamp) -> Result<(), crate::Refusal> { Self::check_nudge_timing(self, now) }
     #[deprecated = "use `changes_since`"] pub fn since(&self, earlier: &Self) -> crate::request::ResubmissionChanges { Self::changes_since(self, earlier) }
@@ -417,7 +420,7 @@ impl crate::Request {
     #[deprecated = "use `awaited_approvers`"] pub fn waits_for(&self, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { Self::awaited_approvers(self, roster) }
     #[deprecated = "use `needs_member`"] pub fn needs(&self, member: crate::ids::MemberId, roster: &crate::Roster) -> bool { Self::needs_member(self, member, roster) }
     #[deprecated = "use `review_options`"] pub fn names(&self, member: crate::ids::MemberId, roster: &crate::Roster) -> Vec<crate::policy::Approval> { Self::review_options(self, member, roster) }
-    #[deprecated = "use `review_with_options`"] pub fn review_knowing(self, facts: &crate::Facts, name: impl Into<crate::policy::Approval>, verdict: crate::request::Verdict, comment: &str, newer: Option<u64>, confirmation: Option<crate::Confirmation>, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::review_with_options(self, facts, name, verdict, comment, newer, confirmation, now) }
+    #[deprecated = "use `add_review`"] pub fn review_knowing(self, facts: &crate::Facts, name: impl Into<crate::policy::Approval>, verdict: crate::request::Verdict, comment: &str, newer: Option<u64>, confirmation: Option<crate::Confirmation>, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::review_with_options(self, facts, name, verdict, comment, newer, confirmation, now) }
 }
 
 impl crate::Roster {

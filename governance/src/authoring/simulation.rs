@@ -1,5 +1,5 @@
 //! Simulates a request and its reviews with the real decision functions ([`crate::gate::decide`], [`Request::open`],
-//! [`Request::review_with_options`]). Nothing is stored, and no one is notified.
+//! [`Request::add_review`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;
 use crate::danger::Assessment;
@@ -14,6 +14,7 @@ use crate::policy::Approval;
 use crate::policy::approvers::EligibilityReason;
 use crate::policy::{Binding, Mode, Policy};
 use crate::refusal::Refusal;
+use crate::request::{OpenInput, ReviewInput};
 use crate::request::{Request, RequestInput, StateName, Verdict};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -47,14 +48,14 @@ pub fn dry_run_with_options(
     let decision = Proposed { by, actions: &[input.action], targets: &[input.target], assessment, reason, options }
         .decide_with(crate::gate::Origin::Caller, facts.for_request(input.id).ruled_out, facts, at);
     let authorized = facts_with_authorized_requester(input, facts);
-    let opened = Request::open_with_options(input.clone(), options.clone(), None, assessment, &authorized, at);
+    let opening = OpenInput::new(input.clone()).with_options(options.clone()).with_assessment(assessment);
+    let opened = Request::open_with(opening, &authorized, at);
     let mut opened = opened.map(|outcome| outcome.request);
     let assumed_confirmation = Some(Confirmation { by: Factor::Passkey, at });
     let mut results = Vec::new();
     for (by, verdict) in reviews {
-        let reviewed = opened
-            .clone()
-            .and_then(|request| request.review_with_options(facts, *by, *verdict, "", None, assumed_confirmation, at));
+        let review = ReviewInput::new(*by, *verdict).with_confirmation(assumed_confirmation);
+        let reviewed = opened.clone().and_then(|request| request.add_review(review, facts, at));
         results.push(reviewed.map(|outcome| opened = Ok(outcome.request)));
     }
     DryRun { decision, opened, reviews: results }

@@ -1,29 +1,27 @@
 //! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/rules.md, section 6).
 
+mod decide;
 mod freezing;
 mod grants;
 mod pools;
 mod requestable;
 
+pub use decide::{Proposed, decide};
 pub use freezing::supplied_permission;
 pub(crate) use grants::{MissingGrant, Origin};
 pub use grants::{access_scope, current_access_scope};
 pub use pools::BindingPools;
 pub use requestable::Requestable;
 
-use crate::Timestamp;
 use crate::action::Action;
-use crate::actor::Actor;
-use crate::danger::{Assessment, Dangers, NarrowedAssessment};
 use crate::facts::Facts;
 use crate::finding::Finding;
 use crate::ids::MemberId;
 use crate::options::RequestOptions;
-use crate::policy::{Mode, PolicyMatch, UnknownTrigger, can_ever_apply, resolve_with_period};
+use crate::policy::{Mode, PolicyMatch, UnknownTrigger, can_ever_apply};
 use crate::refusal::Violation;
 use crate::resources::{BoundSchedule, Target};
 use crate::sessions::Session;
-use crate::start::{Coverage, longest_cool_off};
 use serde::{Deserialize, Serialize};
 
 /// The decision for a new request.
@@ -86,9 +84,11 @@ impl GateDecision {
     /// For a change that a cluster reports, returns a violation for each policy that blocks it because `requester` is a
     /// service account. A cluster never says who started the account's job.
     pub fn unattended_violations(&self, requester: MemberId, facts: &Facts) -> Vec<Violation> {
-        let is_account = facts.roster.service_account(requester).is_some();
+        if facts.roster.service_account(requester).is_none() {
+            return Vec::new();
+        }
         let unknown = JobStarter { is_known: false, is_proved: false, claimed_name: None };
-        known_triggers_required(self.enforced().filter(|_| is_account), true, unknown)
+        known_triggers_required(self.enforced(), true, unknown)
     }
 }
 
@@ -98,13 +98,6 @@ pub struct Bypass {
     pub session: Session,
     /// The freezes, closed schedules and restrictions that the session bypasses, in addition to the enforced policies.
     pub freezes: Vec<Violation>,
-}
-
-/// The short form of [`Proposed::decide`], for one action on one target, without a payload or options.
-pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
-    let (assessment, options) = (Assessment::NO_PAYLOAD, &RequestOptions::default());
-    Proposed { by, actions: &[action], targets: &[*target], assessment, reason: Some(reason), options }
-        .decide(facts, at)
 }
 
 /// The actions that a cluster's gate reads changes as, in the order in which they name a request that holds several.
@@ -119,13 +112,6 @@ pub const CLUSTER_ACTIONS: &[Action] = &[
     Action::ClusterScale,
 ];
 
-/// Whether one of the policies isn't satisfied by the requester's own approval.
-fn needs_second_person(enforced: &[&PolicyMatch], by: &Actor, facts: &Facts) -> bool {
-    let Some(requester) = by.member_id() else { return false };
-    let pool = crate::evaluation::ApproverPool::for_organization(&facts.roster).requested_by(requester);
-    enforced.iter().any(|matched| !pool.evaluate(&matched.policy, [requester.into()]).satisfied)
-}
-
 /// Whether a policy, a schedule or a freeze can stop some change at this target of a cluster, now or at another time.
 pub fn is_guarded(facts: &Facts, target: &Target) -> bool {
     let directory = &facts.directory;
@@ -136,99 +122,6 @@ pub fn is_guarded(facts: &Facts, target: &Target) -> bool {
     directory.freeze(target).is_some()
         || directory.schedules().iter().any(closes)
         || can_ever_apply(&facts.policies, CLUSTER_ACTIONS, target, directory)
-}
-
-/// A request that isn't opened yet, with everything that the gate decides on.
-#[derive(Clone, Copy, Debug)]
-pub struct Proposed<'a> {
-    pub by: &'a Actor,
-    /// The policies of all actions apply, and a break-glass session must cover all.
-    pub actions: &'a [Action],
-    pub targets: &'a [Target],
-    pub assessment: Assessment,
-    /// `None` if the reason is asked for later. No policy then misses a reason or a ticket.
-    pub reason: Option<&'a str>,
-    pub options: &'a RequestOptions,
-}
-
-impl Proposed<'_> {
-    /// Decides whether the request is allowed, pending, bypassed or blocked.
-    ///
-    /// A break-glass session bypasses only approvals and freezes, so its holder must still give a reason if a policy
-    /// requires one. A request that needs no approval and hits no freeze doesn't count as bypassed.
-    ///
-    /// A planned request must start in open time. Break-glass doesn't cover it, because it isn't an emergency.
-    pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(Origin::Caller, Dangers::NONE, facts, at)
-    }
-
-    /// Like [`Self::decide`], for a change at a cluster's gate. That needs no grant, since Kubernetes has authorized it.
-    pub fn decide_at_cluster(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(Origin::ClusterGate, Dangers::NONE, facts, at)
-    }
-
-    /// `ruled_out` has the dangers that the assessment's doubt can't concern.
-    pub(crate) fn decide_with(self, origin: Origin, ruled_out: Dangers, facts: &Facts, at: Timestamp) -> GateDecision {
-        let Self { by, actions, targets, assessment, reason, options } = self;
-        let (directory, zone, period) = (&facts.directory, facts.settings.timezone, options.start_period(at));
-        let assessment = NarrowedAssessment { assessment, ruled_out };
-        let resolution =
-            resolve_with_period(&facts.policies, actions, targets, assessment, directory, zone, at, period);
-        let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
-        let mut violations = reason.map(|reason| statements_required(&enforced, reason, options)).unwrap_or_default();
-        let (coverage, planned) = (Coverage::new(facts, actions, targets), options.future_start(at));
-        let freezes = coverage.earliest_start(Vec::new(), planned.unwrap_or(at)).reasons;
-        let gated = !enforced.is_empty();
-        let covering = |action: &Action| facts.sessions.covering(by, *action, targets, directory, &facts.roster, at);
-        let session = actions.iter().map(covering).reduce(Option::and).flatten();
-        let missing_grant = actions.first().and_then(|action| MissingGrant::find(origin, by, *action, targets, facts));
-        let missing_permission = actions.first().and_then(|action| freezing::skipped_permission(by, *action, facts));
-        let is_unreviewed = origin == Origin::Role && !needs_second_person(&enforced, by, facts);
-        let skips_something =
-            gated || !freezes.is_empty() || missing_grant.is_some() || missing_permission.is_some() || is_unreviewed;
-        let bypass = match session.filter(|_| planned.is_none() && skips_something) {
-            Some(session) => {
-                let freezes = freezes
-                    .into_iter()
-                    .chain(missing_grant.map(MissingGrant::skipped))
-                    .chain(missing_permission)
-                    .chain(is_unreviewed.then(|| Violation::no_other_approver(t!(credentials.skipped_other_approver))))
-                    .collect();
-                Some(Bypass { session: session.clone(), freezes })
-            }
-            // Nothing else matters to someone who can't request here.
-            None if missing_grant.is_some() => {
-                violations = Vec::from_iter(missing_grant.map(MissingGrant::refusal));
-                None
-            }
-            None => {
-                violations.extend(freezes);
-                violations
-                    .extend(is_unreviewed.then(|| Violation::no_other_approver(t!(credentials.needs_other_approver))));
-                None
-            }
-        };
-        if let (None, Some(deadline), Some(action)) = (&bypass, options.not_after, actions.first())
-            && let Some(cool_off) = longest_cool_off(*action, enforced.iter().copied(), at)
-        {
-            let start = coverage.earliest_start(vec![cool_off], at).limited_to(deadline, zone);
-            violations.extend(start.reasons.into_iter().filter(Violation::is_expiring_first));
-        }
-        let gate = match (&bypass, gated) {
-            _ if !violations.is_empty() => Gate::Blocked,
-            (Some(_), _) => Gate::Bypassed,
-            (None, true) => Gate::Pending,
-            (None, false) => Gate::Allowed,
-        };
-        GateDecision {
-            gate,
-            matched: resolution.matched,
-            violations,
-            bypass: bypass.filter(|_| gate == Gate::Bypassed),
-            findings: resolution.findings,
-            observed_closures: coverage.closures(Mode::Observe, planned.unwrap_or(at)),
-        }
-    }
 }
 
 /// Returns a violation for each reason and each ticket that a policy requires and the request lacks.
@@ -262,7 +155,7 @@ pub(crate) fn known_triggers_required<'a>(
     by_service_account: bool,
     starter: JobStarter<'_>,
 ) -> Vec<Violation> {
-    let JobStarter { is_known, is_proved, claimed_name: told } = starter;
+    let JobStarter { is_known, is_proved, claimed_name } = starter;
     let violation = |matched: &'a PolicyMatch| {
         let policy = &matched.policy;
         let setting = policy.template.conditions.unknown_trigger;
@@ -270,7 +163,7 @@ pub(crate) fn known_triggers_required<'a>(
             return Some(Violation::unproved_trigger(policy));
         }
         let blocks = setting.map_or(by_service_account, |setting| setting != UnknownTrigger::Allow);
-        (blocks && !is_known).then(|| Violation::unknown_trigger(policy, told))
+        (blocks && !is_known).then(|| Violation::unknown_trigger(policy, claimed_name))
     };
     enforced.filter_map(violation).collect()
 }

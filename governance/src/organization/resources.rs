@@ -23,7 +23,7 @@ pub use schedules::{BoundSchedule, ScheduleBinding};
 
 use crate::Timestamp;
 use crate::action::{Action, Actions, Definition};
-use crate::danger::{Assessment, Dangers, NarrowedAssessment};
+use crate::danger::Dangers;
 use crate::fields::FieldErrors;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, RequestId, ScheduleId};
 use crate::labels::Labels;
@@ -219,10 +219,6 @@ impl Directory {
     /// Returns the dangers that a request's doubt can't concern.
     pub fn ruled_out(&self, request: RequestId) -> Dangers {
         self.0.ruled_out.get(&request).copied().unwrap_or_default()
-    }
-
-    pub(crate) fn narrow(&self, request: RequestId, assessment: Assessment) -> NarrowedAssessment {
-        NarrowedAssessment { assessment, ruled_out: self.ruled_out(request) }
     }
 
     /// Sets the other names of a resource.

@@ -277,16 +277,3 @@ impl Assessment {
         Some(Finding::new(Rule::Changes, holds, message))
     }
 }
-
-/// An assessment, with the dangers that its doubt can't concern. [`Assessment`] itself can't get a field.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct NarrowedAssessment {
-    pub assessment: Assessment,
-    pub ruled_out: Dangers,
-}
-
-impl From<Assessment> for NarrowedAssessment {
-    fn from(assessment: Assessment) -> Self {
-        Self { assessment, ruled_out: Dangers::NONE }
-    }
-}

@@ -7,7 +7,7 @@ use super::protects::every_action;
 use super::{Binding, Conditions, Mode, Place, Policy, PolicySet, Template};
 use crate::Timestamp;
 use crate::action::Action;
-use crate::danger::{Assessment, NarrowedAssessment};
+use crate::danger::{Assessment, Dangers};
 use crate::finding::{Finding, Rule};
 use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
@@ -51,6 +51,23 @@ impl Resolution {
         self.matched.iter().filter(|matched| matched.enforced())
     }
 
+    /// Joins the resolutions of two actions.
+    fn merge(mut self, other: Self) -> Self {
+        self.add_matches(other.matched);
+        self.findings.extend(other.findings);
+        self
+    }
+
+    /// Adds the policies that apply at a later time. Their findings replace those that said they don't apply.
+    fn add_later(&mut self, later: Self) {
+        self.add_matches(later.matched);
+        for (finding, later) in self.findings.iter_mut().zip(later.findings) {
+            if later.holds && !finding.holds {
+                *finding = later;
+            }
+        }
+    }
+
     fn add_matches(&mut self, more: Vec<PolicyMatch>) {
         for matched in more {
             if self.matched.iter().all(|known| known.policy.id != matched.policy.id) {
@@ -61,7 +78,31 @@ impl Resolution {
     }
 }
 
-/// Resolves the bindings for an action on a target at an instant, for a request without a payload.
+/// The parts of a request that decide which policies apply to it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ResolveInput<'a> {
+    /// Usually one. A change at a cluster's gate can hold several, and must satisfy the policies of all.
+    pub actions: &'a [Action],
+    /// Usually one. A policy applies if it matches any.
+    pub targets: &'a [Target],
+    pub at: Timestamp,
+    /// The dangers in the payload.
+    pub assessment: Assessment,
+    /// The dangers that the payload can't have, although it wasn't read in full.
+    pub ruled_out: Dangers,
+    /// The time in which a planned request can start.
+    pub start_period: Option<Period>,
+}
+
+impl<'a> ResolveInput<'a> {
+    /// Describes a request without a payload or a planned start.
+    pub const fn new(actions: &'a [Action], targets: &'a [Target], at: Timestamp) -> Self {
+        Self { actions, targets, at, assessment: Assessment::NO_PAYLOAD, ruled_out: Dangers::NONE, start_period: None }
+    }
+}
+
+/// The short form of [`PolicySet::resolve`], for one action on one target.
 pub fn resolve(
     set: &PolicySet,
     action: Action,
@@ -70,83 +111,119 @@ pub fn resolve(
     zone: Tz,
     at: Timestamp,
 ) -> Resolution {
-    resolve_assessed(set, action, std::slice::from_ref(target), Assessment::NO_PAYLOAD, directory, zone, at)
+    set.resolve(&ResolveInput::new(&[action], &[*target], at), directory, zone)
 }
 
-/// Resolves the bindings for an action that affects several targets at once. A policy matches if it matches any target,
-/// and lists the matching bindings of all targets. Its finding describes the first matching target, or the first target
-/// if none matches.
-///
-/// Takes policies × targets steps, because at most four resources contain a target and only their bindings count.
-pub fn resolve_assessed(
-    set: &PolicySet,
-    action: Action,
-    targets: &[Target],
-    assessment: Assessment,
-    directory: &Directory,
-    zone: Tz,
-    at: Timestamp,
-) -> Resolution {
-    resolve_narrowed(set, action, targets, assessment.into(), directory, zone, at)
-}
+impl PolicySet {
+    /// Finds the policies that apply to a request. `zone` is that of the policies that name no time zone.
+    ///
+    /// Takes policies × targets steps, because at most four resources contain a target and only their bindings count.
+    pub fn resolve(&self, input: &ResolveInput<'_>, directory: &Directory, zone: Tz) -> Resolution {
+        let resolver = Resolver { set: self, bindings: BindingIndex::new(self), input, directory, zone };
+        let mut resolution = resolver.resolve_at(input.at);
 
-fn resolve_narrowed(
-    set: &PolicySet,
-    action: Action,
-    targets: &[Target],
-    NarrowedAssessment { assessment, ruled_out }: NarrowedAssessment,
-    directory: &Directory,
-    zone: Tz,
-    at: Timestamp,
-) -> Resolution {
-    let assessment = assessment.for_action(action);
-    let mut resolution = Resolution::default();
-    let bound = BindingIndex::new(set);
-    let named = targets.iter().map(|target| (action, *target));
-    let implied = targets.iter().flat_map(|target| set.implied_by(action, target, directory));
-    let contexts = named.chain(implied).map(|(action, target)| TargetContext {
-        action,
-        noun: target_noun(&target),
-        environment: directory.environment_names(&target),
-        labels: directory.labels_at(&target),
-        places: Place::for_target(&target, directory).collect(),
-    });
-    let contexts: Vec<TargetContext<'_>> = contexts.collect();
-    let Some(first) = contexts.first() else { return resolution };
-    for policy in set.by_name() {
-        let Policy { id, template, .. } = policy;
-        let assessment = assessment.for_condition(template.conditions.changes, ruled_out);
-        let in_schedule = template.conditions.matches_schedule(at, directory);
-        let can_match =
-            in_schedule && template.conditions.matches_time(at, zone) && assessment.meets(template.conditions.changes);
-        let (mut causes, mut first_match) = (BTreeMap::new(), None);
-        for context in contexts.iter().filter(|context| can_match && context.satisfies(template)) {
-            causes
-                .extend(bound.bindings_at(*id, context).map(|binding| ((binding.place.scope(), binding.id), binding)));
-            first_match = first_match.or((!causes.is_empty()).then_some(context));
+        // A policy for nights would stop a request that is planned for tonight, so it applies from the opening on.
+        for later in resolver.times_in_start_period() {
+            resolution.add_later(resolver.resolve_at(later));
         }
-        let context = first_match.unwrap_or(first);
-        let mut why = vec![
-            binding_finding(bound.bindings_at(*id, context), directory),
-            action_finding(policy, context.action, directory),
-        ];
-        why.extend(template.conditions.labels.check(&context.labels, context.noun));
-        why.extend(template.conditions.check_with_names(at, context.environment, zone));
-        why.extend(template.conditions.check_schedule(in_schedule));
-        why.extend(assessment.check(template.conditions.changes));
-        let message = if first_match.is_some() {
-            t!(evaluation.applies, policy = template.name)
-        } else {
-            t!(evaluation.does_not_apply, policy = template.name)
-        };
-        let finding = Finding::new(Rule::Policy, first_match.is_some(), message);
-        resolution.findings.push(finding.because(why));
-        if let Some(mode) = causes.values().map(|binding| binding.mode).max() {
-            let bindings = causes.into_values().cloned().collect();
-            resolution.matched.push(PolicyMatch { policy: policy.clone(), bindings, mode });
-        }
+        resolution
     }
-    resolution
+}
+
+struct Resolver<'a> {
+    set: &'a PolicySet,
+    bindings: BindingIndex<'a>,
+    input: &'a ResolveInput<'a>,
+    directory: &'a Directory,
+    zone: Tz,
+}
+
+impl<'a> Resolver<'a> {
+    fn resolve_at(&self, at: Timestamp) -> Resolution {
+        let each = self.input.actions.iter().map(|action| self.resolve_action(*action, at));
+        each.reduce(Resolution::merge).unwrap_or_default()
+    }
+
+    fn resolve_action(&self, action: Action, at: Timestamp) -> Resolution {
+        let mut resolution = Resolution::default();
+        let targets = self.describe_targets(action);
+        if targets.is_empty() {
+            return resolution;
+        }
+
+        let assessment = self.input.assessment.for_action(action);
+        for policy in self.set.by_name() {
+            let (matched, finding) = self.check_policy(policy, &targets, assessment, at);
+            resolution.matched.extend(matched);
+            resolution.findings.push(finding);
+        }
+        resolution
+    }
+
+    /// Also has the targets that the action implies, as deleting a project deletes its environments.
+    fn describe_targets(&self, action: Action) -> Vec<TargetContext<'a>> {
+        let directory = self.directory;
+        let named = self.input.targets.iter().map(|target| (action, *target));
+        let implied = self.input.targets.iter().flat_map(|target| self.set.implied_by(action, target, directory));
+        let describe = |(action, target): (Action, Target)| TargetContext {
+            action,
+            noun: target_noun(&target),
+            environment: directory.environment_names(&target),
+            labels: directory.labels_at(&target),
+            places: Place::for_target(&target, directory).collect(),
+        };
+        named.chain(implied).map(describe).collect()
+    }
+
+    /// Returns the match, if the policy applies, and the finding that says why or why not. `targets` isn't empty.
+    fn check_policy(
+        &self,
+        policy: &Policy,
+        targets: &[TargetContext<'_>],
+        assessment: Assessment,
+        at: Timestamp,
+    ) -> (Option<PolicyMatch>, Finding) {
+        let conditions = &policy.template.conditions;
+        let assessment = assessment.for_condition(conditions.changes, self.input.ruled_out);
+        let in_schedule = conditions.matches_schedule(at, self.directory);
+        let conditions_hold =
+            in_schedule && conditions.matches_time(at, self.zone) && assessment.meets(conditions.changes);
+
+        let mut bindings = BTreeMap::new();
+        let mut first_match = None;
+        for target in targets.iter().filter(|target| conditions_hold && target.satisfies(&policy.template)) {
+            for binding in self.bindings.bindings_at(policy.id, target) {
+                bindings.insert((binding.place.scope(), binding.id), binding);
+                first_match.get_or_insert(target);
+            }
+        }
+        // One enforcing binding is enough to enforce the policy.
+        let mode = bindings.values().map(|binding| binding.mode).max();
+        let matched = mode.map(|mode| PolicyMatch {
+            policy: policy.clone(),
+            bindings: bindings.into_values().cloned().collect(),
+            mode,
+        });
+
+        let explained = first_match.unwrap_or(&targets[0]);
+        let mut why = vec![
+            binding_finding(self.bindings.bindings_at(policy.id, explained), self.directory),
+            action_finding(policy, explained.action, self.directory),
+        ];
+        why.extend(conditions.labels.check(&explained.labels, explained.noun));
+        why.extend(conditions.check_with_names(at, explained.environment, self.zone));
+        why.extend(conditions.check_schedule(in_schedule));
+        why.extend(assessment.check(conditions.changes));
+        let finding = policy_finding(policy, matched.is_some()).because(why);
+        (matched, finding)
+    }
+
+    /// Returns the first time in the start period at which each policy's days, hours and schedule hold.
+    fn times_in_start_period(&self) -> BTreeSet<Timestamp> {
+        let Some(period) = &self.input.start_period else { return BTreeSet::new() };
+        let first = |policy: &Policy| first_match_in(&policy.template.conditions, period, self.directory, self.zone);
+        self.set.policies.iter().filter_map(first).collect()
+    }
 }
 
 /// Whether an enforced policy applies to one of the actions on the target, at some time or for some change.
@@ -158,52 +235,6 @@ pub(crate) fn can_ever_apply(set: &PolicySet, actions: &[Action], target: &Targe
         actions.iter().any(|action| template.protects(*action))
             && template.conditions.matches_attributes(environment, || &labels)
     })
-}
-
-/// Like [`resolve_assessed`], for a change that holds several actions. It must satisfy the policies of all of them.
-pub(crate) fn resolve_actions(
-    set: &PolicySet,
-    actions: &[Action],
-    targets: &[Target],
-    assessment: NarrowedAssessment,
-    directory: &Directory,
-    zone: Tz,
-    at: Timestamp,
-) -> Resolution {
-    let each = actions.iter().map(|action| resolve_narrowed(set, *action, targets, assessment, directory, zone, at));
-    let merge = |mut all: Resolution, next: Resolution| {
-        all.add_matches(next.matched);
-        all.findings.extend(next.findings);
-        all
-    };
-    each.reduce(merge).unwrap_or_default()
-}
-
-/// Like [`resolve_actions`], and adds the policies that apply at any time of the `period` in which the request can
-/// start. They would otherwise stop it then.
-pub(crate) fn resolve_with_period(
-    set: &PolicySet,
-    actions: &[Action],
-    targets: &[Target],
-    assessment: NarrowedAssessment,
-    directory: &Directory,
-    zone: Tz,
-    at: Timestamp,
-    period: Option<Period>,
-) -> Resolution {
-    let resolve = |at| resolve_actions(set, actions, targets, assessment, directory, zone, at);
-    let mut all = resolve(at);
-    let Some(period) = period else { return all };
-    let first = |policy: &Policy| first_match_in(&policy.template.conditions, &period, directory, zone);
-    for later in set.policies.iter().filter_map(first).collect::<BTreeSet<_>>().into_iter().map(resolve) {
-        all.add_matches(later.matched);
-        for (finding, later) in all.findings.iter_mut().zip(later.findings) {
-            if later.holds && !finding.holds {
-                *finding = later;
-            }
-        }
-    }
-    all
 }
 
 /// Returns the first instant of a period at which the conditions on days, hours and the schedule hold.
@@ -282,6 +313,12 @@ impl<'a> BindingIndex<'a> {
     fn bindings_at(&self, policy: TemplateId, context: &TargetContext<'_>) -> impl Iterator<Item = &'a Binding> {
         context.places.iter().filter_map(move |place| self.0.get(&(policy, *place))).flatten().copied()
     }
+}
+
+fn policy_finding(policy: &Policy, applies: bool) -> Finding {
+    let policy = &policy.template.name;
+    let message = if applies { t!(evaluation.applies, policy) } else { t!(evaluation.does_not_apply, policy) };
+    Finding::new(Rule::Policy, applies, message)
 }
 
 fn binding_finding<'a>(bindings: impl Iterator<Item = &'a Binding>, directory: &Directory) -> Finding {

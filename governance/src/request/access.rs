@@ -2,6 +2,7 @@
 //! (docs/kubernetes.md). It's for tools that can't repeat themselves. With audiences, it gives a person a role in other
 //! systems (`role.rs`).
 
+use super::OpenInput;
 use super::{Admission, Outcome, Request, RequestInput, State};
 use crate::Timestamp;
 use crate::action::{Action, Definition, Risk};
@@ -72,7 +73,9 @@ impl Access {
             errors.add("access.actions", t!(access.several_roles));
         }
         let audiences = check_audiences(audiences).unwrap_or_else(|invalid| {
-            invalid.0.into_iter().for_each(|error| errors.add("access.audiences", error.message));
+            for error in invalid.0 {
+                errors.add("access.audiences", error.message);
+            }
             Vec::new()
         });
         if !(1..=MAX_ACCESS_MINUTES).contains(&minutes) {
@@ -197,7 +200,8 @@ impl Access {
             return Err(Refusal::Violations(vec![Violation::not_the_opener(t!(credentials.needs_session))]));
         }
         let origin = if self.is_role() { Origin::Role } else { Origin::Caller };
-        let outcome = Request::open_with(input, options, Some(admission), assessment, origin, facts, now)?;
+        let input = OpenInput { request: input, options, assessment, admission: Some(admission), origin };
+        let outcome = Request::open_with(input, facts, now)?;
         // Every list and message takes a request's headline from its definition.
         let mut definition = Definition::clone(&outcome.request.definition);
         definition.verb = match self.is_role() {
@@ -275,7 +279,10 @@ impl Request {
 
     /// Ends running access before its time. If someone else stops it, the request has failed.
     pub fn end_access(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
-        let member = by.member_id().filter(|_| self.is_access()).ok_or(Refusal::RequestNotFound)?;
+        if !self.is_access() {
+            return Err(Refusal::RequestNotFound);
+        }
+        let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
         let State::Executing { claim, .. } = self.state else { return Err(Refusal::Closed(self.state_at(now))) };
         if !self.can_end_access(member, facts) {
             return Err(Refusal::MayNot(Permission::RequestsManage));

@@ -47,9 +47,25 @@ pub(super) fn approved_state(bypass: &Bypass, options: &RequestOptions, facts: &
     State::Approved { at: now, basis: Basis::BreakGlass, lapses_at, despite: None }
 }
 
+/// Records what a new request's session has skipped, and approves it.
+pub(super) fn approve_new(opened: Outcome, bypass: &Bypass, facts: &Facts, now: Timestamp) -> Outcome {
+    let opener = opened.request.opener();
+    let event = opened.request.bypass_event(bypass, opened.request.enforced(), facts, now);
+    let bypassed = opened.and_bypass(opener, now, event);
+    bypassed.and(Actor::System, now, Happening::RequestApproved { basis: Basis::BreakGlass })
+}
+
+impl Outcome {
+    /// Appends the event of a bypass, which the request also remembers.
+    fn and_bypass(mut self, by: Actor, now: Timestamp, event: Happening) -> Self {
+        self.request.bypassed.extend(BypassRecord::from_event(&event, now));
+        self.and(by, now, event)
+    }
+}
+
 impl Request {
     /// Builds the event that records a bypass of these policies and freezes.
-    pub(super) fn bypass_event<'a>(
+    fn bypass_event<'a>(
         &self,
         bypass: &Bypass,
         policies: impl Iterator<Item = &'a PolicyMatch>,
@@ -61,9 +77,12 @@ impl Request {
         let mut skipped: Vec<String> = freezes.iter().map(Violation::skipped_text).collect();
         for template in policies.iter().map(|matched| &matched.policy.template) {
             let policy = &template.name;
-            let promotion = template.require_success_in.as_ref().filter(|_| self.action.executor() == Executor::Caller);
-            skipped.extend(promotion.map(|_| t!(timing.skipped_promotion, policy)));
-            skipped.extend(template.cool_off().map(|_| t!(timing.skipped_cool_off, policy)));
+            if template.require_success_in.is_some() && self.action.executor() == Executor::Caller {
+                skipped.push(t!(timing.skipped_promotion, policy));
+            }
+            if template.cool_off().is_some() {
+                skipped.push(t!(timing.skipped_cool_off, policy));
+            }
         }
         self.bypass_happening(session, &policies, skipped, facts, now)
     }
@@ -104,7 +123,7 @@ impl Request {
     /// Claims a bypassed request during its session. Policies and freezes added since the request was opened are
     /// bypassed too, and recorded in an event.
     pub(super) fn claim_bypassed(
-        mut self,
+        self,
         session: &Session,
         facts: &Facts,
         by: Actor,
@@ -112,31 +131,44 @@ impl Request {
         digest: Digest,
         now: Timestamp,
     ) -> ClaimDecision {
-        let targets = self.targets();
-        let mut added = self.added_policies(facts, now);
+        let added = self.added_policies(facts, now);
         let violations = self.unbypassable_violations(facts, digest, &added);
         if !violations.is_empty() {
             return self.refuse_claim(by, violations, now);
         }
-        let coverage = self.coverage(facts, &targets);
-        let is_new =
-            |closed: &Violation| !self.bypassed.iter().any(|earlier| earlier.freezes.contains(&closed.skipped_text()));
-        let skipped = || self.bypassed.iter().flat_map(|earlier| &earlier.policies);
-        added.retain(|matched| skipped().all(|policy| policy.id != matched.policy.id));
-        let mut freezes = coverage.freezes_since(self.bypassed.first().map_or(self.opened_at, |first| first.at));
-        freezes.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
-        freezes.extend(self.skipped_access(facts).into_iter().filter(is_new));
-        let has_new_bypasses = !added.is_empty() || !freezes.is_empty();
-        let bypassed = has_new_bypasses.then(|| {
-            let bypass = Bypass { session: session.clone(), freezes };
-            self.bypass_event(&bypass, added.iter(), facts, now)
-        });
-        self.bypassed.extend(bypassed.as_ref().and_then(|event| BypassRecord::from_event(event, now)));
+
+        let newly_bypassed = self.find_new_bypass(session, added, facts, now);
         let mut outcome = Outcome::claimed(self, by, claim, digest, now);
-        if let Some(bypassed) = bypassed {
-            outcome = outcome.and(by, now, bypassed);
+        if let Some(event) = newly_bypassed {
+            outcome = outcome.and_bypass(by, now, event);
         }
         ClaimDecision { outcome, answer: Ok(claim) }
+    }
+
+    /// Returns the event for the policies and freezes that no earlier bypass of this request has named, if there are any.
+    fn find_new_bypass(
+        &self,
+        session: &Session,
+        mut added: Vec<PolicyMatch>,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Option<Happening> {
+        let named_policies = Vec::from_iter(self.bypassed.iter().flat_map(|earlier| &earlier.policies));
+        added.retain(|matched| named_policies.iter().all(|policy| policy.id != matched.policy.id));
+
+        let targets = self.targets();
+        let coverage = self.coverage(facts, &targets);
+        let first_bypass_at = self.bypassed.first().map_or(self.opened_at, |first| first.at);
+        let is_new =
+            |closed: &Violation| !self.bypassed.iter().any(|earlier| earlier.freezes.contains(&closed.skipped_text()));
+        let mut freezes = coverage.freezes_since(first_bypass_at);
+        freezes.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
+        freezes.extend(self.skipped_access(facts).into_iter().filter(is_new));
+
+        if added.is_empty() && freezes.is_empty() {
+            return None;
+        }
+        Some(self.bypass_event(&Bypass { session: session.clone(), freezes }, added.iter(), facts, now))
     }
 
     /// Returns the violations that no session can bypass. `added` holds the policies that began to apply after the
@@ -150,7 +182,9 @@ impl Request {
         let mut violations = self.payload_and_target_violations(facts, digest);
         // A policy that requires a reason or a ticket also requires one for a bypass.
         violations.extend(statements_required(&added.iter().collect::<Vec<_>>(), &self.reason, &self.options));
-        violations.extend(self.ran_since.and_then(|_| self.outdated_violation(facts)));
+        if self.ran_since.is_some() {
+            violations.extend(self.outdated_violation(facts));
+        }
         violations.extend(self.holder_violation(facts));
         violations
     }
@@ -175,10 +209,9 @@ impl Request {
         if let State::Expired { refused: true, .. } = self.state {
             return Err(Refusal::Violations(violations));
         }
-        let ClaimDecision { mut outcome, answer } = self.refuse_claim(by, violations, now);
-        if let Some(lost) = outcome.request.clone().expire_with_session(now) {
-            outcome = outcome.then(lost);
-        }
+
+        let ClaimDecision { outcome, answer } = self.refuse_claim(by, violations, now);
+        let mut outcome = outcome.then_try(|request| request.expire_with_session(now));
         if let State::Expired { refused, .. } = &mut outcome.request.state {
             *refused = true;
         }

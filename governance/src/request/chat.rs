@@ -3,6 +3,7 @@
 //! INVARIANT: a click passes every check of a review. It counts only if all policies that require approvals allow
 //! approving in chat. `Request::chat_obstacle` decides both which buttons a message shows and whether a click counts.
 
+use super::ReviewInput;
 use super::{Outcome, Request, ReviewChannel, Verdict};
 use crate::Timestamp;
 use crate::facts::Facts;
@@ -113,7 +114,7 @@ impl Request {
             || self.options.artifact.is_some() && self.options.artifact_for_chat().is_none()
     }
 
-    /// Like [`Request::review_with_options`], for a review that a member submits in Slack, in their own name.
+    /// Like [`Request::add_review`], for a review that a member submits in Slack, in their own name.
     pub fn review_in_chat(
         self,
         facts: &Facts,
@@ -124,7 +125,8 @@ impl Request {
         now: Timestamp,
     ) -> Result<Outcome, ChatRefusal> {
         let obstacle = self.chat_obstacle(by, verdict, context, &facts.roster);
-        match (self.review_with_options(facts, by, verdict, comment, None, None, now), obstacle) {
+        let input = ReviewInput::new(by, verdict).with_comment(comment);
+        match (self.add_review(input, facts, now), obstacle) {
             (Ok(outcome), None) => Ok(outcome.reviewed_via(ReviewChannel::Slack)),
             // Opening the request helps only if it's still the member's to review.
             (Err(refusal @ (Refusal::RequestNotFound | Refusal::AlreadyReviewed | Refusal::Closed(_))), _)

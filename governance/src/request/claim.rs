@@ -7,7 +7,7 @@ use crate::action::Action;
 use crate::event::{Actor, Happening};
 use crate::execution::GiveUpReason;
 use crate::facts::Facts;
-use crate::ids::ClaimId;
+use crate::ids::{ClaimId, MemberId};
 use crate::payload::Digest;
 use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
@@ -19,6 +19,19 @@ pub struct ClaimDecision {
     pub outcome: Outcome,
     /// The claim's id, or all violations that block the claim.
     pub answer: Result<ClaimId, Refusal>,
+}
+
+/// The reason why a request is someone else's to claim.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum WrongClaimant {
+    /// Only its requester can start timed access.
+    OthersAccess,
+    /// A cluster's gate claims its own request, when the command runs again.
+    ClusterGate,
+    /// Countersign claims it for an executor.
+    #[non_exhaustive]
+    Executor { refusal: Refusal },
 }
 
 /// The result of checking an approved request again at claim time.
@@ -56,34 +69,53 @@ impl Request {
         if let Some(member) = by.member_id() {
             self.check_can_manage(member, facts)?;
         }
-        if self.session.is_some()
-            && matches!(self.state, State::Approved { .. } | State::Expired { approved: true, .. })
-        {
-            match self.active_bypass_session(facts, now).cloned() {
-                None => return self.claim_after_session(facts, by, digest, now),
-                Some(session) if self.state_at(now) == StateName::Approved => {
-                    return Ok(self.claim_bypassed(&session, facts, by, claim, digest, now));
-                }
-                Some(_) => {}
-            }
+
+        // A request that break-glass has approved stands and falls with its session.
+        let is_bypassed = self.session.is_some();
+        let is_unclaimed = matches!(self.state, State::Approved { .. } | State::Expired { approved: true, .. });
+        let session = self.active_bypass_session(facts, now);
+        if is_bypassed && is_unclaimed && session.is_none() {
+            return self.claim_after_session(facts, by, digest, now);
         }
+
         match self.state_at(now) {
             StateName::Approved => {}
             StateName::Executing | StateName::Succeeded | StateName::Failed => return Err(Refusal::AlreadyClaimed),
             state => return Err(Refusal::NotApproved(state)),
         }
-        let ClaimCheck { violations, lost_quorums: lost } = self.check_claim(facts, digest, now);
-        if violations.is_empty() {
-            let outcome = Outcome::claimed(self, by, claim, digest, now);
-            return Ok(ClaimDecision { outcome, answer: Ok(claim) });
+        if let Some(session) = session {
+            return Ok(self.claim_bypassed(session, facts, by, claim, digest, now));
         }
-        let refused = Happening::ClaimRefused { violations: violations.clone(), executor: None };
-        let outcome = Outcome::new(self, by, now, refused);
-        let outcome = match outcome.request.clone().revert_to_pending(lost, facts, now) {
-            Some(pending) => outcome.then(pending),
-            None => outcome,
-        };
-        Ok(ClaimDecision { outcome, answer: Err(Refusal::Violations(violations)) })
+
+        let ClaimCheck { violations, lost_quorums } = self.check_claim(facts, digest, now);
+        if violations.is_empty() {
+            return Ok(ClaimDecision { outcome: Outcome::claimed(self, by, claim, digest, now), answer: Ok(claim) });
+        }
+
+        // If an approver has left, others can approve it again.
+        let ClaimDecision { outcome, answer } = self.refuse_claim(by, violations, now);
+        let outcome = outcome.then_try(|request| request.revert_to_pending(lost_quorums, facts, now));
+        Ok(ClaimDecision { outcome, answer })
+    }
+
+    /// Checks that the request isn't reserved for someone else's claim. `executor` is the name of the executor that
+    /// runs it, if one does.
+    pub fn check_claimant(
+        &self,
+        member: MemberId,
+        executor: Option<String>,
+        facts: &Facts,
+    ) -> Result<(), WrongClaimant> {
+        if self.is_access() && !self.is_requested_by(member) {
+            return Err(WrongClaimant::OthersAccess);
+        }
+        if !self.is_access() && self.admission.is_some() {
+            return Err(WrongClaimant::ClusterGate);
+        }
+        let Some(executor) = executor else { return Ok(()) };
+        // Only those who could otherwise claim it learn of its executor.
+        let refusal = self.check_can_manage(member, facts).err().unwrap_or(Refusal::ExecutorInCharge(executor));
+        Err(WrongClaimant::Executor { refusal })
     }
 
     /// Sets an approved request back to pending if its approvals no longer suffice, so that people can approve it again
@@ -247,7 +279,7 @@ impl Request {
 
     /// Returns the enforced policies that apply now but didn't when the request was opened.
     pub(super) fn added_policies(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyMatch> {
-        let current = self.resolve(facts, now);
+        let current = self.current_policies(facts, now, None);
         let was_enforced = |matched: &PolicyMatch| self.enforced().any(|frozen| frozen.policy.id == matched.policy.id);
         current.into_iter().filter(|matched| matched.enforced() && !was_enforced(matched)).collect()
     }

@@ -82,30 +82,51 @@ impl Request {
         if !self.can_be_let_through(facts, now) {
             return Err(Refusal::Closed(self.state_at(now)));
         }
+
+        // Once the request has a session, nothing holds it, so find these first.
         let added = self.added_policies(facts, now);
         let skipped = self.skipped_waits(facts, now);
-        let bypass = Bypass { session: session.clone(), freezes: Vec::new() };
-        let allowed = if let State::Approved { despite, .. } = self.state { despite } else { None };
-        let newer = self.ran_since.map(|(_, newer)| newer);
-        self.state = approved_state(&bypass, &self.options, facts, now);
-        if let State::Approved { despite, .. } = &mut self.state {
-            *despite = if allow_older { newer } else { allowed };
-        }
-        (self.session, self.wait) = (Some(session.id), None);
+        let newly_allowed = self.approve_in_session(session, allow_older, facts, now);
         let violations = self.unbypassable_violations(facts, self.digest, &added);
         if !violations.is_empty() {
             return Err(Refusal::Violations(violations));
         }
+
         let unsatisfied = self.enforced().zip(self.verdicts(&facts.roster)).filter(|(_, verdict)| !verdict.satisfied);
         let policies: Vec<&PolicyMatch> = unsatisfied.map(|(matched, _)| matched).chain(&added).collect();
         let bypassed = self.bypass_happening(session, &policies, skipped, facts, now);
         self.bypassed.extend(BypassRecord::from_event(&bypassed, now));
-        let (holder, requester) = (Actor::member(session.holder), self.requester);
+
+        let holder = Actor::member(session.holder);
+        let requester = self.requester;
         let mut outcome = Outcome::new(self, holder, now, bypassed).concerning(requester);
-        if let Some(newer) = newer.filter(|newer| allowed != Some(*newer)) {
+        if let Some(newer) = newly_allowed {
             outcome = outcome.and(holder, now, Happening::OlderAllowed { newer });
         }
         Ok(outcome.and(Actor::System, now, Happening::RequestApproved { basis: Basis::BreakGlass }))
+    }
+
+    /// Sets the approved state. Returns the number of the request that supersedes this one, unless someone had already
+    /// allowed this one to run despite it.
+    fn approve_in_session(
+        &mut self,
+        session: &Session,
+        allow_older: bool,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Option<u64> {
+        let allowed_before = if let State::Approved { despite, .. } = self.state { despite } else { None };
+        let newer = self.ran_since.map(|(_, newer)| newer);
+
+        let bypass = Bypass { session: session.clone(), freezes: Vec::new() };
+        self.state = approved_state(&bypass, &self.options, facts, now);
+        if let State::Approved { despite, .. } = &mut self.state {
+            *despite = if allow_older { newer } else { allowed_before };
+        }
+        self.session = Some(session.id);
+        self.wait = None;
+
+        if newer == allowed_before { None } else { newer }
     }
 
     /// Describes what holds the request now, besides policies that lack approvals.

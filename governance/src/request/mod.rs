@@ -52,16 +52,17 @@ pub use asking::Unasked;
 pub use bulk_review::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
 pub use bypass::BypassRecord;
 pub use chat::{ChatContext, ChatObstacle, ChatRefusal};
-pub use claim::ClaimDecision;
+pub use claim::{ClaimDecision, WrongClaimant};
 pub use credentials::CredentialDemand;
 pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
-pub use open::RequestInput;
+pub use open::{OpenInput, RequestInput};
 pub use outcome::Outcome;
 pub use promotion::{ArtifactHistory, ArtifactRun, PromotionStep, RELEASE_ACTIONS};
 pub use readers::ReadLimit;
 pub use reminders::{DueReminder, ReminderStage, UpcomingReminder};
 pub use resubmission::{MatchedPolicyDiff, ResubmissionChanges};
+pub use review::ReviewInput;
 pub use soak::EnvironmentRun;
 pub use wait::Wait;
 
@@ -79,8 +80,9 @@ use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, TokenId};
 use crate::options::RequestOptions;
 use crate::payload::{Digest, Payload};
 use crate::people::{Permission, Requesters, Roster};
-use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch, resolve_actions};
+use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch, ResolveInput};
 use crate::resources::{Directory, Target};
+use crate::schedule::Period;
 use crate::shared::Shared;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
@@ -289,11 +291,17 @@ impl Request {
         self.assessment.dangers | self.assessment.possible_dangers().without(directory.ruled_out(self.id))
     }
 
-    /// Returns the current policies that would apply to the request at `at`.
-    fn resolve(&self, facts: &Facts, at: Timestamp) -> Vec<PolicyMatch> {
-        let (actions, targets, zone) = (self.actions(), self.targets(), facts.settings.timezone);
-        let assessment = facts.directory.narrow(self.id, self.assessment);
-        resolve_actions(&facts.policies, &actions, &targets, assessment, &facts.directory, zone, at).matched
+    /// Returns the current policies that would apply to the request at `at`, or at any time of `start_period`.
+    fn current_policies(&self, facts: &Facts, at: Timestamp, start_period: Option<Period>) -> Vec<PolicyMatch> {
+        let input = ResolveInput {
+            actions: &self.actions(),
+            targets: &self.targets(),
+            at,
+            assessment: self.assessment,
+            ruled_out: facts.for_request(self.id).ruled_out,
+            start_period,
+        };
+        facts.policies.resolve(&input, &facts.directory, facts.settings.timezone).matched
     }
 
     /// Returns the projects, environments and clusters that the request targets or affects.

@@ -1,6 +1,6 @@
 //! Opening a request (docs/rules.md, section 6).
 
-use super::{Admission, Basis, BypassRecord, Outcome, Request, State, all_actions, bypass, targets};
+use super::{Admission, Basis, Outcome, Request, State, all_actions, bypass, targets};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::danger::Assessment;
@@ -11,10 +11,40 @@ use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
 use crate::ids::{MemberId, RequestId, TokenId};
 use crate::options::RequestOptions;
 use crate::payload::{self, Digest};
-use crate::people::Permission;
+use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
+
+impl Request {
+    /// The short form of [`Self::open_with`].
+    pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        Self::open_with(OpenInput::new(input), facts, now)
+    }
+
+    /// Opens a request as allowed, bypassed or pending. Fails with [`Refusal::MayNot`] if a permission is missing, and
+    /// otherwise with all violations at once.
+    pub fn open_with(input: OpenInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        input.check_permissions(facts, now)?;
+
+        let decision = input.ask_gate(facts, now);
+        let unknown_starter = input.unknown_starter_violations(&decision, facts);
+        if decision.gate == Gate::Blocked || !unknown_starter.is_empty() {
+            return Err(Refusal::Violations([decision.violations, unknown_starter].concat()));
+        }
+
+        let bypass = decision.bypass.clone();
+        let opened = input.into_opened(decision, facts, now);
+        Ok(match bypass {
+            Some(bypass) => bypass::approve_new(opened, &bypass, facts, now),
+            None if opened.request.gate == Gate::Allowed => {
+                opened.and(Actor::System, now, Happening::RequestApproved { basis: Basis::NoPolicy })
+            }
+            // The request stays pending, unless its policies require no approvals.
+            None => opened.then_try(|request| request.reconsider(facts, now)),
+        })
+    }
+}
 
 /// The input to [`Request::open`]. The caller must check that the target suits the action
 /// ([`crate::Directory::check`]).
@@ -44,9 +74,13 @@ impl RequestInput {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
     }
 
+    fn targets(&self) -> Vec<Target> {
+        targets(self.target, &self.touches)
+    }
+
     /// Returns the people who could approve the request.
     pub(crate) fn approver_pool(&self, facts: &Facts) -> ApproverPool {
-        ApproverPool::for_targets(self.action, &targets(self.target, &self.touches), facts).requested_by(self.requester)
+        ApproverPool::for_targets(self.action, &self.targets(), facts).requested_by(self.requester)
     }
 
     /// Returns the assessment of a request whose payload, if it has one, isn't read.
@@ -91,145 +125,152 @@ impl RequestInput {
             history: None,
         }
     }
-
-    /// Returns a violation for each policy that blocks the request because the job's starter is unknown, or isn't
-    /// proved by an ID token. Returns none under break-glass, which needs no approval.
-    fn trigger_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
-        if self.token.is_none() || decision.bypass.is_some() {
-            return Vec::new();
-        }
-        let starter = job_starter(self.opened_by, self.triggered_by.as_ref());
-        let by_account = facts.roster.service_account(self.requester).is_some();
-        let enforced = decision.matched.iter().filter(|matched| matched.enforced());
-        gate::known_triggers_required(enforced, by_account, starter)
-    }
 }
 
-pub(super) fn job_starter(opened_by: Option<MemberId>, triggered_by: Option<&TriggerRef>) -> JobStarter<'_> {
-    JobStarter {
-        is_known: opened_by.is_some(),
-        is_proved: triggered_by.is_some_and(|told| told.verified),
-        claimed_name: triggered_by.map(|told| told.name.as_str()),
-    }
+/// The input to [`Request::open_with`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct OpenInput {
+    pub request: RequestInput,
+    /// The planned start, the artifact and the tickets.
+    pub options: RequestOptions,
+    /// The dangers in the payload.
+    pub assessment: Assessment,
+    pub(super) admission: Option<Admission>,
+    pub(super) origin: Origin,
 }
 
-impl Request {
-    /// The short form of [`Self::open_with_options`]. It doesn't read the payload, so every `changes` condition holds.
-    pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
-        let assessment = input.default_assessment();
-        Self::open_with_options(input, RequestOptions::default(), None, assessment, facts, now)
+impl OpenInput {
+    /// Has no options, and takes a payload as unread, so that every `changes` condition holds.
+    pub fn new(request: RequestInput) -> Self {
+        let assessment = request.default_assessment();
+        Self { request, options: RequestOptions::default(), assessment, admission: None, origin: Origin::Caller }
     }
 
-    /// Opens a request as allowed, bypassed or pending. Fails with [`Refusal::MayNot`] if a permission is missing, and
-    /// with all violations at once if governance checks fail.
-    ///
+    #[must_use]
+    pub fn with_options(self, options: RequestOptions) -> Self {
+        Self { options, ..self }
+    }
+
+    #[must_use]
+    pub fn with_assessment(self, assessment: Assessment) -> Self {
+        Self { assessment, ..self }
+    }
+
     /// `admission` is set if a cluster's gate opens the request.
-    pub fn open_with_options(
-        input: RequestInput,
-        options: RequestOptions,
-        admission: Option<Admission>,
-        assessment: Assessment,
-        facts: &Facts,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
+    #[must_use]
+    pub fn with_admission(self, admission: Option<Admission>) -> Self {
         let origin = if admission.is_some() { Origin::ClusterGate } else { Origin::Caller };
-        Self::open_with(input, options, admission, assessment, origin, facts, now)
+        Self { admission, origin, ..self }
     }
 
-    pub(super) fn open_with(
-        input: RequestInput,
-        mut options: RequestOptions,
-        admission: Option<Admission>,
-        assessment: Assessment,
-        origin: Origin,
-        facts: &Facts,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
-        let actor = input.actor();
-        let targets = targets(input.target, &input.touches);
-        // Break-glass covers no planned request.
-        let supplied = match options.future_start(now) {
-            None => gate::supplied_permission(&actor, input.action, &targets, facts, now),
+    /// Some actions need a permission of their own, as freezing does. A break-glass session can supply one.
+    fn check_permissions(&self, facts: &Facts, now: Timestamp) -> Result<(), Refusal> {
+        let request = &self.request;
+        let actor = request.actor();
+        let supplied = match self.options.future_start(now) {
+            None => gate::supplied_permission(&actor, request.action, &request.targets(), facts, now),
+            // Break-glass covers no planned request.
             Some(_) => None,
         };
-        let has_permission = |needed: Permission| {
-            supplied == Some(needed) || actor.member_id().is_some_and(|id| facts.roster.has_permission(id, needed))
+
+        for needed in request.action.required_permissions() {
+            let has_own = actor.member_id().is_some_and(|id| facts.roster.has_permission(id, *needed));
+            if !has_own && supplied != Some(*needed) {
+                return Err(Refusal::MayNot(*needed));
+            }
+        }
+        Ok(())
+    }
+
+    fn ask_gate(&self, facts: &Facts, now: Timestamp) -> GateDecision {
+        let request = &self.request;
+        let own_facts = facts.for_request(request.id);
+        let proposed = Proposed {
+            by: &request.actor(),
+            actions: &all_actions(request.action, self.admission.as_ref()),
+            targets: &request.targets(),
+            assessment: self.assessment,
+            reason: Some(&request.reason),
+            options: &self.options,
         };
-        if let Some(missing) = input.action.required_permissions().iter().find(|needed| !has_permission(**needed)) {
-            return Err(Refusal::MayNot(*missing));
-        }
-        let actions = all_actions(input.action, admission.as_ref());
-        let mut decision = Proposed {
-            by: &actor,
-            actions: &actions,
-            targets: &targets,
-            assessment,
-            reason: Some(&input.reason),
-            options: &options,
-        }
-        .decide_with(origin, facts.for_request(input.id).ruled_out, facts, now);
-        if facts.for_request(input.id).awaited_session.is_some() {
+        let mut decision = proposed.decide_with(self.origin, own_facts.ruled_out, facts, now);
+
+        // In an incident, a pipeline can ask despite the freeze, so that the person on call can let it through.
+        if own_facts.awaited_session.is_some() {
             decision.excuse_waits();
         }
-        let unknown = match admission {
-            _ if decision.violations.iter().any(Violation::is_no_access) => Vec::new(),
-            Some(_) if input.token.is_none() => decision.unattended_violations(input.requester, facts),
-            _ => input.trigger_violations(&decision, facts),
-        };
-        if !unknown.is_empty() {
-            return Err(Refusal::Violations(decision.violations.into_iter().chain(unknown).collect()));
+        decision
+    }
+
+    /// The person who started a job can't approve its request, so policies can refuse a job that doesn't name them.
+    fn unknown_starter_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
+        let request = &self.request;
+        if decision.violations.iter().any(Violation::is_no_access) {
+            return Vec::new();
         }
-        let state = match (decision.gate, &decision.bypass) {
-            (Gate::Blocked, _) => return Err(Refusal::Violations(decision.violations)),
-            (_, Some(bypass)) => bypass::approved_state(bypass, &options, facts, now),
-            (Gate::Allowed, None) => approved_state(Basis::NoPolicy, &options, facts, now),
-            (Gate::Pending | Gate::Bypassed, None) => pending_state(&options, facts, now),
+        if self.admission.is_some() && request.token.is_none() {
+            return decision.unattended_violations(request.requester, facts);
+        }
+        // Without a token, a person asks. Under break-glass, no one approves.
+        if request.token.is_none() || decision.bypass.is_some() {
+            return Vec::new();
+        }
+
+        let starter = job_starter(request.opened_by, request.triggered_by.as_ref());
+        let by_account = facts.roster.service_account(request.requester).is_some();
+        gate::known_triggers_required(decision.enforced(), by_account, starter)
+    }
+
+    /// Builds the request that the gate has admitted, with its event.
+    fn into_opened(mut self, decision: GateDecision, facts: &Facts, now: Timestamp) -> Outcome {
+        let state = match &decision.bypass {
+            Some(bypass) => bypass::approved_state(bypass, &self.options, facts, now),
+            None if decision.gate == Gate::Allowed => approved_state(Basis::NoPolicy, &self.options, facts, now),
+            None => pending_state(&self.options, facts, now),
         };
-        let rules =
-            decision.matched.iter().filter_map(|matched| matched.policy.template.conditions.require_ticket.as_ref());
-        let found = rules.filter_map(|rule| options.ticket_for(rule, &input.reason));
-        let found: BTreeSet<String> = found.filter(|ticket| !options.tickets.contains(ticket)).collect();
-        options.tickets.extend(found);
-        let triggered_by = input.triggered_by.clone();
-        let mut request = Request {
-            assessment: assessment.for_action(input.action),
+        self.add_tickets_from_reason(&decision.matched);
+
+        let triggered_by = self.request.triggered_by.clone();
+        let request = Request {
+            assessment: self.assessment.for_action(self.request.action),
             gate: decision.gate,
-            session: decision.bypass.as_ref().map(|bypass| bypass.session.id),
+            session: decision.bypass.map(|bypass| bypass.session.id),
             matched: decision.matched,
-            admission,
-            options,
-            ..input.into_request(state, facts, now)
+            admission: self.admission,
+            options: self.options,
+            ..self.request.into_request(state, facts, now)
         };
-        let refs = |enforced: bool| {
-            let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);
-            of_mode.map(|matched| PolicyRef::from(&matched.policy)).collect::<Vec<_>>()
-        };
+
+        let observed = request.matched.iter().filter(|matched| !matched.enforced());
         let opened = Happening::RequestOpened {
             gate: request.gate,
-            policies: refs(true),
-            observed: refs(false),
+            policies: request.enforced().map(|matched| PolicyRef::from(&matched.policy)).collect(),
+            observed: observed.map(|matched| PolicyRef::from(&matched.policy)).collect(),
             reason: request.reason.clone(),
             resubmission_of: request.resubmission_of.map(|(_, number)| number),
             triggered_by,
             options: request.options.clone(),
             observed_schedules: decision.observed_closures.into_iter().filter_map(|closed| closed.schedule).collect(),
         };
-        let gate = request.gate;
-        let bypassed = decision.bypass.map(|bypass| request.bypass_event(&bypass, request.enforced(), facts, now));
-        request.bypassed.extend(bypassed.as_ref().and_then(|event| BypassRecord::from_event(event, now)));
-        let mut outcome = Outcome::new(request, actor, now, opened);
-        if let Some(bypassed) = bypassed {
-            outcome = outcome.and(actor, now, bypassed);
-            return Ok(outcome.and(Actor::System, now, Happening::RequestApproved { basis: Basis::BreakGlass }));
-        }
-        Ok(match gate {
-            Gate::Allowed => outcome.and(Actor::System, now, Happening::RequestApproved { basis: Basis::NoPolicy }),
-            // A policy that requires no approvals is satisfied at once.
-            Gate::Pending | Gate::Blocked | Gate::Bypassed => match outcome.request.clone().reconsider(facts, now) {
-                Some(next) => outcome.then(next),
-                None => outcome,
-            },
-        })
+        let opener = request.opener();
+        Outcome::new(request, opener, now, opened)
+    }
+
+    /// A reason such as "Fix OPS-12" gives the ticket that a policy requires.
+    fn add_tickets_from_reason(&mut self, matched: &[PolicyMatch]) {
+        let rules = matched.iter().filter_map(|matched| matched.policy.template.conditions.require_ticket.as_ref());
+        let found = rules.filter_map(|rule| self.options.ticket_for(rule, &self.request.reason));
+        let new: BTreeSet<String> = found.filter(|ticket| !self.options.tickets.contains(ticket)).collect();
+        self.options.tickets.extend(new);
+    }
+}
+
+pub(super) fn job_starter(opened_by: Option<MemberId>, triggered_by: Option<&TriggerRef>) -> JobStarter<'_> {
+    JobStarter {
+        is_known: opened_by.is_some(),
+        is_proved: triggered_by.is_some_and(|starter| starter.verified),
+        claimed_name: triggered_by.map(|starter| starter.name.as_str()),
     }
 }
 

@@ -67,7 +67,9 @@ impl Outcome {
     pub(super) fn with_definition(mut self, definition: Definition) -> Self {
         self.request.definition = definition.into();
         let subject = self.request.subject();
-        self.events.iter_mut().for_each(|event| event.subject.clone_from(&subject));
+        for event in &mut self.events {
+            event.subject.clone_from(&subject);
+        }
         self
     }
 
@@ -144,6 +146,14 @@ impl Outcome {
     /// Returns the events in chronological order.
     pub fn events(&self) -> &[Event] {
         &self.events
+    }
+
+    /// Tries a further step on the request in its new state, and appends it if it changes anything.
+    pub(super) fn then_try(self, step: impl FnOnce(Request) -> Option<Self>) -> Self {
+        match step(self.request.clone()) {
+            Some(next) => self.then(next),
+            None => self,
+        }
     }
 
     /// Appends the events of `next` and adopts its request.

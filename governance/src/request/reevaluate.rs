@@ -9,8 +9,7 @@ use crate::facts::Facts;
 use crate::gate::{known_triggers_required, statements_required};
 use crate::ids::TemplateId;
 use crate::people::Permission;
-use crate::policy::resolve_with_period;
-use crate::refusal::Refusal;
+use crate::refusal::{Refusal, Violation};
 
 impl Request {
     /// Returns the policy's current version number if the request has an older one. `None` for an archived policy.
@@ -36,36 +35,46 @@ impl Request {
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
-        let newer: Vec<TemplateId> = self.matched.iter().map(|matched| matched.policy.id).collect();
-        let newer: Vec<TemplateId> =
-            newer.into_iter().filter(|policy| self.newer_version(*policy, facts).is_some()).collect();
-        if newer.is_empty() {
+
+        let all = self.matched.iter().map(|matched| matched.policy.id);
+        let outdated: Vec<TemplateId> = all.filter(|policy| self.newer_version(*policy, facts).is_some()).collect();
+        if outdated.is_empty() {
             return Err(Refusal::NothingNewer);
         }
-        let (actions, targets, zone) = (self.actions(), self.targets(), facts.settings.timezone);
-        let (at, period) = (self.opened_at, self.options.start_period(self.opened_at));
-        let current = resolve_with_period(
-            &facts.policies,
-            &actions,
-            &targets,
-            facts.directory.narrow(self.id, self.assessment),
-            &facts.directory,
-            zone,
-            at,
-            period,
-        )
-        .matched;
-        let (mut policies, mut dropped) = (Vec::new(), Vec::new());
-        for id in newer {
-            let Some(index) = self.matched.iter().position(|matched| matched.policy.id == id) else { continue };
-            match current.iter().find(|matched| matched.policy.id == id) {
+        let (policies, dropped) = self.update_policies(&outdated, facts);
+
+        let violations = self.unmet_conditions(facts);
+        if !violations.is_empty() {
+            return Err(Refusal::Violations(violations));
+        }
+
+        let unconfirmed = self.drop_unconfirmed(facts);
+        let reevaluated = Happening::RequestReevaluated { policies, dropped, unconfirmed };
+        Ok(Outcome::new(self, by, now, reevaluated).then_try(|request| request.reconsider(facts, now)))
+    }
+
+    /// Returns the new versions that apply, and the old ones of the policies that no longer do.
+    fn update_policies(&mut self, outdated: &[TemplateId], facts: &Facts) -> (Vec<PolicyRef>, Vec<PolicyRef>) {
+        let start_period = self.options.start_period(self.opened_at);
+        let current = self.current_policies(facts, self.opened_at, start_period);
+
+        let mut updated = Vec::new();
+        let mut dropped = Vec::new();
+        for id in outdated {
+            let Some(index) = self.matched.iter().position(|matched| matched.policy.id == *id) else { continue };
+            match current.iter().find(|matched| matched.policy.id == *id) {
                 Some(found) => {
-                    policies.push(PolicyRef::from(&found.policy));
+                    updated.push(PolicyRef::from(&found.policy));
                     self.matched[index] = found.clone();
                 }
                 None => dropped.push(PolicyRef::from(&self.matched.remove(index).policy)),
             }
         }
+        (updated, dropped)
+    }
+
+    /// Returns what would have refused the opening: a missing reason, ticket or starter of the job.
+    fn unmet_conditions(&self, facts: &Facts) -> Vec<Violation> {
         let mut violations = statements_required(&self.enforced().collect::<Vec<_>>(), &self.reason, &self.options);
         if self.token.is_some() {
             let by_account = facts.roster.service_account(self.requester).is_some();
@@ -73,15 +82,7 @@ impl Request {
             let starter = job_starter(self.opened_by, None);
             violations.extend(known_triggers_required(self.enforced(), by_account, starter));
         }
-        if !violations.is_empty() {
-            return Err(Refusal::Violations(violations));
-        }
-        let happening = Happening::RequestReevaluated { policies, dropped, unconfirmed: self.drop_unconfirmed(facts) };
-        let outcome = Outcome::new(self, by, now, happening);
-        Ok(match outcome.request.clone().reconsider(facts, now) {
-            Some(next) => outcome.then(next),
-            None => outcome,
-        })
+        violations
     }
 
     /// Removes the approvals that the new policies wouldn't have accepted: unconfirmed ones, and those from Slack.

@@ -7,82 +7,110 @@ use crate::event::{Actor, Happening, MemberRef};
 use crate::factor::Confirmation;
 use crate::facts::Facts;
 use crate::ids::MemberId;
+use crate::people::Roster;
 use crate::policy::Approval;
 use crate::refusal::Refusal;
+
+/// The input to [`Request::add_review`].
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct ReviewInput<'a> {
+    /// The member who submits the review, and the one for whom it counts. They differ only for a delegate.
+    pub reviewer: Approval,
+    pub verdict: Verdict,
+    pub comment: &'a str,
+    /// The number of the newer request that supersedes this one, if the reviewer approves this one anyway.
+    pub despite_newer: Option<u64>,
+    /// The reviewer's last use of a passkey or a code.
+    pub confirmation: Option<Confirmation>,
+}
+
+impl<'a> ReviewInput<'a> {
+    pub fn new(reviewer: impl Into<Approval>, verdict: Verdict) -> Self {
+        Self { reviewer: reviewer.into(), verdict, comment: "", despite_newer: None, confirmation: None }
+    }
+
+    #[must_use]
+    pub const fn with_comment(self, comment: &'a str) -> Self {
+        Self { comment, ..self }
+    }
+
+    #[must_use]
+    pub const fn despite_newer(self, number: Option<u64>) -> Self {
+        Self { despite_newer: number, ..self }
+    }
+
+    #[must_use]
+    pub const fn with_confirmation(self, confirmation: Option<Confirmation>) -> Self {
+        Self { confirmation, ..self }
+    }
+}
 
 impl Request {
     /// Records a review that a member submits in person, for themselves or as a delegate. One rejection rejects the
     /// request. An approval that completes every quorum approves it.
-    ///
-    /// Refuses in this order:
-    /// 1. The request is cancelled (not found).
-    /// 2. The reviewer isn't eligible, or the delegation isn't active.
-    /// 3. The reviewer has already reviewed, or is a delegate for a member who already has a review.
-    /// 4. The request is no longer pending.
-    /// 5. An approval counts only for stages that aren't open yet.
-    /// 6. The request is superseded, and an approval doesn't give the superseding request's number in `newer`.
-    /// 7. A policy requires approvals to be confirmed, and the reviewer didn't confirm this one.
-    pub fn review_with_options(
-        mut self,
-        facts: &Facts,
-        reviewer: impl Into<Approval>,
-        verdict: Verdict,
-        comment: &str,
-        newer: Option<u64>,
-        confirmation: Option<Confirmation>,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
+    pub fn add_review(mut self, input: ReviewInput<'_>, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        // Clients rely on the order of these refusals.
+        self.check_can_review(input.reviewer, facts, now)?;
+        let mut confirmed = None;
+        if input.verdict == Verdict::Approve {
+            self.check_turn(input.reviewer, &facts.roster)?;
+            self.check_not_superseded(input.despite_newer)?;
+            if self.requires_step_up() {
+                confirmed = Some(Confirmation::require(input.confirmation, now)?);
+            }
+        }
+
+        let by = input.reviewer.by;
+        let review = Review {
+            by,
+            on_behalf_of: input.reviewer.on_behalf_of(),
+            verdict: input.verdict,
+            comment: input.comment.trim().to_owned(),
+            at: now,
+            confirmed,
+            via: None,
+        };
+        let reviewed = review.to_event(&facts.roster);
+        self.reviews.push(review);
+
+        let actor = Actor::member(by);
+        Ok(match input.verdict {
+            Verdict::Reject => {
+                self.state = State::Rejected { at: now, by };
+                Outcome::new(self, actor, now, reviewed).and(actor, now, Happening::RequestRejected)
+            }
+            Verdict::Approve => {
+                Outcome::new(self, actor, now, reviewed).then_try(|request| request.approve_if_quorum_holds(facts, now))
+            }
+        })
+    }
+
+    fn check_can_review(&self, reviewer: Approval, facts: &Facts, now: Timestamp) -> Result<(), Refusal> {
         let state = self.state_at(now);
         if state == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        let reviewer: Approval = reviewer.into();
-        let (by, on_behalf_of, roster) = (reviewer.by, reviewer.on_behalf_of(), &facts.roster);
-        // The roster can be slightly stale, but the end of a delegation must take effect at once.
-        let is_delegation_active = |of| {
-            let delegation = roster.delegation_of(of).filter(|delegation| delegation.to == by);
-            delegation.is_some_and(|delegation| delegation.is_active_at(facts.settings.timezone, now))
-        };
-        let is_authorized = on_behalf_of.is_none_or(is_delegation_active);
-        if !is_authorized || self.eligibility(reviewer, roster).is_err() {
+        if lacks_delegation(reviewer, facts, now) || self.eligibility(reviewer, &facts.roster).is_err() {
             return Err(Refusal::NotEligible);
         }
-        if !self.is_undecided(reviewer) || self.reviews.iter().any(|review| review.by == by) {
+        // A delegate has one review, too, however many members they stand in for.
+        let has_submitted_one = self.reviews.iter().any(|review| review.by == reviewer.by);
+        if has_submitted_one || !self.is_undecided(reviewer) {
             return Err(Refusal::AlreadyReviewed);
         }
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
-        if verdict == Verdict::Approve {
-            self.check_turn(reviewer, roster)?;
+        Ok(())
+    }
+
+    /// An approval of a superseded request must name the newer one, which shows that the reviewer has seen it.
+    fn check_not_superseded(&self, despite_newer: Option<u64>) -> Result<(), Refusal> {
+        match self.superseded_by {
+            Some((id, number)) if despite_newer != Some(number) => Err(Refusal::Superseded { by: number, id }),
+            _ => Ok(()),
         }
-        if let Some((id, by)) = self.superseded_by.filter(|(_, by)| verdict == Verdict::Approve && newer != Some(*by)) {
-            return Err(Refusal::Superseded { by, id });
-        }
-        let must_confirm = verdict == Verdict::Approve && self.requires_step_up();
-        let confirmed = must_confirm.then(|| Confirmation::require(confirmation, now)).transpose()?;
-        let comment = comment.trim().to_owned();
-        self.reviews.push(Review {
-            by,
-            on_behalf_of,
-            verdict,
-            comment: comment.clone(),
-            at: now,
-            confirmed,
-            via: None,
-        });
-        let actor = Actor::member(by);
-        let on_behalf_of = on_behalf_of.map(|id| MemberRef { id, name: roster.member_name(id).to_owned() });
-        let reviewed = Happening::RequestReviewed { verdict, comment, on_behalf_of, confirmed, via: None };
-        if verdict == Verdict::Reject {
-            self.state = State::Rejected { at: now, by };
-            return Ok(Outcome::new(self, actor, now, reviewed).and(actor, now, Happening::RequestRejected));
-        }
-        let outcome = Outcome::new(self, actor, now, reviewed);
-        Ok(match outcome.request.clone().approve_if_quorum_holds(facts, now) {
-            Some(next) => outcome.then(next),
-            None => outcome,
-        })
     }
 
     /// Retracts the member's approval of a pending request. It stays in the timeline, and the member can review again.
@@ -120,4 +148,23 @@ impl Request {
         let happening = Happening::RequestApproved { basis };
         Some(Outcome::new(self, Actor::System, now, happening))
     }
+}
+
+impl Review {
+    fn to_event(&self, roster: &Roster) -> Happening {
+        Happening::RequestReviewed {
+            verdict: self.verdict,
+            comment: self.comment.clone(),
+            on_behalf_of: self.on_behalf_of.map(|id| MemberRef { id, name: roster.member_name(id).to_owned() }),
+            confirmed: self.confirmed,
+            via: self.via,
+        }
+    }
+}
+
+/// The roster can be slightly stale, but the end of a delegation must take effect at once.
+fn lacks_delegation(reviewer: Approval, facts: &Facts, now: Timestamp) -> bool {
+    let Some(absent) = reviewer.on_behalf_of() else { return false };
+    let Some(delegation) = facts.roster.delegation_of(absent) else { return true };
+    delegation.to != reviewer.by || !delegation.is_active_at(facts.settings.timezone, now)
 }

@@ -1,5 +1,5 @@
 //! Policy test files: an administrator's tests for policies, run against the production decision functions
-//! ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::review_with_options`]).
+//! ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::add_review`]).
 //!
 //! # Format
 //!

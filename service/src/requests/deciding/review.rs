@@ -5,7 +5,7 @@ use crate::{Caller, Error, System};
 use governance::Roster;
 use governance::ids::{MemberId, RequestId};
 use governance::policy::Approval;
-use governance::request::{Request, Verdict};
+use governance::request::{Request, ReviewInput};
 use governance::wire::requests::{RequestView, ReviewBody, check_text};
 
 /// Approves or rejects a request, in the caller's own name or as someone's delegate.
@@ -16,10 +16,13 @@ use governance::wire::requests::{RequestView, ReviewBody, check_text};
 pub async fn review(system: &System, caller: &Caller, id: RequestId, body: ReviewBody) -> Result<RequestView, Error> {
     caller.require_in_person(t!(errors.review_requests))?;
     let comment = check_text("comment", &body.comment)?;
-    let (verdict, newer): (Verdict, Option<u64>) = (body.verdict, body.superseded_by);
     apply_transition(system, caller, id, |request, facts| {
-        let name = resolve_on_behalf_of(&request, caller.member, body.on_behalf_of.as_deref(), &facts.roster)?;
-        Ok(request.review_with_options(facts, name, verdict, &comment, newer, caller.confirmed, system.now())?)
+        let reviewer = resolve_on_behalf_of(&request, caller.member, body.on_behalf_of.as_deref(), &facts.roster)?;
+        let input = ReviewInput::new(reviewer, body.verdict)
+            .with_comment(&comment)
+            .despite_newer(body.superseded_by)
+            .with_confirmation(caller.confirmed);
+        Ok(request.add_review(input, facts, system.now())?)
     })
     .await
 }

@@ -1,0 +1,204 @@
+//! The gate's decision: find the policies, find what else is in the way, and see whether break-glass skips both.
+
+use super::{Bypass, Gate, GateDecision, MissingGrant, Origin, freezing, statements_required};
+use crate::Timestamp;
+use crate::action::Action;
+use crate::actor::Actor;
+use crate::danger::{Assessment, Dangers};
+use crate::evaluation::ApproverPool;
+use crate::facts::Facts;
+use crate::options::RequestOptions;
+use crate::policy::{Mode, PolicyMatch, Resolution, ResolveInput};
+use crate::refusal::Violation;
+use crate::resources::Target;
+use crate::sessions::Session;
+use crate::start::{Coverage, longest_cool_off};
+
+/// The short form of [`Proposed::decide`], for one action on one target, without a payload or options.
+pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
+    let proposed = Proposed {
+        by,
+        actions: &[action],
+        targets: &[*target],
+        assessment: Assessment::NO_PAYLOAD,
+        reason: Some(reason),
+        options: &RequestOptions::default(),
+    };
+    proposed.decide(facts, at)
+}
+
+/// A request that isn't opened yet, with everything that the gate decides on.
+#[derive(Clone, Copy, Debug)]
+pub struct Proposed<'a> {
+    pub by: &'a Actor,
+    /// The policies of all actions apply, and a break-glass session must cover all.
+    pub actions: &'a [Action],
+    pub targets: &'a [Target],
+    /// The dangers in the payload.
+    pub assessment: Assessment,
+    /// `None` if the reason is asked for later. No policy then misses a reason or a ticket.
+    pub reason: Option<&'a str>,
+    pub options: &'a RequestOptions,
+}
+
+impl Proposed<'_> {
+    /// Decides whether the request is allowed, pending, bypassed or blocked.
+    pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
+        self.decide_with(Origin::Caller, Dangers::NONE, facts, at)
+    }
+
+    /// Like [`Self::decide`], for a change at a cluster's gate. That needs no grant, since Kubernetes has authorized it.
+    pub fn decide_at_cluster(self, facts: &Facts, at: Timestamp) -> GateDecision {
+        self.decide_with(Origin::ClusterGate, Dangers::NONE, facts, at)
+    }
+
+    /// `ruled_out` has the dangers that the payload can't have, although it wasn't read in full.
+    pub(crate) fn decide_with(self, origin: Origin, ruled_out: Dangers, facts: &Facts, at: Timestamp) -> GateDecision {
+        let resolution = self.find_policies(ruled_out, facts, at);
+        let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
+        let needs_approval = !enforced.is_empty();
+
+        let freezes = Coverage::new(facts, self.actions, self.targets);
+        let start = self.options.future_start(at).unwrap_or(at);
+        let obstacles = self.find_obstacles(origin, &enforced, &freezes, facts, start);
+
+        // Break-glass skips approvals and obstacles, but never a required reason or ticket.
+        let has_something_to_skip = needs_approval || obstacles.any();
+        let mut violations = self.missing_statements(&enforced);
+        let mut bypass = None;
+        match self.find_session(facts, at) {
+            Some(session) if has_something_to_skip => bypass = Some(obstacles.skip_with(session)),
+            _ => {
+                violations = obstacles.add_to(violations);
+                violations.extend(self.cool_off_past_deadline(&enforced, &freezes, facts, at));
+            }
+        }
+
+        let (gate, bypass) = match bypass {
+            _ if !violations.is_empty() => (Gate::Blocked, None),
+            Some(bypass) => (Gate::Bypassed, Some(bypass)),
+            None if needs_approval => (Gate::Pending, None),
+            None => (Gate::Allowed, None),
+        };
+        GateDecision {
+            gate,
+            matched: resolution.matched,
+            violations,
+            bypass,
+            findings: resolution.findings,
+            observed_closures: freezes.closures(Mode::Observe, start),
+        }
+    }
+
+    fn find_policies(self, ruled_out: Dangers, facts: &Facts, at: Timestamp) -> Resolution {
+        let input = ResolveInput {
+            actions: self.actions,
+            targets: self.targets,
+            at,
+            assessment: self.assessment,
+            ruled_out,
+            start_period: self.options.start_period(at),
+        };
+        facts.policies.resolve(&input, &facts.directory, facts.settings.timezone)
+    }
+
+    /// `start` is the time at which the request wants to run.
+    fn find_obstacles(
+        self,
+        origin: Origin,
+        enforced: &[&PolicyMatch],
+        freezes: &Coverage<'_>,
+        facts: &Facts,
+        start: Timestamp,
+    ) -> Obstacles {
+        let action = self.actions.first().copied();
+        Obstacles {
+            freezes: freezes.earliest_start(Vec::new(), start).reasons,
+            missing_grant: action.and_then(|action| MissingGrant::find(origin, self.by, action, self.targets, facts)),
+            missing_permission: action.and_then(|action| freezing::skipped_permission(self.by, action, facts)),
+            lacks_second_person: origin == Origin::Role && !self.needs_second_person(enforced, facts),
+        }
+    }
+
+    /// Whether one of the policies isn't satisfied by the requester's own approval.
+    fn needs_second_person(self, enforced: &[&PolicyMatch], facts: &Facts) -> bool {
+        let Some(requester) = self.by.member_id() else { return false };
+        let pool = ApproverPool::for_organization(&facts.roster).requested_by(requester);
+        enforced.iter().any(|matched| !pool.evaluate(&matched.policy, [requester.into()]).satisfied)
+    }
+
+    fn missing_statements(self, enforced: &[&PolicyMatch]) -> Vec<Violation> {
+        match self.reason {
+            Some(reason) => statements_required(enforced, reason, self.options),
+            None => Vec::new(),
+        }
+    }
+
+    /// Returns the actor's break-glass session, if it covers every action on every target.
+    fn find_session(self, facts: &Facts, at: Timestamp) -> Option<&Session> {
+        // A request that is planned for later is no emergency.
+        if self.options.future_start(at).is_some() {
+            return None;
+        }
+        let Facts { sessions, directory, roster, .. } = facts;
+        let covering = |action: &Action| sessions.covering(self.by, *action, self.targets, directory, roster, at);
+        self.actions.iter().map(covering).reduce(Option::and).flatten()
+    }
+
+    /// A request that must start within 10 minutes can never run if a policy has a cool-off of an hour.
+    fn cool_off_past_deadline(
+        self,
+        enforced: &[&PolicyMatch],
+        freezes: &Coverage<'_>,
+        facts: &Facts,
+        at: Timestamp,
+    ) -> Vec<Violation> {
+        let (Some(deadline), Some(action)) = (self.options.not_after, self.actions.first()) else { return Vec::new() };
+        let Some(cool_off) = longest_cool_off(*action, enforced.iter().copied(), at) else { return Vec::new() };
+        let start = freezes.earliest_start(vec![cool_off], at).limited_to(deadline, facts.settings.timezone);
+        start.reasons.into_iter().filter(Violation::is_expiring_first).collect()
+    }
+}
+
+/// What stops a request besides its policies. Break-glass can skip all of it.
+struct Obstacles {
+    /// Freezes by hand, and schedules that are closed.
+    freezes: Vec<Violation>,
+    /// The target is restricted to other people.
+    missing_grant: Option<MissingGrant>,
+    /// The actor lacks a permission that a session supplies. Without a session, opening has already refused that.
+    missing_permission: Option<Violation>,
+    /// A role in other systems always takes a second person, and no policy asks for one.
+    lacks_second_person: bool,
+}
+
+impl Obstacles {
+    fn any(&self) -> bool {
+        !self.freezes.is_empty()
+            || self.missing_grant.is_some()
+            || self.missing_permission.is_some()
+            || self.lacks_second_person
+    }
+
+    fn skip_with(self, session: &Session) -> Bypass {
+        let mut skipped = self.freezes;
+        skipped.extend(self.missing_grant.map(MissingGrant::skipped));
+        skipped.extend(self.missing_permission);
+        if self.lacks_second_person {
+            skipped.push(Violation::no_other_approver(t!(credentials.skipped_other_approver)));
+        }
+        Bypass { session: session.clone(), freezes: skipped }
+    }
+
+    fn add_to(self, mut violations: Vec<Violation>) -> Vec<Violation> {
+        // Nothing else matters to someone who can't request here.
+        if let Some(missing) = self.missing_grant {
+            return vec![missing.refusal()];
+        }
+        violations.extend(self.freezes);
+        if self.lacks_second_person {
+            violations.push(Violation::no_other_approver(t!(credentials.needs_other_approver)));
+        }
+        violations
+    }
+}

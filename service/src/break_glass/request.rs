@@ -1,7 +1,7 @@
 //! The request for `break_glass.initiate`, which starts a session, adds to one, or records one after an outage.
 
 use super::{add, record, start};
-use crate::requests::opening::open::{NewRequest, open_in_transaction};
+use crate::requests::opening::new_request::{NewRequest, open_in_transaction};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, requests};
 use crate::{Caller, Error, OrInternal, System, input};

@@ -3,7 +3,7 @@
 
 use super::enforce::Enforcement;
 use super::syncs;
-use crate::requests::opening::open::{NewRequest, open_in_transaction};
+use crate::requests::opening::new_request::{NewRequest, open_in_transaction};
 use crate::store::Tx;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};

@@ -6,7 +6,7 @@
 
 use super::ChangeReason;
 use crate::blocking::blocking;
-use crate::requests::opening::open::{NewRequest, open_in_transaction};
+use crate::requests::opening::new_request::{NewRequest, open_in_transaction};
 use crate::store::audit::events;
 use crate::store::database::idempotency::{find_created, record_created};
 use crate::store::organization::{actions, facts};

@@ -1,7 +1,7 @@
 //! Operations on resources that go through the gate like any protected action, and that Countersign runs itself. They
 //! run immediately if no policy applies, and otherwise once they're approved.
 
-use super::open::{NewRequest, open_in_transaction};
+use super::new_request::{NewRequest, open_in_transaction};
 use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};

@@ -5,7 +5,7 @@ use crate::store::audit::log;
 use crate::store::requests::request_with_facts::{RequestWithFacts, with_newer_run};
 use crate::store::requests::{self, LoadedRequest, same_run, superseding, waits};
 use crate::store::{Reader, Tx};
-use governance::ids::{OrganizationId, RequestId};
+use governance::ids::OrganizationId;
 use governance::superseding::{Contender, Lineage};
 use governance::{Facts, Request, StateName, Superseding, Timestamp, Violation};
 
@@ -40,14 +40,17 @@ impl Arrival {
         Ok(Self { own, later })
     }
 
-    pub fn lineage(&self) -> Lineage {
-        self.own.lineage.clone()
-    }
+    /// Gives the request its place, and returns the facts with it.
+    pub fn apply_to(&self, request: &mut Request, facts: Facts) -> Facts {
+        // If a later run has already shipped, no one is asked about a pending request.
+        if self.own.state == StateName::Pending {
+            let shipped = self.later.iter().find(|other| other.overtakes(&self.own));
+            request.ran_since = shipped.map(|other| (other.id, other.number));
+        }
 
-    /// Returns the later run that has already shipped, so that no one is asked about a pending request.
-    pub fn overtaken_by(&self) -> Option<(RequestId, u64)> {
-        let shipped = self.later.iter().find(|other| other.overtakes(&self.own))?;
-        (self.own.state == StateName::Pending).then_some((shipped.id, shipped.number))
+        let mut own = facts.for_request(request.id);
+        own.lineage = self.own.lineage.clone();
+        facts.with_request(request.id, own)
     }
 
     /// Records what the stored request supersedes, or what supersedes it.

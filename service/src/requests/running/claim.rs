@@ -3,16 +3,18 @@
 use super::{credentials, execute, roles, waits};
 use crate::cluster_gates::access;
 use crate::requests::opening::payload_digest::PresentedDigest;
+use crate::store::Tx;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::outgoing::executions;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, Idempotency, System, secret};
 use governance::credentials::check_audiences;
 use governance::ids::{ClaimId, RequestId};
-use governance::wire::credentials::{ClaimWithCredentials, NewClaimBody};
+use governance::request::{Access, ClaimDecision, CredentialDemand, Outcome, WrongClaimant};
+use governance::wire::credentials::{ClaimWithCredentials, Credential, NewClaimBody};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{ClaimBody, ClaimView};
-use governance::{Executor, Refusal};
+use governance::{Executor, Facts, Refusal};
 
 /// The input of [`claim_with_credentials`].
 #[derive(Clone, Debug)]
@@ -61,75 +63,130 @@ pub async fn claim_with_credentials(
     caller.require_scope(TokenScope::RequestsClaim)?;
     let audiences = &check_audiences(&call.body.audiences)?;
     let presented = &PresentedDigest::resolve(system, caller, id, call.body.payload_digest).await?;
-    let (allow_older, secret_hash) = (call.body.allow_older, call.secret_hash.as_deref());
+
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         let mut current = RequestWithFacts::load(&tx, caller.reader(), id, system.now()).await?;
-        let demand = credentials::load_demand(&tx, system, caller, secret_hash, audiences, &current).await?;
-        let RequestWithFacts { loaded, facts } = &current;
-        let access = if loaded.request.is_access() { Some(access::load(&tx, id).await?) } else { None };
-        let role = access.as_ref().filter(|access| access.is_role());
-        if let Some(claimed) = find_created(&tx, caller, key).await? {
-            let tokens = match role {
-                Some(_) => roles::repeat(&tx, system, caller, &current).await?,
-                None => credentials::repeat(&tx, system, demand.as_ref(), &current).await?,
-            };
-            return Ok(ClaimWithCredentials::new(ClaimId(claimed), tokens));
+        let demand =
+            credentials::load_demand(&tx, system, caller, call.secret_hash.as_deref(), audiences, &current).await?;
+        let access = if current.loaded.request.is_access() { Some(access::load(&tx, id).await?) } else { None };
+        let claimant = Claimant { tx: &tx, system, caller, presented, audiences, demand, access };
+
+        if let Some(earlier) = find_created(&tx, caller, key).await? {
+            let tokens = claimant.repeat_tokens(&current).await?;
+            return Ok(ClaimWithCredentials::new(ClaimId(earlier), tokens));
         }
-        if loaded.request.is_access() {
-            if !loaded.request.is_requested_by(caller.member) {
-                return Err(Error::Conflict(t!(cluster_gate.access_not_own).to_owned()));
-            }
-        } else if loaded.request.admission.is_some() {
-            return Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()));
+
+        claimant.check_is_own_to_claim(&current).await?;
+        if call.body.allow_older {
+            current = claimant.allow_older(current).await?;
         }
-        if let Some(execution) = executions::find_if_hinted(&tx, id, &loaded.hints).await? {
-            loaded.request.check_can_manage(caller.member, facts)?;
-            return Err(Refusal::ExecutorInCharge(execution.executor_label).into());
-        }
-        if allow_older && let Some(outcome) = loaded.request.clone().allow_older(facts, caller.actor(), system.now())? {
-            current = current.record(&tx, &outcome, system.now()).await?;
-        }
-        let (claim_id, request): (ClaimId, _) = (system.new_id(), &current.loaded.request);
-        let runs_in_countersign = request.action.executor() == Executor::Countersign;
-        let mut tokens = Vec::new();
-        let answer = if runs_in_countersign && presented.digest == request.digest && demand.is_none() {
-            execute::claim_and_run(&tx, system, current, caller.actor(), claim_id).await?.1
-        } else {
-            let (request, facts, now) = (request.clone(), &current.facts, system.now());
-            let decision = match (role, &demand) {
-                (Some(role), _) => {
-                    let demand = credentials::new_demand(system, caller, audiences);
-                    request.claim_role(facts, role, &demand, claim_id, presented.digest, now)?
-                }
-                (None, Some(demand)) => {
-                    request.claim_with_credentials(facts, demand, claim_id, presented.digest, now)?
-                }
-                (None, None) => request.claim(facts, caller.actor(), claim_id, presented.digest, now)?,
-            };
-            // Signing comes before the commit, so that a failure leaves the request approved.
-            let claimed = &decision.outcome.request;
-            match (decision.outcome.credentials(), &demand) {
-                (Some(issued), _) if role.is_some() => {
-                    tokens = roles::sign(system, caller, claimed, facts, issued).await?
-                }
-                (Some(issued), Some(demand)) => tokens = credentials::sign(system, demand, claimed, issued).await?,
-                _ => {}
-            }
-            let passes_gate =
-                access.as_ref().is_some_and(|access| access.passes_gate(claimed.target, &facts.directory));
-            let recorded = current.record(&tx, &decision.outcome, system.now()).await?;
-            if decision.answer.is_ok() && passes_gate {
-                access::start(&tx, caller, &recorded.loaded.request, system.now()).await?;
-            }
-            waits::update(&tx, recorded, system.now()).await?;
-            decision.answer.map(|_| ()).map_err(|refusal| presented.add_advice(refusal).into())
-        };
+
+        // A refusal is recorded, too, so both answers commit.
+        let claim_id: ClaimId = system.new_id();
+        let answer = claimant.claim(current, claim_id).await?;
         if answer.is_ok() {
             record_created(&tx, caller, key, claim_id.0, system.now()).await?;
         }
         tx.commit().await?;
-        answer.map(|()| ClaimWithCredentials::new(claim_id, tokens))
+        answer.map(|tokens| ClaimWithCredentials::new(claim_id, tokens))
     })
     .await
+}
+
+/// The tokens of a claim that succeeded, or its refusal.
+type ClaimAnswer = Result<Vec<Credential>, Error>;
+
+/// A caller who claims a request, in one transaction.
+struct Claimant<'a> {
+    tx: &'a Tx,
+    system: &'a System,
+    caller: &'a Caller,
+    presented: &'a PresentedDigest,
+    audiences: &'a [String],
+    /// Present if a job asks for tokens.
+    demand: Option<CredentialDemand>,
+    /// Present if the request is for timed access.
+    access: Option<Access>,
+}
+
+impl Claimant<'_> {
+    /// Returns the access, if it gives a person tokens for other systems.
+    fn role(&self) -> Option<&Access> {
+        self.access.as_ref().filter(|access| access.is_role())
+    }
+
+    async fn repeat_tokens(&self, current: &RequestWithFacts) -> Result<Vec<Credential>, Error> {
+        match self.role() {
+            Some(_) => roles::repeat(self.tx, self.system, self.caller, current).await,
+            None => credentials::repeat(self.tx, self.system, self.demand.as_ref(), current).await,
+        }
+    }
+
+    async fn check_is_own_to_claim(&self, current: &RequestWithFacts) -> Result<(), Error> {
+        let RequestWithFacts { loaded, facts } = current;
+        let execution = executions::find_if_hinted(self.tx, loaded.request.id, &loaded.hints).await?;
+        let executor = execution.map(|execution| execution.executor_label);
+        loaded.request.check_claimant(self.caller.member, executor, facts).map_err(|wrong| match wrong {
+            WrongClaimant::Executor { refusal, .. } => refusal.into(),
+            WrongClaimant::OthersAccess => Error::Conflict(t!(cluster_gate.access_not_own).to_owned()),
+            _ => Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()),
+        })
+    }
+
+    /// Records that the caller wants the request although a newer one holds it, if one does.
+    async fn allow_older(&self, current: RequestWithFacts) -> Result<RequestWithFacts, Error> {
+        let request = current.loaded.request.clone();
+        match request.allow_older(&current.facts, self.caller.actor(), self.system.now())? {
+            Some(outcome) => current.record(self.tx, &outcome, self.system.now()).await,
+            None => Ok(current),
+        }
+    }
+
+    async fn claim(&self, current: RequestWithFacts, claim_id: ClaimId) -> Result<ClaimAnswer, Error> {
+        let Self { tx, system, caller, presented, .. } = *self;
+        let request = &current.loaded.request;
+        let runs_in_countersign = request.action.executor() == Executor::Countersign;
+        if runs_in_countersign && presented.digest == request.digest && self.demand.is_none() {
+            let (_, answer) = execute::claim_and_run(tx, system, current, caller.actor(), claim_id).await?;
+            return Ok(answer.map(|()| Vec::new()));
+        }
+
+        let ClaimDecision { outcome, answer } = self.decide(&current, claim_id)?;
+        // Signing comes before the commit, so that a failure leaves the request approved.
+        let tokens = self.sign_tokens(&outcome, &current.facts).await?;
+        let opens_gate =
+            self.access.as_ref().is_some_and(|access| access.passes_gate(request.target, &current.facts.directory));
+
+        let recorded = current.record(tx, &outcome, system.now()).await?;
+        if answer.is_ok() && opens_gate {
+            access::start(tx, caller, &recorded.loaded.request, system.now()).await?;
+        }
+        waits::update(tx, recorded, system.now()).await?;
+        Ok(answer.map(|_| tokens).map_err(|refusal| presented.add_advice(refusal).into()))
+    }
+
+    fn decide(&self, current: &RequestWithFacts, claim_id: ClaimId) -> Result<ClaimDecision, Refusal> {
+        let request = current.loaded.request.clone();
+        let facts = &current.facts;
+        let digest = self.presented.digest;
+        let now = self.system.now();
+        match (self.role(), &self.demand) {
+            (None, None) => request.claim(facts, self.caller.actor(), claim_id, digest, now),
+            (None, Some(demand)) => request.claim_with_credentials(facts, demand, claim_id, digest, now),
+            (Some(role), _) => {
+                let demand = credentials::new_demand(self.system, self.caller, self.audiences);
+                request.claim_role(facts, role, &demand, claim_id, digest, now)
+            }
+        }
+    }
+
+    async fn sign_tokens(&self, outcome: &Outcome, facts: &Facts) -> Result<Vec<Credential>, Error> {
+        let Some(issued) = outcome.credentials() else { return Ok(Vec::new()) };
+        match (self.role(), &self.demand) {
+            (Some(_), _) => roles::sign(self.system, self.caller, &outcome.request, facts, issued).await,
+            (None, Some(demand)) => credentials::sign(self.system, demand, &outcome.request, issued).await,
+            (None, None) => Ok(Vec::new()),
+        }
+    }
 }

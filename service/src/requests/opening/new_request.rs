@@ -1,0 +1,194 @@
+//! Opens a valid request inside a transaction. Every way to open one ends here.
+
+use super::proposed_changes;
+use super::superseding::Arrival;
+use super::trigger::RequesterAttribution;
+use crate::requests::running::execute;
+use crate::store::Tx;
+use crate::store::audit::events;
+use crate::store::organization::facts;
+use crate::store::outgoing::request_jobs;
+use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters};
+use crate::{Caller, Error, OrInternal, System};
+use governance::change_summary::ChangeSummary;
+use governance::danger::Dangers;
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
+use governance::options::RequestOptions;
+use governance::payload::{self, BoundInputs, Payload};
+use governance::pipelines::VerifiedJob;
+use governance::request::{Access, Admission, OpenInput, Outcome, Request, RequestInput};
+use governance::superseding::{Lineage, is_plan, plan_digest};
+use governance::{Action, Executor, Facts, Refusal, RequestFacts, Roster, Target, Timestamp};
+use std::collections::BTreeSet;
+
+/// The validated input for opening a request.
+pub(crate) struct NewRequest {
+    pub action: Action,
+    pub target: Target,
+    /// All affected targets, if there are others besides `target`.
+    pub touches: BTreeSet<Target>,
+    pub reason: String,
+    pub payload: Option<Payload>,
+    /// The summary of the payload, if it was read.
+    pub summary: Option<ChangeSummary>,
+    /// The dangers that its doubt can't concern.
+    pub ruled_out: Dangers,
+    pub bound: BoundInputs,
+    pub options: RequestOptions,
+    /// The earlier request that this one resubmits.
+    pub resubmission_of: Option<Box<Request>>,
+    /// The person who started the CI job, as reported by the caller.
+    pub triggered_by: Option<String>,
+    /// The people who started earlier attempts of that job.
+    pub earlier_starters: Vec<MemberId>,
+    /// The break-glass session for which the request opens despite a freeze.
+    pub awaited_session: Option<BreakGlassSessionId>,
+    /// Set if a cluster's gate opens the request, with the ID that its denials have linked to.
+    pub admission: Option<(RequestId, Admission)>,
+    pub job: Option<VerifiedJob>,
+    pub leg: Option<String>,
+}
+
+impl NewRequest {
+    pub fn new(action: Action, target: Target, reason: String, payload: Option<Payload>) -> Self {
+        Self {
+            action,
+            target,
+            touches: BTreeSet::new(),
+            reason,
+            payload,
+            summary: None,
+            ruled_out: Dangers::NONE,
+            bound: BoundInputs::default(),
+            options: RequestOptions::default(),
+            resubmission_of: None,
+            triggered_by: None,
+            earlier_starters: Vec::new(),
+            awaited_session: None,
+            admission: None,
+            job: None,
+            leg: None,
+        }
+    }
+
+    fn to_input(&self, id: RequestId, number: u64, caller: &Caller, people: &RequesterAttribution) -> RequestInput {
+        RequestInput {
+            id,
+            number,
+            action: self.action,
+            target: self.target,
+            touches: self.touches.clone(),
+            requester: people.requester,
+            token: caller.token.as_ref().map(|token| token.id),
+            opened_by: people.opened_by,
+            triggered_by: people.triggered_by.clone(),
+            reason: self.reason.clone(),
+            digest: self.bound.digest_with(payload::digest(self.payload.as_ref())),
+            resubmission_of: self.resubmission_of.as_ref().map(|earlier| (earlier.id, earlier.number)),
+        }
+    }
+
+    /// Adds what the rules must know before they decide.
+    fn add_own_facts(&self, id: RequestId, co_requester: Option<MemberId>, mut facts: Facts) -> Facts {
+        if let Some(member) = co_requester {
+            facts.roster = facts.roster.with_co_requesters([(id, member)]);
+        }
+        let mut own = RequestFacts::default();
+        own.ruled_out = self.ruled_out;
+        own.awaited_session = self.awaited_session;
+        facts.with_request(id, own)
+    }
+
+    /// Asks the rules. Also returns the summary to store.
+    fn decide(
+        &mut self,
+        input: RequestInput,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<(Outcome, Option<ChangeSummary>), Refusal> {
+        let options = self.options.clone();
+        if let Some(Ok(access)) = self.payload.as_ref().and_then(Access::from_payload) {
+            return Ok((access.open(input, options, facts, now)?, Some(access.summary(&facts.directory))));
+        }
+
+        // A payload says nothing about an action that Countersign runs itself.
+        let summary = if self.action.executor() == Executor::Countersign { None } else { self.summary.take() };
+        let admission = self.admission.clone().map(|(_, admission)| admission);
+        let mut input = OpenInput::new(input).with_options(options).with_admission(admission);
+        if let Some(summary) = &summary {
+            input = input.with_assessment(summary.assessment());
+        }
+        Ok((Request::open_with(input, facts, now)?, summary))
+    }
+
+    /// Returns the job's run, with its plan if it has one.
+    fn lineage(&self, opened: &Outcome, summary: Option<&ChangeSummary>) -> Lineage {
+        let mut lineage = opened.origin().map(|origin| origin.lineage(self.leg.clone())).unwrap_or_default();
+        if lineage.rank.is_some() && is_plan(self.action, summary.map(|summary| summary.format)) {
+            lineage.plan = Some(self.payload.as_ref().map_or(opened.request.digest, plan_digest));
+        }
+        lineage
+    }
+}
+
+/// Opens a request and supersedes older ones. Runs it immediately if it needs no approval and Countersign is its
+/// executor.
+#[boxed]
+pub(crate) async fn open_in_transaction(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    mut new: NewRequest,
+    facts: Facts,
+) -> Result<RequestWithFacts, Error> {
+    let organization = caller.organization;
+    let facts = facts::add_deleted_for(tx, organization, new.action, facts).await?;
+    let number = u64::try_from(events::next_request_number(tx, organization).await?).or_internal()?;
+    let people =
+        RequesterAttribution::resolve(system, caller, new.job.as_ref(), new.triggered_by.as_deref(), &facts.roster)?
+            .with_co_requester(new.earlier_starters.clone());
+    let id = new.admission.as_ref().map_or_else(|| system.new_id(), |(linked_id, _)| *linked_id);
+    let facts = new.add_own_facts(id, people.co_requester, facts);
+
+    let input = new.to_input(id, number, caller, &people);
+    let decided = new.decide(input, &facts, system.now());
+    let (opened, summary) = decided.map_err(|refusal| people.add_advice(system, new.job.as_ref(), refusal))?;
+    let mut opened = opened.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
+
+    // A later run of the pipeline can have asked first.
+    let lineage = new.lineage(&opened, summary.as_ref());
+    let arrival = Arrival::find(tx, organization, &opened.request, lineage, system.now()).await?;
+    let facts = arrival.apply_to(&mut opened.request, facts);
+
+    proposed_changes::add_to_evidence(tx, &opened.request, new.payload.as_ref(), &facts, system.now()).await?;
+    let stored = requests::insert(tx, organization, &opened, new.payload.as_ref(), summary.as_ref(), &facts).await?;
+    bound_inputs::insert(tx, id, &new.bound).await?;
+    if let Some(member) = people.co_requester {
+        co_requesters::insert(tx, organization, id, member).await?;
+    }
+    if let Some(job) = new.job.as_ref().filter(|job| job.id.is_some()) {
+        prepare_rerun(tx, &stored, job, &facts.roster, system.now()).await?;
+    }
+    let stored = arrival.record(tx, stored, &facts, system.now()).await?;
+
+    let current = RequestWithFacts::new(tx, stored, facts, system.now()).await?;
+    execute::run_if_approved(tx, system, current).await
+}
+
+/// Remembers the job, so that Countersign can re-run it if it ends before the request can run.
+async fn prepare_rerun(
+    tx: &Tx,
+    stored: &LoadedRequest,
+    job: &VerifiedJob,
+    roster: &Roster,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let starter = job.starter.iter().find_map(|name| roster.find_by_identity(name));
+    request_jobs::remember(tx, stored, job, starter.map(|member| member.id)).await?;
+    if request_jobs::is_ready(&stored.request) {
+        request_jobs::begin_round(tx, stored, now).await
+    } else {
+        request_jobs::plan_check(tx, stored, now).await
+    }
+}

@@ -12,7 +12,7 @@ use governance::{FieldErrors, Permission};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::PageRequest;
-use service::{directory, policies, requests, service_accounts};
+use service::{Caller, System, directory, policies, requests, service_accounts};
 use words::view;
 
 use super::empty_state::{InboxContext, empty_inbox};
@@ -34,71 +34,121 @@ use crate::{AppError, page};
 struct InboxPageData {
     query: InboxQuery,
     results: Page<RequestWithContext>,
-    /// The discussions of the pending requests.
-    discussions: BTreeMap<RequestId, requests::Discussion>,
-    bases: BTreeMap<RequestId, ApprovalBasis>,
+    rows: RowFacts,
     /// The names in the filters that match nothing.
     unknown: FieldErrors,
     choices: InboxFilterChoices,
-    me: MemberId,
     context: InboxContext,
     moment: Moment,
+}
+
+/// What the rows show besides their requests.
+struct RowFacts {
+    /// The discussions of the pending requests.
+    discussions: BTreeMap<RequestId, requests::Discussion>,
+    bases: BTreeMap<RequestId, ApprovalBasis>,
+    me: MemberId,
 }
 
 /// `/approvals`
 #[component]
 pub fn InboxPage() -> impl IntoView {
-    page::load_in_frame(
-        async {
-            let query = InboxQuery::from_url();
-            let (system, viewer) = (system()?, viewer().await?);
-            let caller = &viewer.caller;
-            let seek = PageRequest { after: query.after.clone(), limit: None };
-            let selected = query.to_service_query(viewer.moment.zone);
-            let results = requests::list_with_context(&system, caller, &selected, &seek).await?;
-            let unknown = requests::unknown_names(&system, caller, &selected.filter).await?;
-            let [pending, decided] = [true, false].map(|is_pending| {
-                let found = results.items.iter().filter(|request| (request.state == StateName::Pending) == is_pending);
-                found.map(|request| request.id).collect::<Vec<_>>()
-            });
-            let bases = requests::bases(&system, caller, &decided).await?;
-            let discussions = requests::discussions(&system, caller, &pending).await?;
-            let first_page = PageRequest::first();
-            let policies = policies::names(&system, caller).await?.into_iter();
-            let choices = InboxFilterChoices {
-                projects: directory::projects::list(&system, caller).await?,
-                clusters: directory::clusters::list(&system, caller).await?,
-                policies: policies.map(|policy| Choice::new(policy.id.to_string(), policy.name)).collect(),
-                members: directory::members::list(&system, caller, None, &first_page).await?.items,
-                service_accounts: service_accounts::names(&system, caller).await?,
-            };
-            let has_no_resources = choices.projects.is_empty() && choices.clusters.is_empty();
-            let context = InboxContext {
-                counts: viewer.counts,
-                pending_for_others: viewer.pending_for_others,
-                can_open_requests: viewer.can(Permission::RequestsOpen),
-                needs_first_resource: has_no_resources && viewer.can(Permission::ResourcesManage),
-            };
-            let (me, moment) = (caller.member, Moment::load().await?);
-            Ok::<_, AppError>(InboxPageData {
-                query,
-                results,
-                discussions,
-                bases,
-                unknown,
-                choices,
-                me,
-                context,
-                moment,
-            })
-        },
-        render_page,
-    )
+    page::load_in_frame(load_page(), render_page)
+}
+
+async fn load_page() -> Result<InboxPageData, AppError> {
+    let query = InboxQuery::from_url();
+    let system = system()?;
+    let viewer = viewer().await?;
+    let caller = &viewer.caller;
+
+    let position = PageRequest { after: query.after.clone(), limit: None };
+    let selected = query.to_service_query(viewer.moment.zone);
+    let results = requests::list_with_context(&system, caller, &selected, &position).await?;
+    let unknown = requests::unknown_names(&system, caller, &selected.filter).await?;
+
+    let (pending, decided): (Vec<_>, Vec<_>) =
+        results.items.iter().partition(|request| request.state == StateName::Pending);
+    let pending = Vec::from_iter(pending.iter().map(|request| request.id));
+    let decided = Vec::from_iter(decided.iter().map(|request| request.id));
+    let bases = requests::bases(&system, caller, &decided).await?;
+    let discussions = requests::discussions(&system, caller, &pending).await?;
+
+    let choices = load_filter_choices(&system, caller).await?;
+    let has_no_resources = choices.projects.is_empty() && choices.clusters.is_empty();
+    let context = InboxContext {
+        counts: viewer.counts,
+        pending_for_others: viewer.pending_for_others,
+        can_open_requests: viewer.can(Permission::RequestsOpen),
+        needs_first_resource: has_no_resources && viewer.can(Permission::ResourcesManage),
+    };
+
+    let moment = Moment::load().await?;
+    let rows = RowFacts { discussions, bases, me: caller.member };
+    Ok(InboxPageData { query, results, rows, unknown, choices, context, moment })
+}
+
+async fn load_filter_choices(system: &System, caller: &Caller) -> Result<InboxFilterChoices, AppError> {
+    let policies = policies::names(system, caller).await?;
+    Ok(InboxFilterChoices {
+        projects: directory::projects::list(system, caller).await?,
+        clusters: directory::clusters::list(system, caller).await?,
+        policies: policies.into_iter().map(|policy| Choice::new(policy.id.to_string(), policy.name)).collect(),
+        members: directory::members::list(system, caller, None, &PageRequest::first()).await?.items,
+        service_accounts: service_accounts::names(system, caller).await?,
+    })
 }
 
 fn render_page(data: InboxPageData) -> impl IntoView {
-    let InboxPageData { query, results, mut discussions, bases, unknown, choices, me, context, moment } = data;
-    let tabs = InboxTab::ALL.into_iter().map(|view| {
+    let InboxPageData { query, results, rows, unknown, choices, context, moment } = data;
+    let title = t!(inbox.tab_title, tab = query.view.title());
+    let actions = header_actions(&context);
+    let tabs = tabs(&query, &context);
+
+    let period = (query.view == InboxTab::Decided).then(|| period_and_export(&query, moment));
+    let ignored = ignored_filters_notice(&query.warnings, query.page_url(None));
+    let unfiltered_url = query.unfiltered_url();
+    let (form, filters) = filter_form(&query, choices, period);
+
+    let count = results.items.iter().filter(|request| !is_folded(&query, request)).count();
+    let announcement = t!(inbox.requests, count);
+    let pagination = pagination(&query, results.next.as_deref(), count);
+    let list = match results.items.is_empty() {
+        true => empty_inbox(&query, &context),
+        false => request_list(&query, results.items, rows, moment),
+    };
+    let list = live_list(&query, list);
+
+    view! {
+        <Title text=title />
+        <div class="page page-inbox">
+            <PageHeader title=t!(inbox.title) actions />
+            <div id="inbox-tabs" data-live=""><Tabs label=t!(inbox.title) tabs /></div>
+            <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
+            <div id="inbox-found" class="stack" data-found=announcement>
+                {ignored}
+                {unknown_name_notices(unknown.0.iter().map(|error| &error.message))}
+                <FilterChips filters clear=unfiltered_url />
+                {list}
+                {pagination}
+            </div>
+        </div>
+    }
+}
+
+fn header_actions(context: &InboxContext) -> AnyView {
+    let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
+    view! {
+        {has_shortcuts.then(|| view! { <ListShortcuts /> })}
+        {context.can_open_requests.then(|| view! {
+            <LinkButton href="/requests/new" icon=Glyph::Plus class="inbox-new">{t!(inbox.new_request)}</LinkButton>
+        })}
+    }
+    .into_any()
+}
+
+fn tabs(query: &InboxQuery, context: &InboxContext) -> Vec<Tab> {
+    let tab = |view: InboxTab| {
         let tab = Tab::new(view.title(), query.tab_url(view), view == query.view);
         // A count must equal the tab's rows. The totals know no filters, and no finished requests.
         match view {
@@ -107,79 +157,76 @@ fn render_page(data: InboxPageData) -> impl IntoView {
             InboxTab::Pending => tab.count(context.counts.pending),
             InboxTab::Mine | InboxTab::Decided => tab,
         }
-    });
-    let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
-    let actions = view! {
-        {has_shortcuts.then(|| view! { <ListShortcuts /> })}
-        {context.can_open_requests.then(|| view! {
-            <LinkButton href="/requests/new" icon=Glyph::Plus class="inbox-new">{t!(inbox.new_request)}</LinkButton>
-        })}
     };
-    let is_folded = |request: &RequestWithContext| query.view == InboxTab::Waiting && request.superseded_by.is_some();
-    let count = results.items.iter().filter(|request| !is_folded(request)).count();
-    let paged = query.after.is_some() || results.next.is_some();
-    let summary = t!(inbox.requests, count);
-    let refresh_url = query.page_url(query.after.as_deref());
-    let start = query.after.as_ref().map(|_| query.page_url(None));
-    let next_url = results.next.as_deref().map(|next| query.page_url(Some(next)));
-    let (_, to_start, to_next) = order_labels(query.order);
-    // Row selection depends on the tab and not on the current rows, because live updates can add rows.
-    let choose = query.view.is_pending();
-    let list = if results.items.is_empty() {
-        empty_inbox(&query, &context)
-    } else {
-        let (replaced, current): (Vec<_>, Vec<_>) = results.items.into_iter().partition(is_folded);
-        let mut rows = |requests: Vec<RequestWithContext>| {
-            let row = |request: RequestWithContext| {
-                let href = query.request_url(request.id);
-                let discussion = discussions.remove(&request.id).unwrap_or_default();
-                let basis = bases.get(&request.id).copied();
-                view! { <RequestRow request me moment discussion basis selectable=choose href /> }
-            };
-            requests.into_iter().map(row).collect_view()
+    InboxTab::ALL.into_iter().map(tab).collect()
+}
+
+/// Under "Needs you", superseded requests are out of the way.
+fn is_folded(query: &InboxQuery, request: &RequestWithContext) -> bool {
+    query.view == InboxTab::Waiting && request.superseded_by.is_some()
+}
+
+fn request_list(query: &InboxQuery, requests: Vec<RequestWithContext>, facts: RowFacts, moment: Moment) -> AnyView {
+    let RowFacts { mut discussions, bases, me } = facts;
+    let selectable = query.view.is_pending();
+    let class = if selectable { "rows rows-choose" } else { "rows" };
+    let mut rows = |requests: Vec<RequestWithContext>| {
+        let row = |request: RequestWithContext| {
+            let href = query.request_url(request.id);
+            let discussion = discussions.remove(&request.id).unwrap_or_default();
+            let basis = bases.get(&request.id).copied();
+            view! { <RequestRow request me moment discussion basis selectable href /> }
         };
-        let class = if choose { "rows rows-choose" } else { "rows" };
-        let replaced = (!replaced.is_empty()).then(|| {
-            let (summary, rows) = (t!(inbox.replaced_requests, count = replaced.len()), rows(replaced));
-            view! { <div class="inbox-replaced"><Disclosure summary><ul class=class>{rows}</ul></Disclosure></div> }
-        });
-        view! { <ul class=class id="inbox">{rows(current)}</ul> {replaced} }.into_any()
+        requests.into_iter().map(row).collect_view()
     };
+
+    let (superseded, current): (Vec<_>, Vec<_>) = requests.into_iter().partition(|request| is_folded(query, request));
+    let folded = (!superseded.is_empty()).then(|| {
+        let summary = t!(inbox.replaced_requests, count = superseded.len());
+        let rows = rows(superseded);
+        view! { <div class="inbox-replaced"><Disclosure summary><ul class=class>{rows}</ul></Disclosure></div> }
+    });
+    view! { <ul class=class id="inbox">{rows(current)}</ul> {folded} }.into_any()
+}
+
+/// Adds the notice of new requests, and the bar for selected ones.
+fn live_list(query: &InboxQuery, list: AnyView) -> AnyView {
+    let refresh_url = query.page_url(query.after.as_deref());
     let reloads_for = if query.view == InboxTab::Waiting { "needed" } else { "" };
-    let title = t!(inbox.tab_title, tab = query.view.title());
-    let (announcement, unfiltered_url) = (summary.clone(), query.unfiltered_url());
-    let period = (query.view == InboxTab::Decided).then(|| period_and_export(&query, moment));
-    let ignored = ignored_filters_notice(&query.warnings, query.page_url(None));
-    let (form, filters) = filter_form(&query, choices, period);
+    // Row selection depends on the tab and not on the current rows, because live updates can add rows.
+    let selectable = query.view.is_pending();
     view! {
-        <Title text=title />
-        <div class="page page-inbox">
-            <PageHeader title=t!(inbox.title) actions=actions.into_any() />
-            <div id="inbox-tabs" data-live=""><Tabs label=t!(inbox.title) tabs=tabs.collect() /></div>
-            <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
-            <div id="inbox-found" class="stack" data-found=announcement>
-                {ignored}
-                {unknown_name_notices(unknown.0.iter().map(|error| &error.message))}
-                <FilterChips filters clear=unfiltered_url />
-                <div>
-                    <p
-                        class="live-more"
-                        data-live-more=INBOX_LIST_ID
-                        data-says-one=t!(inbox.arrived_one)
-                        data-says-other=t!(inbox.arrived_other, count = "{count}")
-                        hidden=true
-                    >
-                        <a class="btn btn-primary" href=refresh_url><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
-                    </p>
-                    <Card flush=true><div id=INBOX_LIST_ID data-live-list=reloads_for>{list}</div></Card>
-                    {choose.then(|| view! { <SelectionBar /> })}
-                </div>
-                {(count > 0 || paged).then(|| view! {
-                    <Pagination newest=start older=next_url summary to_newest=to_start to_older=to_next />
-                })}
-            </div>
+        <div>
+            <p
+                class="live-more"
+                data-live-more=INBOX_LIST_ID
+                data-says-one=t!(inbox.arrived_one)
+                data-says-other=t!(inbox.arrived_other, count = "{count}")
+                hidden=true
+            >
+                <a class="btn btn-primary" href=refresh_url><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
+            </p>
+            <Card flush=true><div id=INBOX_LIST_ID data-live-list=reloads_for>{list}</div></Card>
+            {selectable.then(|| view! { <SelectionBar /> })}
         </div>
     }
+    .into_any()
+}
+
+/// `next` is the cursor of the next page.
+fn pagination(query: &InboxQuery, next: Option<&str>, count: usize) -> Option<AnyView> {
+    let is_only_page = query.after.is_none() && next.is_none();
+    if count == 0 && is_only_page {
+        return None;
+    }
+
+    let summary = t!(inbox.requests, count);
+    let start_url = query.after.is_some().then(|| query.page_url(None));
+    let next_url = next.map(|next| query.page_url(Some(next)));
+    let (_, to_start, to_next) = order_labels(query.order);
+    Some(
+        view! { <Pagination newest=start_url older=next_url summary to_newest=to_start to_older=to_next /> }.into_any(),
+    )
 }
 
 fn period_and_export(query: &InboxQuery, moment: Moment) -> AnyView {

@@ -19,6 +19,7 @@ mod retract;
 mod review;
 mod review_conflict;
 mod review_many;
+mod review_steps;
 mod run_now;
 mod start;
 

@@ -52,69 +52,34 @@ pub async fn review_request(
     #[server(default)] code: String,
     #[server(default)] passkey: String,
 ) -> Result<(), AppError> {
-    use super::next::{next_to_review, request_url_with_list};
+    use super::next::request_url_with_list;
     use super::reason::{parse_decision, refuse_hidden_reason, require_reason};
-    use super::review_conflict::{ReviewConflict, resolve_review_conflict};
-    use crate::form;
+    use super::review_steps::{check_no_new_change_request, redirect_after_review, request_changes, submit_review};
     use crate::session::{SecondFactorInput, caller, confirmed_caller, system};
-    use governance::StateName;
     use governance::request::Verdict;
     use governance::wire::requests::ReviewBody;
-    use service::Idempotency;
 
+    let own_page = request_url_with_list(request, &list);
     if verdict == ReviewChoice::Comment {
         refuse_hidden_reason(&reason)?;
-        return super::comment::add_comment(request, &comment, &once, &request_url_with_list(request, &list)).await;
+        return super::comment::add_comment(request, &comment, &once, &own_page).await;
     }
-    let (system, caller) = (system()?, caller().await?);
+
+    let system = system()?;
+    let mut caller = caller().await?;
     if verdict == ReviewChoice::Changes {
         let reason = require_reason(&reason, &comment)?;
-        let key = Idempotency::for_form(&once, &format!("changes to {request}"), &reason)?;
-        let updated = service::requests::request_changes(&system, &caller, request, &reason, key.as_ref()).await?;
-        let notice = t!(decision.changes_requested, number = updated.number);
-        form::redirect_with_notice(&request_url_with_list(request, &list), &notice);
-        return Ok(());
+        return request_changes(&system, &caller, request, &reason, &once, &own_page).await;
     }
+
     let (verdict, comment) = parse_decision(verdict, &reason, comment)?;
-    if let (Verdict::Approve, Some(shown)) = (verdict, change_requests) {
-        let discussions = service::requests::discussions(&system, &caller, &[request]).await?;
-        if discussions.get(&request).is_some_and(|discussion| discussion.changes_requested_by.len() > shown) {
-            return Err(AppError::new(409, t!(decision.changes_requested_meanwhile)));
-        }
+    if verdict == Verdict::Approve {
+        check_no_new_change_request(&system, &caller, request, change_requests).await?;
+        caller = confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?;
     }
-    let caller = match verdict {
-        Verdict::Approve => confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?,
-        Verdict::Reject => caller,
-    };
-    let body = ReviewBody { superseded_by, on_behalf_of, ..ReviewBody::new(verdict, comment.clone()) };
-    let updated = match service::requests::review(&system, &caller, request, body).await {
-        Ok(updated) => updated,
-        Err(error) => match resolve_review_conflict(&system, &caller, (request, verdict, &comment), error).await {
-            ReviewConflict::AlreadyRecorded(updated) => *updated,
-            ReviewConflict::Failed(refused) => return Err(refused),
-        },
-    };
-    let own_review = updated.reviews.iter().find(|review| review.by.id == caller.member.0);
-    let delegator = own_review
-        .and_then(|own_review| own_review.on_behalf_of.as_ref())
-        .map(|of| t!(decision.on_behalf_of, name = of.name));
-    let number = format!("{}{}", updated.number, delegator.unwrap_or_default());
-    let notice = match (verdict, updated.state) {
-        (Verdict::Reject, _) => t!(decision.rejected, number),
-        (Verdict::Approve, StateName::Pending) => {
-            let left = updated.finish.as_ref().map_or(1, |finish| finish.members.len());
-            t!(decision.approved_more_needed, number, count = left)
-        }
-        (Verdict::Approve, StateName::Succeeded) => {
-            t!(decision.approved_and_run, number)
-        }
-        (Verdict::Approve, _) => t!(decision.approved_last, number),
-    };
-    match next_to_review(&system, &caller, next).await {
-        Some(next) => {
-            form::redirect_with_linked_notice(&request_url_with_list(next, &list), &notice, super::request_url(request))
-        }
-        None => form::redirect_with_notice(&request_url_with_list(request, &list), &notice),
-    }
+
+    let body = ReviewBody { superseded_by, on_behalf_of, ..ReviewBody::new(verdict, comment) };
+    let reviewed = submit_review(&system, &caller, request, body).await?;
+    redirect_after_review(&system, &caller, &reviewed, verdict, next, &list).await;
     Ok(())
 }

@@ -142,7 +142,8 @@ impl Chain {
     }
 
     fn compare_with_checkpoint(&self, checkpoint: &Checkpoint) -> Result<(), Fault> {
-        let (here, signed) = (self.sequence, checkpoint.sequence);
+        let here = self.sequence;
+        let signed = checkpoint.sequence;
         if checkpoint.organization != self.organization {
             let message = t!(audit.checkpoint_foreign, event = signed);
             return Err(Fault::new(signed, FaultKind::Foreign, message));

@@ -73,7 +73,8 @@ impl SealedEntry {
         if self.seal == Seal::Plain {
             self.id = new_id;
         }
-        (self.subject, self.detail) = (subject, detail);
+        self.subject = subject;
+        self.detail = detail;
         self.sign_erasure(retained, key)
     }
 
@@ -146,7 +147,8 @@ impl SealedEntry {
     /// Returns version 2 JSON with the content after the metadata, so that an export line contains the exact hashed
     /// bytes of both.
     fn export_json_v2(&self) -> Vec<u8> {
-        let (mut bytes, content) = (self.canonical_metadata(), self.canonical_content());
+        let mut bytes = self.canonical_metadata();
+        let content = self.canonical_content();
         bytes.pop();
         bytes.push(b',');
         bytes.extend_from_slice(content.strip_prefix(b"{").unwrap_or_default());

@@ -11,9 +11,15 @@ const EXPECTED_FORMAT: &str = t!(audit.time_expected);
 
 /// Formats a timestamp, truncated to microseconds.
 pub fn format_timestamp(at: &Timestamp) -> String {
-    let (date, time) = (at.date_naive(), at.time());
-    let (year, month, day) = (date.year(), date.month(), date.day());
-    let (hour, minute, second, micros) = (time.hour(), time.minute(), time.second(), time.nanosecond() / 1000);
+    let date = at.date_naive();
+    let time = at.time();
+    let year = date.year();
+    let month = date.month();
+    let day = date.day();
+    let hour = time.hour();
+    let minute = time.minute();
+    let second = time.second();
+    let micros = time.nanosecond() / 1000;
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{micros:06}Z")
 }
 

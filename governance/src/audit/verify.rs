@@ -196,7 +196,8 @@ impl Verifier {
 
     /// Fails if the chain has already reached the head, which must be the last event.
     fn ensure_before_head(&self) -> Result<(), Fault> {
-        let (here, last) = (self.chain.sequence(), self.head.sequence);
+        let here = self.chain.sequence();
+        let last = self.head.sequence;
         if here < last {
             return Ok(());
         }
@@ -209,7 +210,8 @@ impl Verifier {
     }
 
     fn unreadable_line_fault(&self, error: &BadLine) -> Fault {
-        let (line, after) = (self.lines_read, self.chain.sequence());
+        let line = self.lines_read;
+        let after = self.chain.sequence();
         if error.cut {
             return Fault::truncated(after + 1, t!(audit.cut_line, line, after));
         }
@@ -222,7 +224,8 @@ fn ensure_same_organization(checkpoint: &Checkpoint, organization: OrganizationI
     if checkpoint.organization == organization {
         return Ok(());
     }
-    let (at, other) = (checkpoint.sequence, checkpoint.organization);
+    let at = checkpoint.sequence;
+    let other = checkpoint.organization;
     let message = t!(audit.checkpoint_foreign_to_export, event = at, other, organization);
     Err(Fault::new(at, FaultKind::Foreign, message))
 }

@@ -30,7 +30,8 @@ impl Session {
     ) -> Option<SessionTransition> {
         self.grant = Some(wider).filter(|wider| *wider == wider.with(&self.grant))?;
         let happening = self.start_happening(reason, number, &facts.directory);
-        let (holder, actor) = (facts.roster.member_name(self.holder), Actor::member(self.holder));
+        let holder = facts.roster.member_name(self.holder);
+        let actor = Actor::member(self.holder);
         Some(SessionTransition::new(self, holder, actor, at, happening))
     }
 }

@@ -33,7 +33,8 @@ impl NewSession {
             errors.add("scope", t!(break_glass.choose_scope));
         }
         if self.length < limits.shortest || self.length > limits.longest {
-            let (min_minutes, max_minutes) = (limits.shortest.num_minutes(), limits.longest.num_minutes());
+            let min_minutes = limits.shortest.num_minutes();
+            let max_minutes = limits.longest.num_minutes();
             errors.add("minutes", t!(break_glass.minutes_out_of_range, min = min_minutes, count = max_minutes));
         }
         errors.or(())
@@ -68,7 +69,8 @@ impl NewSession {
         if !limits.is_frequent_use(past) {
             return step;
         }
-        let (count, limit) = (past.this_month + 1, limits.a_month);
+        let count = past.this_month + 1;
+        let limit = limits.a_month;
         step.with_event(name, Actor::System, at, Happening::BreakGlassFrequent { count, limit })
     }
 }

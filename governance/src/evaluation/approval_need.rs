@@ -51,7 +51,10 @@ impl<'a> ApprovalNeedCheck<'a> {
         }
         let any_team = policies.iter().any(|policy| policy.template.quorum.min_distinct_teams > 0);
         let peer = |id: MemberId| {
-            let member = self.roster.active(id).filter(|_| self.roster.duplicate_of(id).is_none())?;
+            if self.roster.duplicate_of(id).is_some() {
+                return None;
+            }
+            let member = self.roster.active(id)?;
             let teams = member.teams.iter().filter(|team| {
                 any_team
                     || is_named_by_policies(

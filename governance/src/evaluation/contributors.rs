@@ -82,7 +82,9 @@ fn can_be_essential(problem: &CoverProblem, mut counts: Vec<usize>, group: usize
     let min_count = |server: usize| usize::from(server == group);
     let without = |counts: &[usize], removed: &[usize]| {
         let mut counts = counts.to_vec();
-        removed.iter().for_each(|server| counts[*server] = min_count(*server));
+        for server in removed {
+            counts[*server] = min_count(*server);
+        }
         counts
     };
     if problem.needs[need].kind.is_single_approval() {

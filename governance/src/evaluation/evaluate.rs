@@ -65,7 +65,8 @@ impl PolicyVerdict {
             match *missing {
                 MissingRequirement::Approvals(count) => needed.count = count,
                 MissingRequirement::DistinctTeams(teams, given) => {
-                    (needed.teams, needed.more_teams) = (teams, given > 0)
+                    needed.teams = teams;
+                    needed.more_teams = given > 0;
                 }
                 MissingRequirement::User(id) => needed.required_people.push(roster.member_name(id).to_owned()),
                 MissingRequirement::Team(id) => needed.required_teams.push(roster.team_name(id).to_owned()),
@@ -91,7 +92,8 @@ pub fn evaluate(
     let quorum = &policy.template.quorum;
     let mut tally = QuorumTally { roster, approvals: &eligible_approvals, missing: Vec::new(), findings: Vec::new() };
 
-    let (have, need) = (counted.len(), quorum.min_approvals as usize);
+    let have = counted.len();
+    let need = quorum.min_approvals as usize;
     let says = if have > need {
         t!(evaluation.approvals_beyond, count = have, needed = need)
     } else {
@@ -104,8 +106,8 @@ pub fn evaluate(
     );
 
     if quorum.min_distinct_teams > 0 {
-        let (have, need) =
-            (distinct_teams(counted.iter().map(|member| &member.teams)), quorum.min_distinct_teams as usize);
+        let have = distinct_teams(counted.iter().map(|member| &member.teams));
+        let need = quorum.min_distinct_teams as usize;
         let says = if have > need {
             t!(evaluation.teams_beyond, count = have, needed = need)
         } else {

@@ -56,9 +56,11 @@ impl<'a> ApproverSupply<'a> {
 
     /// Returns the eligible members who can't approve because they count as the requester.
     fn excluded_members(&self, requester: Requesters) -> Vec<&'a Member> {
-        let excludes_requester = !self.policy.template.requester_can_approve;
+        if self.policy.template.requester_can_approve {
+            return Vec::new();
+        }
         let requester = self.roster.counted_requesters(requester);
-        requester.iter().filter(|_| excludes_requester).filter_map(|id| self.eligible.get(&id)).copied().collect()
+        requester.iter().filter_map(|id| self.eligible.get(&id)).copied().collect()
     }
 
     /// Whether a request by this member leaves the pool unchanged.
@@ -76,7 +78,8 @@ impl<'a> ApproverSupply<'a> {
     fn missing(&self, excluded: &[&Member]) -> Vec<MissingRequirement> {
         let quorum = &self.policy.template.quorum;
         let mut missing = Vec::new();
-        let (have, need) = (self.count_without(excluded), quorum.min_approvals as usize);
+        let have = self.count_without(excluded);
+        let need = quorum.min_approvals as usize;
         if have < need {
             missing.push(MissingRequirement::Approvals(need - have));
         }

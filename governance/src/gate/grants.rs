@@ -19,8 +19,8 @@ pub fn access_scope(definition: &Definition, targets: &[Target], host: Option<Cl
     let is_for_clusters = definition.targets.contains(&Scope::Cluster);
     AccessScope::new(targets.iter().flat_map(|target| {
         let project = target.project.map(|id| (Resource::Project(id), target.environment));
-        let cluster = target.cluster.or(host).filter(|_| is_for_clusters).map(|id| (Resource::Cluster(id), None));
-        project.into_iter().chain(cluster)
+        let cluster = if is_for_clusters { target.cluster.or(host) } else { None };
+        project.into_iter().chain(cluster.map(|id| (Resource::Cluster(id), None)))
     }))
 }
 

@@ -211,7 +211,8 @@ impl Access {
         definition.name = t!(access.name).into();
         let keys = Vec::from_iter(self.actions.iter().map(Action::key)).join(", ");
         definition.description = t!(access.description, count = self.minutes, actions = keys).into();
-        (definition.risk, definition.replaces_older) = (Risk::Critical, false);
+        definition.risk = Risk::Critical;
+        definition.replaces_older = false;
         Ok(outcome.with_definition(definition))
     }
 }

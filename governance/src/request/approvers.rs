@@ -55,7 +55,8 @@ impl Request {
     pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
         let pool = self.approver_pool(roster);
         let roster = pool.roster();
-        let (policies, requester) = (self.asked_policies(roster), pool.requesters());
+        let policies = self.asked_policies(roster);
+        let requester = pool.requesters();
         let approved: BTreeSet<Approval> = self.approvals().collect();
         let mut all = self.compute_cached(&policies, roster, possible_contributors);
         let delegated =

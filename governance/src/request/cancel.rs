@@ -51,10 +51,13 @@ impl Request {
 
     /// Returns the members who can stop a cool-off that is running, although its policy asked them for no approval.
     pub(crate) fn cool_off_watchers(&self, roster: &Roster, now: Timestamp) -> BTreeSet<MemberId> {
+        if self.cool_off(now).is_none() {
+            return BTreeSet::new();
+        }
         let pool = self.approver_pool(roster);
         let is_silent =
             |policy: &&Policy| policy.template.quorum.asks_for_nothing() && policy.template.cool_off().is_some();
-        let policies = self.enforced_policies().into_iter().filter(is_silent).filter(|_| self.cool_off(now).is_some());
+        let policies = self.enforced_policies().into_iter().filter(is_silent);
         policies.flat_map(|policy| pool.eligible(policy)).map(|(member, _)| member.id).collect()
     }
 }

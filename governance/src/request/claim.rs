@@ -130,7 +130,8 @@ impl Request {
         if lost.is_empty() {
             return None;
         }
-        (self.state, self.wait) = (pending_state(&self.options, facts, now), None);
+        self.state = pending_state(&self.options, facts, now);
+        self.wait = None;
         self.reopened_at = Some(now);
         Some(Outcome::new(self, Actor::System, now, Happening::RequestReopened { violations: lost }))
     }

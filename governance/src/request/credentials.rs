@@ -109,7 +109,8 @@ impl Request {
         issuer: &str,
     ) -> Vec<TokenClaims> {
         let State::Executing { at, claim, .. } = self.state else { return Vec::new() };
-        let (origin, start) = (demand.opened_from.as_ref(), (at - CLOCK_TOLERANCE).timestamp());
+        let origin = demand.opened_from.as_ref();
+        let start = (at - CLOCK_TOLERANCE).timestamp();
         // The merge queue's job only reports its requester.
         let proves_starter = demand.job.as_ref().is_some_and(|job| !job.is_from_merge_queue());
         let for_audience = |(position, audience): (usize, &String)| TokenClaims {

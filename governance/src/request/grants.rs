@@ -48,8 +48,8 @@ impl Request {
             return None;
         }
         let definition = directory.actions().definition_or_placeholder(self.action);
-        let (then, now) =
-            (self.access_scope(), access_scope(&definition, &self.targets(), directory.cluster_of(&self.target)));
+        let then = self.access_scope();
+        let now = access_scope(&definition, &self.targets(), directory.cluster_of(&self.target));
         let (added, ..) =
             now.restricted(roster.all_access()).find(|(one, ..)| then.resources().all(|had| had != *one))?;
         Some(MissingGrant::added_later(added, directory))

@@ -36,7 +36,10 @@ impl Request {
 
     /// Expires an open request, because the session that it awaits has ended early.
     pub fn expire_with_awaited_session(mut self, now: Timestamp) -> Option<Outcome> {
-        let state = Some(self.state_at(now)).filter(|state| state.is_open() && self.session.is_none())?;
+        let state = self.state_at(now);
+        if !state.is_open() || self.session.is_some() {
+            return None;
+        }
         let approved = state == StateName::Approved;
         self.state = State::Expired { at: now, approved, refused: false };
         Some(Outcome::new(self, Actor::System, now, Happening::RequestExpired { approved, session_over: true }))

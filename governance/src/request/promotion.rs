@@ -86,9 +86,9 @@ impl Request {
     /// Returns the enforced rules. An action that Countersign runs has no artifact, and a rule for it could make
     /// policies impossible to change.
     pub fn promotion_rules(&self) -> impl Iterator<Item = (&Policy, &PromotionRule)> {
-        let policies = self.enforced().map(|matched| &matched.policy);
-        let rules = policies.filter_map(|policy| Some((policy, policy.template.require_success_in.as_ref()?)));
-        rules.filter(|_| self.action.executor() == Executor::Caller)
+        let matched = if self.action.executor() == Executor::Caller { self.matched.as_slice() } else { &[] };
+        let policies = matched.iter().filter(|matched| matched.enforced()).map(|matched| &matched.policy);
+        policies.filter_map(|policy| Some((policy, policy.template.require_success_in.as_ref()?)))
     }
 
     /// Returns the other environments that the rules name, each with the longest soak. [`ArtifactHistory`] needs their
@@ -180,7 +180,8 @@ impl Request {
                 (Some(artifact), Some(other)) => t!(timing.step_other_ran, artifact, environment, other),
             });
         };
-        let (number, soaked_at) = (run.number, run.at + soak);
+        let number = run.number;
+        let soaked_at = run.at + soak;
         let with_run = |says| PromotionStep::new(environment, says, Some(run));
         if !run.succeeded && history.other_artifacts.contains_key(&id) {
             with_run(t!(timing.step_rolled_back, environment, number))

@@ -46,7 +46,7 @@ impl Request {
         };
         // Approvers often approve the newest first, so an older request's cool-off can end a little later.
         let goes_first = |(other, blocks): &(&Self, &Vec<Violation>)| {
-            let cool_off = other.cool_off(now).filter(|_| other.action == self.action);
+            let cool_off = if other.action == self.action { other.cool_off(now) } else { None };
             other.number < self.number
                 && !self.replaces(other, facts, now)
                 && !other.replaces(self, facts, now)

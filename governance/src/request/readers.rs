@@ -142,7 +142,8 @@ impl ReadLimit {
     pub fn ids_in_policies(&self) -> BTreeSet<Uuid> {
         let people = Approval::available_to(self.member, &self.roster).filter_map(|one| self.roster.member(one.of));
         let ids = people.flat_map(|person| {
-            let (teams, roles) = (person.teams.iter().map(|id| id.0), person.roles.iter().map(|id| id.0));
+            let teams = person.teams.iter().map(|id| id.0);
+            let roles = person.roles.iter().map(|id| id.0);
             teams.chain(roles).chain([person.id.0])
         });
         ids.collect()

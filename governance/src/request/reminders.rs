@@ -81,8 +81,10 @@ impl Request {
     /// Returns the earliest time at which [`Request::due_reminders`] can return something, or `None` if no stage is
     /// left. The roster is ignored, so the policy can turn out to be satisfied by then.
     pub fn next_reminder_check(&self) -> Option<Timestamp> {
-        let pending = self.state.name() == StateName::Pending;
-        self.unsent_stages().map(|(_, _, at)| at).min().filter(|_| pending)
+        if self.state.name() != StateName::Pending {
+            return None;
+        }
+        self.unsent_stages().map(|(_, _, at)| at).min()
     }
 
     /// Returns when to check again after a check found nothing due: at the next stage, but within an hour, because a
@@ -94,14 +96,17 @@ impl Request {
 
     /// Returns the next reminder or escalation under the current roster, if one comes before the request expires.
     pub fn upcoming_reminder(&self, roster: &Roster, now: Timestamp) -> Option<UpcomingReminder> {
-        let deadline = self.state.deadline().filter(|_| self.state_at(now) == StateName::Pending)?;
+        if self.state_at(now) != StateName::Pending {
+            return None;
+        }
+        let deadline = self.state.deadline()?;
         let open = self
             .unsent_stages_when_asked(roster)
             .filter(|(matched, _, at)| *at < deadline && !self.is_policy_satisfied(matched, roster));
         let (matched, reminded, at) = open.min_by_key(|(_, reminded, at)| (*at, reminded.stage))?;
         let reminders = matched.policy.template.reminders.as_ref();
         let escalation = reminders.and_then(|reminders| reminders.escalation);
-        let team = escalation.filter(|_| reminded.stage == Stage::Escalation).map(|escalation| escalation.to);
+        let team = if reminded.stage == Stage::Escalation { escalation.map(|escalation| escalation.to) } else { None };
         Some(UpcomingReminder { at, team })
     }
 
@@ -113,7 +118,8 @@ impl Request {
         if self.state_at(now) != StateName::Pending {
             return Vec::new();
         }
-        let (mut remind, mut escalate) = (Vec::new(), BTreeMap::<TeamId, Vec<PolicyRef>>::new());
+        let mut remind = Vec::new();
+        let mut escalate = BTreeMap::<TeamId, Vec<PolicyRef>>::new();
         for (matched, reminded, _) in self.unsent_stages_when_asked(roster).filter(|(_, _, at)| *at <= now) {
             if self.is_policy_satisfied(matched, roster) {
                 continue;

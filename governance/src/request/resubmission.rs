@@ -44,7 +44,8 @@ impl Request {
         let removed = earlier.matched.iter().filter(|matched| version_and_mode(self, matched.policy.id).is_none());
         let diff_policy = |matched: &PolicyMatch| {
             let policy = matched.policy.id;
-            let (was, is) = (version_and_mode(earlier, policy), version_and_mode(self, policy));
+            let was = version_and_mode(earlier, policy);
+            let is = version_and_mode(self, policy);
             let name = matched.policy.template.name.clone();
             (was != is).then_some(MatchedPolicyDiff { policy, name, was, is })
         };

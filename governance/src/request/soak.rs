@@ -87,7 +87,9 @@ impl ArtifactHistory {
         let mut own: Vec<_> = runs.iter().filter(|run| run.artifact == artifact && run.result.is_some()).collect();
         own.sort_by_key(|run| (run.summary().at, run.number));
         let Some(last) = own.last() else { return };
-        if let Some(rollback) = last.rollback(runs).filter(|_| last.has_succeeded()) {
+        if last.has_succeeded()
+            && let Some(rollback) = last.rollback(runs)
+        {
             self.runs.insert(environment, ArtifactRun { succeeded: false, ..rollback.summary() });
             self.other_artifacts.insert(environment, rollback.artifact.clone());
             return;

@@ -35,7 +35,7 @@ impl StateName {
 impl Request {
     /// Returns the target normalized for comparison, without the cluster that hosts its environment.
     fn canonical_target(&self) -> Target {
-        Target { cluster: self.target.cluster.filter(|_| !self.names_host), ..self.target }
+        if self.names_host { Target { cluster: None, ..self.target } } else { self.target }
     }
 
     /// Returns a key that is equal for an organization's requests that change the same thing. Returns `None` if the
@@ -130,8 +130,10 @@ impl Request {
         if let Some(member) = by.member_id() {
             self.check_can_manage(member, facts)?;
         }
-        let approved = self.state_at(now) == StateName::Approved;
-        let Some(newer) = self.out_of_date_by(facts).filter(|_| approved) else { return Ok(None) };
+        if self.state_at(now) != StateName::Approved {
+            return Ok(None);
+        }
+        let Some(newer) = self.out_of_date_by(facts) else { return Ok(None) };
         if let State::Approved { despite, .. } = &mut self.state {
             *despite = Some(newer);
         }
@@ -158,7 +160,8 @@ impl Request {
             return None;
         }
         self.state = State::Cancelled { at: now, by: newer.requester };
-        let (actor, comment) = (newer.opener(), t!(requests.superseded_comment, number = newer.number));
+        let actor = newer.opener();
+        let comment = t!(requests.superseded_comment, number = newer.number);
         let superseded = Outcome::new(self, actor, now, Happening::RequestSuperseded { by: newer.number });
         Some(superseded.and(Actor::System, now, Happening::RequestCancelled { comment }))
     }

@@ -54,9 +54,9 @@ impl Request {
             return EarliestStart { at: Some(now), reasons: Vec::new() };
         }
         let start = self.delays(facts, now);
-        match self.predecessor(facts).filter(|_| !start.must_wait()) {
-            Some(behind) => EarliestStart { at: None, reasons: vec![Violation::queued(behind)] },
-            None => start.limited_to(self.latest_deadline(facts, now), facts.settings.timezone),
+        match self.predecessor(facts) {
+            Some(behind) if !start.must_wait() => EarliestStart { at: None, reasons: vec![Violation::queued(behind)] },
+            _ => start.limited_to(self.latest_deadline(facts, now), facts.settings.timezone),
         }
     }
 
@@ -71,8 +71,10 @@ impl Request {
         let targets = self.targets();
         let coverage = self.coverage(facts, &targets);
         let mut start = coverage.earliest_start(delays.collect(), now);
-        let from = start.at.filter(|_| self.other_timed_policies(facts).next().is_some());
-        if let Some(delay) = from.and_then(|from| self.wait_for_hours(&coverage, facts, from)) {
+        if let Some(from) = start.at
+            && self.other_timed_policies(facts).next().is_some()
+            && let Some(delay) = self.wait_for_hours(&coverage, facts, from)
+        {
             start.at = delay.until;
             start.reasons.push(delay);
         }
@@ -102,10 +104,11 @@ impl Request {
 
     /// Returns the options without a planned start that break-glass has skipped.
     pub fn options_in_effect(&self) -> RequestOptions {
-        RequestOptions {
-            not_before: self.options.not_before.filter(|_| self.session.is_none()),
-            ..self.options.clone()
+        let mut options = self.options.clone();
+        if self.session.is_some() {
+            options.not_before = None;
         }
+        options
     }
 
     /// Returns a warning for approvers if the request is pending although its planned start has passed.
@@ -118,7 +121,8 @@ impl Request {
     /// A request can become ready in the hours of a policy that didn't apply at the opening, such as one for nights.
     /// That policy would stop it, so it waits for the first open time after those hours.
     fn wait_for_hours(&self, coverage: &Coverage<'_>, facts: &Facts, from: Timestamp) -> Option<Violation> {
-        let (mut at, mut first) = (from, None);
+        let mut at = from;
+        let mut first = None;
         for _ in 0..MAX_HOURS_WAITED_FOR {
             let Some(added) = self.added_policies(facts, at).into_iter().next() else {
                 return first.map(|policy| Violation::in_policy_hours(&policy, at, facts.settings.timezone));
@@ -161,7 +165,10 @@ impl Request {
 
     /// Returns, once for each, the run of another request that keeps this one from going on by itself.
     fn note_new_obstacle(&mut self, facts: &Facts, now: Timestamp) -> Option<Violation> {
-        let wait = self.wait.filter(|_| self.state_at(now) == StateName::Approved)?;
+        if self.state_at(now) != StateName::Approved {
+            return None;
+        }
+        let wait = self.wait?;
         let is_stalled = facts.for_request(self.id).queue_position.is_stalled;
         let (number, obstacle) = match (self.ran_since.and(self.out_of_date_by(facts)), self.predecessor(facts)) {
             (Some(newer), _) => (newer, self.outdated_violation(facts)?),
@@ -180,7 +187,8 @@ impl Request {
         if now >= lapses_at {
             return None;
         }
-        let (start, limit) = (self.earliest_start(facts, now), at + MAX_WAIT);
+        let start = self.earliest_start(facts, now);
+        let limit = at + MAX_WAIT;
         let happening = match self.wait {
             None if !start.must_wait() => return None,
             Some(wait) if !start.must_wait() => {
@@ -217,13 +225,16 @@ impl Request {
     /// Returns when time alone can next give [`Self::update_wait`] something to record. A wait without a known end is
     /// checked at the deadline.
     pub fn next_wait_check(&self, facts: &Facts, now: Timestamp) -> Option<Timestamp> {
-        let is_waitable = self.state_at(now) == StateName::Approved && self.session.is_none();
-        let deadline = self.state.deadline().filter(|_| is_waitable)?;
+        if self.state_at(now) != StateName::Approved || self.session.is_some() {
+            return None;
+        }
+        let deadline = self.state.deadline()?;
         match self.wait {
             Some(_) if self.predecessor(facts).is_some() => Some(deadline.min(now + QUEUE_CHECK_INTERVAL)),
             Some(wait) => Some(wait.until.unwrap_or(deadline)),
             None => {
-                let (period, zone) = (now..deadline, facts.settings.timezone);
+                let period = now..deadline;
+                let zone = facts.settings.timezone;
                 let policies = self.other_timed_policies(facts);
                 let hours = policies.filter_map(|conditions| conditions.next_start(&period, &facts.directory, zone));
                 hours.chain(self.coverage(facts, &self.targets()).next_closing(&period)).min()

@@ -26,13 +26,15 @@ impl StateEstimate {
             bound: 0,
         };
         // Tally members by the number of needs they serve: over all needs, and over single-approval needs only.
-        let (mut all, mut single_needs) = (WeightHistogram::default(), WeightHistogram::default());
+        let mut all = WeightHistogram::default();
+        let mut single_needs = WeightHistogram::default();
         for (number, peers) in problem.peers.iter().enumerate() {
             let available = state.available(problem, number);
             if available == 0 {
                 continue;
             }
-            let (mut weight, mut single_weight) = (0, 0);
+            let mut weight = 0;
+            let mut single_weight = 0;
             for need in &peers.serves {
                 if estimate.serves(problem, state, number, *need) {
                     estimate.supply[*need] += available;
@@ -73,7 +75,9 @@ impl StateEstimate {
         for need in open {
             let servers = || problem.needs[need].serving_groups.iter().filter(|peers| self.weight[**peers] > 0);
             if servers().all(|peers| !used[*peers]) {
-                servers().for_each(|peers| used[*peers] = true);
+                for peers in servers() {
+                    used[*peers] = true;
+                }
                 sum += state.remaining[need];
             }
         }

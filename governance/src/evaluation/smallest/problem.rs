@@ -89,7 +89,10 @@ impl CoverProblem {
         let mut groups = BTreeMap::<_, Vec<MemberId>>::new();
         let acted: BTreeSet<MemberId> = approved.iter().map(|approval| approval.by).collect();
         for approval in candidates.into_iter().map(Into::<Approval>::into) {
-            let Some(member) = roster.active(approval.of).filter(|_| !acted.contains(&approval.by)) else { continue };
+            if acted.contains(&approval.by) {
+                continue;
+            }
+            let Some(member) = roster.active(approval.of) else { continue };
             let counts = |policy: usize| {
                 !counted_by_policy[policy].contains(&approval.of)
                     && approval.eligibility(policies[policy], requester, roster).is_eligible()

@@ -322,16 +322,19 @@ pub mod wire_requests {
 }
 
 #[cfg(feature = "cases")]
+#[doc(hidden)]
 impl crate::cases::Problem {
     #[deprecated = "use `from_field_error`"] pub fn of_field(text: &str, error: &crate::FieldError) -> Self { Self::from_field_error(text, error) }
 }
 
 #[cfg(feature = "cases")]
+#[doc(hidden)]
 impl crate::policy_file::PolicyFile {
     #[deprecated = "use `warnings`"] pub fn doubts(text: &str) -> Vec<crate::cases::Problem> { Self::warnings(text) }
 }
 
 #[cfg(feature = "difference")]
+#[doc(hidden)]
 impl crate::difference::Language {
     #[deprecated = "use `from_media_type`"] pub fn of(media_type: &str) -> Self { Self::from_media_type(media_type) }
     #[deprecated = "use `from_path`"] pub fn of_path(path: &str) -> Self { Self::from_path(path) }
@@ -339,27 +342,32 @@ impl crate::difference::Language {
 }
 
 #[cfg(feature = "difference")]
+#[doc(hidden)]
 impl<'a> crate::difference::TextComparison<'a> {
     #[deprecated = "use `line_ending_change`"] pub fn ends(&self) -> Option<(&'static str, &'static str)> { Self::line_ending_change(self) }
     #[deprecated = "use `has_changes`"] pub fn any_change(&self) -> bool { Self::has_changes(self) }
 }
 
+#[doc(hidden)]
 impl crate::Action {
     #[deprecated = "use `describe_with_target`"] pub fn on(self, target: &str) -> String { Self::describe_with_target(self, target) }
     #[deprecated = "use `required_permissions`"] pub const fn needs(self) -> &'static [crate::permission::Permission] { Self::required_permissions(self) }
     #[deprecated = "use `BUILT_IN`"] pub const ALL: [Self; 16] = Self::BUILT_IN;
 }
 
+#[doc(hidden)]
 impl crate::Confirmation {
     #[deprecated = "use `TTL`"] pub const LASTS: chrono::TimeDelta = Self::TTL;
     #[deprecated = "use `is_valid_at`"] pub fn counts(&self, now: crate::Timestamp) -> bool { Self::is_valid_at(self, now) }
     #[deprecated = "use `require`"] pub fn of_act(confirmation: Option<Self>, now: crate::Timestamp) -> Result<crate::Factor, crate::Refusal> { Self::require(confirmation, now) }
 }
 
+#[doc(hidden)]
 impl crate::Digest {
     #[deprecated = "use `compute`"] pub fn of(bytes: impl AsRef<[u8]>) -> Self { Self::compute(bytes) }
 }
 
+#[doc(hidden)]
 impl crate::Directory {
     #[deprecated = "use `resolve_cluster`"] pub fn placed(&self, target: crate::Target) -> crate::Target { Self::resolve_cluster(self, target) }
     #[deprecated = "use `project_lookup_error`"] pub fn no_project(&self, text: &str) -> String { Self::project_lookup_error(self, text) }
@@ -368,16 +376,19 @@ impl crate::Directory {
     #[deprecated = "use `cluster_lookup_error`"] pub fn no_cluster(&self, text: &str) -> String { Self::cluster_lookup_error(self, text) }
 }
 
+#[doc(hidden)]
 impl crate::FieldErrors {
     #[deprecated = "use `message_for`"] pub fn of(&self, field: &str) -> Option<&str> { Self::message_for(self, field) }
 }
 
+#[doc(hidden)]
 impl crate::Place {
     #[deprecated = "use `for_target`"] pub fn of(target: &crate::Target, directory: &crate::Directory) -> impl Iterator<Item = Self> + use<> { Self::for_target(target, directory) }
     #[deprecated = "use `contains_target`"] pub fn holds(&self, target: &crate::Target, directory: &crate::Directory) -> bool { Self::contains_target(self, target, directory) }
     #[deprecated = "use `describe`"] pub fn in_words(&self, directory: &crate::Directory) -> String { Self::describe(self, directory) }
 }
 
+#[doc(hidden)]
 impl crate::PolicySet {
     #[deprecated = "use `lookup_error`"] pub fn no_policy(&self, text: &str) -> String { Self::lookup_error(self, text) }
     #[deprecated = "use `coverage_losses`"] pub fn lost(&self, before: &crate::Directory, after: &crate::Directory) -> Vec<crate::policy::guard::CoverageLoss> { Self::coverage_losses(self, before, after) }
@@ -386,10 +397,12 @@ impl crate::PolicySet {
     #[deprecated = "use `using_organization_zone`"] pub fn tied_to_the_zone(&self, directory: &crate::Directory) -> Vec<&str> { Self::using_organization_zone(self, directory) }
 }
 
+#[doc(hidden)]
 impl crate::Refusal {
     #[deprecated = "use `message_about`"] pub fn about(&self, member: &str) -> String { Self::message_about(self, member) }
 }
 
+#[doc(hidden)]
 impl crate::Request {
     #[deprecated = "use `add_review`: this counts every review as confirmed with a passkey"] pub fn review(self, facts: &crate::Facts, by: crate::ids::MemberId, verdict: crate::request::Verdict, comment: &str, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { self.review_with_options(facts, by, verdict, comment, None, Some(crate::factor::Confirmation { by: crate::factor::Factor::Passkey, at: now }), now) }
     #[deprecated = "use `can_stop`, which covers every wait"] pub fn can_stop_in_cool_off(&self, member: crate::ids::MemberId, facts: &crate::Facts, now: crate::Timestamp) -> bool { self.cool_off(now).is_some() && self.can_stop(member, facts, now) }
@@ -423,6 +436,7 @@ impl crate::Request {
     #[deprecated = "use `add_review`"] pub fn review_knowing(self, facts: &crate::Facts, name: impl Into<crate::policy::Approval>, verdict: crate::request::Verdict, comment: &str, newer: Option<u64>, confirmation: Option<crate::Confirmation>, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::review_with_options(self, facts, name, verdict, comment, newer, confirmation, now) }
 }
 
+#[doc(hidden)]
 impl crate::Roster {
     #[deprecated = "use `has_permission`"] pub fn may(&self, id: crate::ids::MemberId, permission: crate::permission::Permission) -> bool { Self::has_permission(self, id, permission) }
     #[deprecated = "use `can_request`"] pub fn may_ask_for(&self, id: crate::ids::MemberId, action: crate::Action) -> bool { Self::can_request(self, id, action) }
@@ -434,43 +448,52 @@ impl crate::Roster {
     #[deprecated = "use `find_by_identity`"] pub fn who_is(&self, text: &str) -> Option<&crate::Member> { Self::find_by_identity(self, text) }
 }
 
+#[doc(hidden)]
 impl crate::Scope {
     #[deprecated = "use `qualify_name`"] pub fn named(self, name: &str) -> String { Self::qualify_name(self, name) }
 }
 
+#[doc(hidden)]
 impl crate::StateName {
     #[deprecated = "use `can_supersede`"] pub const fn stands(self) -> bool { Self::can_supersede(self) }
 }
 
+#[doc(hidden)]
 impl crate::Target {
     #[deprecated = "use `for_environment`"] pub const fn of(environment: &crate::Environment) -> Self { Self::for_environment(environment) }
     #[deprecated = "use `enclosing`"] pub fn around(targets: &std::collections::BTreeSet<Self>) -> Self { Self::enclosing(targets) }
 }
 
+#[doc(hidden)]
 impl crate::Template {
     #[deprecated = "use `describe_approvers`"] pub fn approvers_in_words(&self, roster: &crate::Roster) -> Option<String> { Self::describe_approvers(self, roster) }
 }
 
+#[doc(hidden)]
 impl crate::Violation {
     #[deprecated = "use `is_reason_required`"] pub fn is_of_reason(&self) -> bool { Self::is_reason_required(self) }
     #[deprecated = "use `is_temporary`"] pub fn can_pass(&self) -> bool { Self::is_temporary(self) }
 }
 
+#[doc(hidden)]
 impl crate::action::ActionBody {
     #[deprecated = "use `MAX_SCHEMA_CHARS`"] pub const LONGEST_SCHEMA: usize = Self::MAX_SCHEMA_CHARS;
     #[deprecated = "use `from_action`"] pub fn of(action: &crate::action::CustomAction) -> Self { Self::from_action(action) }
     #[deprecated = "use `without_defaults`"] pub fn brief(action: &crate::action::CustomAction) -> Self { Self::without_defaults(action) }
 }
 
+#[doc(hidden)]
 impl crate::action::Actions {
     #[deprecated = "use `definition_or_placeholder`"] pub fn meaning(&self, action: crate::Action) -> crate::action::Definition { Self::definition_or_placeholder(self, action) }
     #[deprecated = "use `custom_for`"] pub fn own(&self, action: crate::Action) -> Option<&crate::action::CustomAction> { Self::custom_for(self, action) }
 }
 
+#[doc(hidden)]
 impl crate::action::CustomKey {
     #[deprecated = "use `MAX_BYTES`"] pub const MOST: usize = Self::MAX_BYTES;
 }
 
+#[doc(hidden)]
 impl crate::action::Definition {
     #[deprecated = "use `for_built_in`"] pub fn of_built_in(action: crate::Action) -> Option<&'static Self> { Self::for_built_in(action) }
     #[deprecated = "use `placeholder`"] pub fn plain(action: crate::Action) -> Self { Self::placeholder(action) }
@@ -479,44 +502,53 @@ impl crate::action::Definition {
     #[deprecated = "use `start_label`"] pub fn start(&self) -> &'static str { Self::start_label(self) }
 }
 
+#[doc(hidden)]
 impl crate::analysis::Change {
     #[deprecated = "use `label`"] pub const fn strength(self) -> &'static str { Self::label(self) }
     #[deprecated = "use `sentence`"] pub const fn says(self) -> &'static str { Self::sentence(self) }
 }
 
+#[doc(hidden)]
 impl crate::audit::Hash {
     #[deprecated = "use `sha256`"] pub fn of(bytes: impl AsRef<[u8]>) -> Self { Self::sha256(bytes) }
 }
 
+#[doc(hidden)]
 impl crate::audit::TrustedKeys {
     #[deprecated = "use `contains`"] pub fn knows(&self, key: &crate::audit::PublicKey) -> bool { Self::contains(self, key) }
 }
 
+#[doc(hidden)]
 impl crate::audit::Verifier {
     #[deprecated = "use `verify_line`"] pub fn take(&mut self, line: crate::audit::Line) -> Result<(), crate::audit::Fault> { Self::verify_line(self, line) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::FollowUp {
     #[deprecated = "use `is_overdue`"] pub fn overdue(&self, today: chrono::NaiveDate) -> bool { Self::is_overdue(self, today) }
     #[deprecated = "use `validate_due_date`"] pub fn due_ahead(due: chrono::NaiveDate, zone: crate::zone::Tz, at: crate::Timestamp) -> Result<(), String> { Self::validate_due_date(due, zone, at) }
     #[deprecated = "use `check_can_complete`"] pub fn finishable(&self, by: crate::ids::MemberId, roster: &crate::Roster) -> Result<(), crate::Refusal> { Self::check_can_complete(self, by, roster) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::Grant {
     #[deprecated = "use `describe_scope`"] pub fn scope_says(&self, directory: &crate::Directory) -> String { Self::describe_scope(self, directory) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::Limits {
     #[deprecated = "use `start_of_month`"] pub fn month_of(at: crate::Timestamp, zone: crate::zone::Tz) -> crate::Timestamp { Self::start_of_month(at, zone) }
     #[deprecated = "use `is_frequent_use`"] pub fn frequent(&self, history: &crate::break_glass::SessionHistory) -> bool { Self::is_frequent_use(self, history) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::OwedReview {
     #[deprecated = "use `for_session`"] pub fn by(session: &crate::break_glass::Session, limits: &crate::break_glass::Limits, at: crate::Timestamp) -> Option<Self> { Self::for_session(session, limits, at) }
     #[deprecated = "use `is_overdue`"] pub fn overdue(&self, at: crate::Timestamp) -> bool { Self::is_overdue(self, at) }
     #[deprecated = "use `urgency`"] pub fn standing(&self, at: crate::Timestamp) -> crate::break_glass::ReviewUrgency { Self::urgency(self, at) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::Session {
     #[deprecated = "use `end_time`"] pub fn until(&self) -> crate::Timestamp { Self::end_time(self) }
     #[deprecated = "use `is_active`"] pub fn active(&self, at: crate::Timestamp) -> bool { Self::is_active(self, at) }
@@ -526,6 +558,7 @@ impl crate::break_glass::Session {
     #[deprecated = "use `check_can_review`"] pub fn reviewable(&self, by: crate::ids::MemberId, reviewed: bool, roster: &crate::Roster, at: crate::Timestamp) -> Result<(), crate::Refusal> { Self::check_can_review(self, by, reviewed, roster, at) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::Sessions {
     #[deprecated = "use `effective_now`"] pub fn instant(&self, now: crate::Timestamp) -> crate::Timestamp { Self::effective_now(self, now) }
     #[deprecated = "use `ended`"] pub fn over(&self, now: crate::Timestamp) -> impl Iterator<Item = &crate::break_glass::Session> { Self::ended(self, now) }
@@ -533,10 +566,12 @@ impl crate::break_glass::Sessions {
     #[deprecated = "use `find_usable`"] pub fn in_force(&self, id: crate::ids::BreakGlassSessionId, roster: &crate::Roster, now: crate::Timestamp) -> Option<&crate::break_glass::Session> { Self::find_usable(self, id, roster, now) }
 }
 
+#[doc(hidden)]
 impl crate::changes::ChangeError {
     #[deprecated = "use `message`"] pub fn says(&self) -> String { Self::message(self) }
 }
 
+#[doc(hidden)]
 impl crate::erasure::Person {
     #[deprecated = "use `alias_email`"] pub fn address(&self) -> String { Self::alias_email(self) }
     #[deprecated = "use `collect_former_name`"] pub fn learn(&mut self, change: &str) { Self::collect_former_name(self, change) }
@@ -547,256 +582,313 @@ impl crate::erasure::Person {
     #[deprecated = "use `redact_session_end_reason`"] pub fn end(&self, because: &str) -> String { Self::redact_session_end_reason(self, because) }
 }
 
+#[doc(hidden)]
 impl crate::evaluation::ApproverSuggestion {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::evaluation::GroupedNeed {
     #[deprecated = "use `from_policies`"] pub fn all<'a>(policies: impl IntoIterator<Item = (&'a str, Option<String>)>) -> Vec<Self> { Self::from_policies(policies) }
     #[deprecated = "use `format_lines`"] pub fn in_words(all: &[Self]) -> Vec<String> { Self::format_lines(all) }
 }
 
+#[doc(hidden)]
 impl crate::evaluation::MissingRequirement {
     #[deprecated = "use `describe`"] pub fn says(&self, roster: &crate::Roster) -> String { Self::describe(self, roster) }
 }
 
+#[doc(hidden)]
 impl crate::evaluation::PolicyVerdict {
     #[deprecated = "use `describe_missing`"] pub fn needs(&self, policy: &crate::Policy, roster: &crate::Roster) -> Option<String> { Self::describe_missing(self, policy, roster) }
     #[deprecated = "use `needed_approvals`"] pub fn needed(&self, policy: &crate::Policy, roster: &crate::Roster) -> crate::policy::approvals::NeededApprovals { Self::needed_approvals(self, policy, roster) }
 }
 
+#[doc(hidden)]
 impl crate::evaluation::SearchBudget {
     #[deprecated = "use `consume`"] pub fn take(&self, steps: usize) { Self::consume(self, steps) }
     #[deprecated = "use `is_exhausted`"] pub fn spent(&self) -> bool { Self::is_exhausted(self) }
 }
 
+#[doc(hidden)]
 impl crate::evaluation::matching::Matching {
     #[deprecated = "use `augmentable_teams`"] pub fn open(&self, team_count: usize) -> Vec<bool> { Self::augmentable_teams(self, team_count) }
 }
 
+#[doc(hidden)]
 impl crate::event::Alert {
     #[deprecated = "use `for_kind`"] pub const fn of(kind: crate::event::EventKind) -> Option<Self> { Self::for_kind(kind) }
 }
 
+#[doc(hidden)]
 impl crate::event::Notice<'_> {
     #[deprecated = "use `outcome_phrase`"] pub fn fate(&self) -> Option<&'static str> { Self::outcome_phrase(self) }
     #[deprecated = "use `plain_text`"] pub fn written(&self) -> Option<String> { Self::plain_text(self) }
 }
 
+#[doc(hidden)]
 impl crate::event::NotificationKind {
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { Self::description(self) }
 }
 
+#[doc(hidden)]
 impl crate::execution::ExecutionProgress {
     #[deprecated = "use `can_send`"] pub fn sends(&self, now: crate::Timestamp) -> bool { Self::can_send(self, now) }
     #[deprecated = "use `on_response`"] pub fn answered(self, status: Option<u16>, attempts: u32, now: crate::Timestamp, retry_at: crate::Timestamp) -> crate::execution::SendAttemptResult { Self::on_response(self, status, attempts, now, retry_at) }
     #[deprecated = "use `on_report`"] pub fn called_back(self, report: crate::execution::Report, now: crate::Timestamp) -> Result<crate::execution::ReportEffect, crate::execution::ExecutionClosed> { Self::on_report(self, report, now) }
 }
 
+#[doc(hidden)]
 impl crate::execution::ExecutorRoute {
     #[deprecated = "use `handles`"] pub fn carries_out(&self, action: crate::Action) -> bool { Self::handles(self, action) }
 }
 
+#[doc(hidden)]
 impl crate::execution::GiveUpReason {
     #[deprecated = "use `message`"] pub fn says(&self) -> String { Self::message(self) }
 }
 
+#[doc(hidden)]
 impl crate::impact::Impact {
     #[deprecated = "use `summary`"] pub fn says(&self) -> String { Self::summary(self) }
 }
 
+#[doc(hidden)]
 impl crate::insights::Counts {
     #[deprecated = "use `truncate_pairs`"] pub fn keep_few_pairs(&mut self) { Self::truncate_pairs(self) }
     #[deprecated = "use `quick_approvers`"] pub fn quick(&self) -> Vec<crate::insights::QuickApprover> { Self::quick_approvers(self) }
     #[deprecated = "use `mutual_approvers`"] pub fn pairs(&self) -> Vec<crate::insights::MutualApprovers> { Self::mutual_approvers(self) }
 }
 
+#[doc(hidden)]
 impl crate::insights::FinishedWait {
     #[deprecated = "use `from_events`"] pub fn of(history: &[crate::insights::HistoryEvent]) -> Option<Self> { Self::from_events(history) }
 }
 
+#[doc(hidden)]
 impl crate::insights::Span {
     #[deprecated = "use `contains`"] pub fn holds(&self, day: chrono::NaiveDate) -> bool { Self::contains(self, day) }
 }
 
+#[doc(hidden)]
 impl crate::insights::WaitOutcome {
     #[deprecated = "use `is_decision`"] pub const fn decided(self) -> bool { Self::is_decision(self) }
 }
 
+#[doc(hidden)]
 impl crate::people::Delegation {
     #[deprecated = "use `is_active_at`"] pub fn holds(&self, zone: crate::zone::Tz, at: crate::Timestamp) -> bool { Self::is_active_at(self, zone, at) }
 }
 
+#[doc(hidden)]
 impl crate::pipelines::TrustedPipeline {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::policy::Approval {
     #[deprecated = "use `available_to`"] pub fn each_by(member: crate::ids::MemberId, roster: &crate::Roster) -> impl Iterator<Item = Self> { Self::available_to(member, roster) }
     #[deprecated = "use `is_available`"] pub fn is_free(self, reviews: impl IntoIterator<Item = Self>) -> bool { Self::is_available(self, reviews) }
     #[deprecated = "use `describe`"] pub fn in_words(self, roster: &crate::Roster) -> String { Self::describe(self, roster) }
 }
 
+#[doc(hidden)]
 impl crate::policy::ChangeSet {
     #[deprecated = "use `with_current_versions`"] pub fn before(&self, facts: &crate::Facts) -> Option<Self> { Self::with_current_versions(self, facts) }
     #[deprecated = "use `affected_targets`"] pub fn touches(&self, facts: &crate::Facts) -> std::collections::BTreeSet<crate::Target> { Self::affected_targets(self, facts) }
     #[deprecated = "use `apply`"] pub fn applied(&self, facts: &crate::Facts) -> Result<crate::changes::AppliedChanges, crate::changes::ChangeError> { Self::apply(self, facts) }
 }
 
+#[doc(hidden)]
 impl crate::policy::Conditions {
     #[deprecated = "use `matches_time`"] pub fn hold_at(&self, at: crate::Timestamp, organization_zone: crate::zone::Tz) -> bool { Self::matches_time(self, at, organization_zone) }
     #[deprecated = "use `matches_target`"] pub fn hold_for(&self, target: &crate::Target, directory: &crate::Directory) -> bool { Self::matches_target(self, target, directory) }
     #[deprecated = "use `matches_environment`"] pub fn hold_in(&self, environment: Option<&str>) -> bool { Self::matches_environment(self, environment) }
 }
 
+#[doc(hidden)]
 impl crate::policy::Eligibility {
     #[deprecated = "use `is_eligible`"] pub const fn holds(&self) -> bool { Self::is_eligible(self) }
 }
 
+#[doc(hidden)]
 impl crate::policy::PolicyBody {
     #[deprecated = "use `from_template`"] pub fn of(template: &crate::Template, roster: &crate::Roster) -> Self { Self::from_template(template, roster) }
 }
 
+#[doc(hidden)]
 impl crate::policy::RequiredLabels {
     #[deprecated = "use `matches`"] pub fn hold(&self, labels: &crate::labels::EffectiveLabels<'_>) -> bool { Self::matches(self, labels) }
     #[deprecated = "use `implies`"] pub fn include(&self, others: &Self) -> bool { Self::implies(self, others) }
 }
 
+#[doc(hidden)]
 impl crate::policy::Week {
     #[deprecated = "use `from_conditions`"] pub fn of(conditions: &crate::policy::Conditions) -> Self { Self::from_conditions(conditions) }
     #[deprecated = "use `for_opposite_time_match`"] pub fn of_the_other_match(conditions: &crate::policy::Conditions) -> Option<Self> { Self::for_opposite_time_match(conditions) }
     #[deprecated = "use `describe`"] pub fn says(self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::policy::approvals::NeededApprovals {
     #[deprecated = "use `summarize`"] pub fn in_brief<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String { Self::summarize(policies, people) }
 }
 
+#[doc(hidden)]
 impl crate::policy::approvers::ApprovalReach {
     #[deprecated = "use `new`"] pub fn of(policy: &crate::Policy, approval: impl Into<crate::policy::Approval>, roster: &crate::Roster) -> Self { Self::new(policy, approval, roster) }
 }
 
+#[doc(hidden)]
 impl crate::policy::approvers::EligibilityReason {
     #[deprecated = "use `describe`"] pub fn says(&self, roster: &crate::Roster) -> String { Self::describe(self, roster) }
 }
 
+#[doc(hidden)]
 impl crate::policy::approvers::IneligibilityReason {
     #[deprecated = "use `message`"] pub const fn says(&self) -> &'static str { Self::message(self) }
 }
 
+#[doc(hidden)]
 impl crate::policy::clocks::ZoneTable {
     #[deprecated = "use `new`"] pub fn of(from: crate::Timestamp, days: u32) -> Self { Self::new(from, days) }
 }
 
+#[doc(hidden)]
 impl crate::policy::next_days::ClockChange {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::policy::next_days::LocalTime {
     #[deprecated = "use `new`"] pub fn of(at: crate::Timestamp, zone: crate::zone::Tz, clocks: &impl crate::policy::clocks::Clocks) -> Self { Self::new(at, zone, clocks) }
 }
 
+#[doc(hidden)]
 impl crate::policy::next_days::Span {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
     #[deprecated = "use `format_duration`"] pub fn lasts(&self) -> String { Self::format_duration(self) }
 }
 
+#[doc(hidden)]
 impl crate::policy_file::BindingEntry {
     #[deprecated = "use `new`"] pub fn of(policy: &str, place: &crate::Place, mode: crate::Mode, directory: &crate::Directory) -> Self { Self::new(policy, place, mode, directory) }
 }
 
+#[doc(hidden)]
 impl crate::policy_file::PolicyFile {
     #[deprecated = "use `from_facts`"] pub fn of(facts: &crate::Facts) -> Self { Self::from_facts(facts) }
 }
 
+#[doc(hidden)]
 impl crate::preview::DraftPreview {
     #[deprecated = "use `new`"] pub fn of(body: &crate::policy::PolicyBody, roster: &crate::Roster, actions: &crate::action::Actions, organization_zone: crate::zone::Tz, now: crate::Timestamp) -> Self { Self::new(body, roster, actions, organization_zone, now) }
     #[deprecated = "use `with_clocks`"] pub fn by(clocks: &impl crate::policy::clocks::Clocks, body: &crate::policy::PolicyBody, roster: &crate::Roster, actions: &crate::action::Actions, organization_zone: crate::zone::Tz, now: crate::Timestamp) -> Self { Self::with_clocks(clocks, body, roster, actions, organization_zone, now) }
 }
 
+#[doc(hidden)]
 impl crate::preview::Preview {
     #[deprecated = "use `new`"] pub fn of(template: &crate::Template, roster: &crate::Roster, actions: &crate::action::Actions, organization_zone: crate::zone::Tz, clocks: &impl crate::policy::clocks::Clocks, now: crate::Timestamp) -> Self { Self::new(template, roster, actions, organization_zone, clocks, now) }
 }
 
+#[doc(hidden)]
 impl crate::replay::Coverage<'_> {
     #[deprecated = "use `applies_to_request`"] pub fn of(&self, past: &crate::replay::PastRequest) -> Option<bool> { Self::applies_to_request(self, past) }
 }
 
+#[doc(hidden)]
 impl crate::replay::DecisionTimes {
     #[deprecated = "use `from_durations`"] pub fn of(durations: Vec<chrono::TimeDelta>) -> Option<Self> { Self::from_durations(durations) }
     #[deprecated = "use `estimate_total_wait`"] pub fn of_all(&self, requests: u64) -> (chrono::TimeDelta, chrono::TimeDelta) { Self::estimate_total_wait(self, requests) }
 }
 
+#[doc(hidden)]
 impl crate::replay::Difference {
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { Self::description(self) }
 }
 
+#[doc(hidden)]
 impl crate::replay::PastEnforcement {
     #[deprecated = "use `from_matched`"] pub fn of(policy: crate::ids::TemplateId, matched: &[crate::policy::PolicyMatch]) -> Option<Self> { Self::from_matched(policy, matched) }
 }
 
+#[doc(hidden)]
 impl crate::request::BulkReviewKey {
     #[deprecated = "use `common_key`"] pub fn of_all(keys: &[Self]) -> Result<Self, Vec<(usize, crate::request::BulkReviewMismatch)>> { Self::common_key(keys) }
 }
 
+#[doc(hidden)]
 impl crate::request::BypassRecord {
     #[deprecated = "use `from_event`"] pub fn of_event(happening: &crate::event::Happening, at: crate::Timestamp) -> Option<Self> { Self::from_event(happening, at) }
     #[deprecated = "use `from_event`"] pub fn told(happening: &crate::event::Happening, at: crate::Timestamp) -> Option<Self> { Self::from_event(happening, at) }
 }
 
+#[doc(hidden)]
 impl crate::request::ResubmissionChanges {
     #[deprecated = "use `has_changes`"] pub fn any(&self) -> bool { Self::has_changes(self) }
 }
 
+#[doc(hidden)]
 impl crate::request::Review {
     #[deprecated = "use `attribution`"] pub fn name(&self) -> crate::policy::Approval { Self::attribution(self) }
 }
 
+#[doc(hidden)]
 impl crate::simulation::PolicySimulation {
     #[deprecated = "use `is_enforced`"] pub fn enforced(&self) -> bool { Self::is_enforced(self) }
     #[deprecated = "use `is_satisfied`"] pub fn satisfied(&self) -> bool { Self::is_satisfied(self) }
 }
 
+#[doc(hidden)]
 impl crate::simulation::Simulation {
     #[deprecated = "use `summary`"] pub fn says(&self, facts: &crate::Facts) -> String { Self::summary(self, facts) }
 }
 
+#[doc(hidden)]
 impl crate::single_sign_on::SignOnRules {
     #[deprecated = "use `roles_on_join`"] pub fn joins_with(&self, person: &crate::single_sign_on::ProviderIdentity<'_>) -> std::collections::BTreeSet<crate::ids::OrgRoleId> { Self::roles_on_join(self, person) }
     #[deprecated = "use `without_deleted`"] pub fn present(self, roster: &crate::Roster) -> Self { Self::without_deleted(self, roster) }
     #[deprecated = "use `apply_to_member`"] pub fn applied(&self, member: &crate::Member, person: &crate::single_sign_on::ProviderIdentity<'_>) -> crate::Member { Self::apply_to_member(self, member, person) }
 }
 
+#[doc(hidden)]
 impl crate::terminal::TerminalStyle {
     #[deprecated = "use `apply_code`"] pub fn after(self, code: &str) -> Self { Self::apply_code(self, code) }
     #[deprecated = "use `apply_codes_in`"] pub fn through(self, text: &str) -> Self { Self::apply_codes_in(self, text) }
 }
 
+#[doc(hidden)]
 impl crate::wire::actions::ActionView {
     #[deprecated = "use `for_action`"] pub fn of(action: crate::Action, actions: &crate::action::Actions) -> Option<Self> { Self::for_action(action, actions) }
 }
 
+#[doc(hidden)]
 impl crate::wire::audit::VerificationView {
     #[deprecated = "use `summary`"] pub fn says(&self) -> String { Self::summary(self) }
 }
 
+#[doc(hidden)]
 impl crate::wire::break_glass::BypassView {
     #[deprecated = "use `for_request`"] pub fn of(request: &crate::Request, facts: &crate::Facts, now: crate::Timestamp) -> Option<Self> { Self::for_request(request, facts, now) }
 }
 
+#[doc(hidden)]
 impl crate::wire::break_glass::LimitsBody {
     #[deprecated = "use `from_limits`"] pub fn of(limits: &crate::break_glass::Limits) -> Self { Self::from_limits(limits) }
 }
 
+#[doc(hidden)]
 impl crate::wire::break_glass::PlaceView {
     #[deprecated = "use `from_place`"] pub fn of(place: &crate::Place, directory: &crate::Directory) -> Self { Self::from_place(place, directory) }
     #[deprecated = "use `describe`"] pub fn in_words(&self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::replay::ReplayTally {
     #[deprecated = "use `count` or `groups`"] pub fn changes_nothing(&self) -> bool { self.groups.values().all(|group| group.count == 0) }
 }
 
+#[doc(hidden)]
 impl crate::wire::break_glass::ScopeBody {
     #[deprecated = "set the fields"]
     pub fn from_places(places: &std::collections::BTreeSet<crate::Place>, directory: &crate::Directory) -> Self {
@@ -813,58 +905,71 @@ impl crate::wire::break_glass::ScopeBody {
     #[deprecated = "set the fields"] pub fn of(places: &std::collections::BTreeSet<crate::Place>, directory: &crate::Directory) -> Self { Self::from_places(places, directory) }
 }
 
+#[doc(hidden)]
 impl crate::wire::break_glass::SessionPayload {
     #[deprecated = "use `read`"] pub fn asked(action: crate::Action, payload: &crate::Payload) -> Option<Self> { Self::read(action, payload) }
     #[deprecated = "use `new_session`"] pub fn wish(&self) -> Option<crate::break_glass::NewSession> { Self::new_session(self) }
     #[deprecated = "use `from_new_session`"] pub fn of(new_session: &crate::break_glass::NewSession, tokens: Vec<crate::ids::Ref>, directory: &crate::Directory) -> Self { Self::from_new_session(new_session, tokens, directory) }
 }
 
+#[doc(hidden)]
 impl crate::wire::break_glass::SessionView {
     #[deprecated = "use `new`"] pub fn of(parts: crate::wire::break_glass::SessionParts<'_>, facts: &crate::Facts, viewer: crate::ids::MemberId, base_url: &str, now: crate::Timestamp) -> Self { Self::new(parts, facts, viewer, base_url, now) }
 }
 
+#[doc(hidden)]
 impl crate::wire::delegations::Absence {
     #[deprecated = "use `for_policy`"] pub fn among(policy: &crate::Policy, requester: impl Into<crate::Requesters>, reviews: &[crate::request::Review], roster: &crate::Roster) -> Vec<Self> { Self::for_policy(policy, requester, reviews, roster) }
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::wire::delegations::DelegationView {
     #[deprecated = "use `from_delegation`"] pub fn of(delegation: &crate::people::Delegation, roster: &crate::Roster) -> Self { Self::from_delegation(delegation, roster) }
 }
 
+#[doc(hidden)]
 impl crate::wire::directory::TokenScope {
     #[deprecated = "use `PIPELINE_DEFAULTS`"] pub const USUAL: [Self; 3] = Self::PIPELINE_DEFAULTS;
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { Self::description(self) }
 }
 
+#[doc(hidden)]
 impl crate::wire::events::EventView {
     #[deprecated = "use `actor_name`"] pub fn who(&self) -> String { Self::actor_name(self) }
 }
 
+#[doc(hidden)]
 impl crate::wire::policies::Gated {
     #[deprecated = "use `from_request`"] pub fn of(request: &crate::Request) -> Self { Self::from_request(request) }
 }
 
+#[doc(hidden)]
 impl crate::wire::privacy::Retention {
     #[deprecated = "use `describe`"] pub fn says(self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::wire::replays::WaitingView {
     #[deprecated = "use `estimate`"] pub fn of(times: &crate::replay::DecisionTimes, tally: &crate::replay::ReplayTally) -> Self { Self::estimate(times, tally) }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::ClaimBody {
     #[deprecated = "use `new`"] pub const fn of(payload_digest: crate::Digest) -> Self { Self::new(payload_digest) }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::FinishView {
     #[deprecated = "use `new`"] pub fn of(finish: &crate::evaluation::ApproverSuggestion, roster: &crate::Roster) -> Self { Self::new(finish, roster) }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::GateAnswer {
     #[deprecated = "use `new`"] pub fn of(state: crate::StateName, violations: Vec<crate::Violation>) -> Self { Self::new(state, violations) }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::PolicyChangeSummary {
     #[deprecated = "use `new`, with `ChangeSet::headlines_only`"] pub fn names_only(changes: &[crate::policy_file::Planned]) -> Option<Self> {
         let names = std::collections::BTreeSet::from_iter(changes.iter().map(|change| change.policy.clone()));
@@ -872,61 +977,75 @@ impl crate::wire::requests::PolicyChangeSummary {
     }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::RequestView {
     #[deprecated = "use `new`"] pub fn of(request: &crate::Request, media_type: Option<String>, facts: &crate::Facts, viewer: crate::wire::requests::Viewer, base_url: &str, now: crate::Timestamp) -> Self { Self::new(request, media_type, facts, viewer, base_url, now) }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::ReviewView {
     #[deprecated = "use `reviewer_label`"] pub fn who(&self) -> String { Self::reviewer_label(self) }
 }
 
+#[doc(hidden)]
 impl crate::wire::requests::TargetView {
     #[deprecated = "use `from_target`"] pub fn of(target: &crate::Target, directory: &crate::Directory) -> Self { Self::from_target(target, directory) }
 }
 
+#[doc(hidden)]
 impl crate::wire::simulations::SimulationBody {
     #[deprecated = "use `from_request`"] pub fn of(request: &crate::Request, facts: &crate::Facts) -> Self { Self::from_request(request, facts) }
 }
 
+#[doc(hidden)]
 impl crate::wire::simulations::SimulationView {
     #[deprecated = "use `from_scenario`"] pub fn of(scenario: &crate::wire::simulations::Scenario, facts: &crate::Facts) -> Self { Self::from_scenario(scenario, facts) }
 }
 
+#[doc(hidden)]
 impl crate::wire::studio::StudioFacts {
     #[deprecated = "use `from_facts`"] pub fn of(facts: &crate::Facts, now: crate::Timestamp) -> Self { Self::from_facts(facts, now) }
     #[deprecated = "use `with_editor`"] pub fn read_by(self, reader: crate::ids::MemberId) -> Self { Self::with_editor(self, reader) }
 }
 
+#[doc(hidden)]
 impl<'a> crate::evaluation::ApprovalNeedCheck<'a> {
     #[deprecated = "use `is_needed_by`"] pub fn by(&self, policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, requester: impl Into<crate::Requesters>) -> bool { Self::is_needed_by(self, policies, approved, requester) }
 }
 
+#[doc(hidden)]
 impl<'a> crate::impact::BlockedPolicies<'a> {
     #[deprecated = "use `new`"] pub fn by(roster: &'a crate::Roster) -> Self { Self::new(roster) }
     #[deprecated = "use `is_blocked`"] pub fn has(&mut self, policy: &'a crate::Policy, requesters: crate::Requesters) -> bool { Self::is_blocked(self, policy, requesters) }
 }
 
+#[doc(hidden)]
 impl<'a> crate::labels::EffectiveLabels<'a> {
     #[deprecated = "use `merged`"] pub fn of(labels: impl IntoIterator<Item = &'a crate::labels::Labels>) -> Self { Self::merged(labels) }
 }
 
+#[doc(hidden)]
 impl<'a> crate::replay::Replay<'a> {
     #[deprecated = "use `add_request`"] pub fn see(&mut self, past: &crate::replay::PastRequest) -> Option<crate::replay::Difference> { Self::add_request(self, past) }
 }
 
+#[doc(hidden)]
 impl crate::event::Happening {
     #[deprecated = "use `system_actor_name`"] pub fn doer(&self) -> String { self.system_actor_name() }
 }
 
+#[doc(hidden)]
 impl crate::event::EventKind {
     #[deprecated = "use `is_delegation_event`"] pub const fn is_of_delegation(self) -> bool { self.is_delegation_event() }
     #[deprecated = "use `resulting_state`"] pub const fn brings(self) -> Option<crate::state::StateName> { self.resulting_state() }
 }
 
+#[doc(hidden)]
 impl crate::Permission {
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { self.description() }
 }
 
+#[doc(hidden)]
 impl crate::pipelines::Rerun {
     /// Plans the next look, unless the round has lasted 30 minutes, and its re-run 5. It then fails with `reason`.
     #[deprecated = "use `plan_next_look`, because a round ends with its job"]
@@ -942,6 +1061,7 @@ impl crate::pipelines::Rerun {
     }
 }
 
+#[doc(hidden)]
 impl crate::superseding::Contender {
     /// Has no number of the earlier success, so a rollback names itself.
     #[deprecated = "use `arrive`"] pub fn arrive_after(&mut self, later_runs: &[Self], has_deployed: bool) { self.arrive(later_runs, has_deployed.then_some(self.number)) }

@@ -197,4 +197,5 @@ pub fn request_input() -> RequestInput {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::samples::*;

@@ -24,10 +24,12 @@ pub mod outgoing {
     #[deprecated = "use `NextDeliveryStep`"] pub use crate::outgoing::NextDeliveryStep as Next;
 }
 
+#[doc(hidden)]
 impl Chat {
     #[deprecated = "use `resolve`"] pub fn at(self, endpoint: &Endpoint) -> Self { Self::resolve(self, endpoint) }
 }
 
+#[doc(hidden)]
 impl DeliveryOutcome {
     #[deprecated = "use `from_response`"] pub fn of_answer(status: u16, retry_after: Option<&str>, now: Timestamp) -> Self { Self::from_response(status, retry_after, now) }
     #[deprecated = "use `from_transport_error`"] pub fn of_fault(error: &TransportError) -> Self { Self::from_transport_error(error) }
@@ -36,24 +38,29 @@ impl DeliveryOutcome {
     #[deprecated = "use `paused_until`"] pub fn pause(&self, format: Format, status: Option<u16>, next: NextDeliveryStep, now: Timestamp) -> Option<Timestamp> { Self::paused_until(self, format, status, next, now) }
 }
 
+#[doc(hidden)]
 impl Format {
     #[deprecated = "use `is_ordered`"] pub const fn in_order(self) -> bool { Self::is_ordered(self) }
 }
 
+#[doc(hidden)]
 impl MailPurpose {
     #[deprecated = "use `notification_kind`"] pub const fn kind(self) -> Option<NotificationKind> { Self::notification_kind(self) }
 }
 
+#[doc(hidden)]
 impl RotateBody {
     #[deprecated = "use `validate`"] pub fn check(&self) -> Result<u32, FieldErrors> { Self::validate(self) }
 }
 
+#[doc(hidden)]
 impl SmtpOutcome {
     #[deprecated = "use `from_smtp_reply`"] pub fn of_refusal(code: u16, text: &str, error: String) -> Self { Self::from_smtp_reply(SmtpStage::Recipient, code, text, error) }
     #[deprecated = "use `from_smtp_reply`"] pub fn from_smtp_rejection(status: u16, text: &str, error: String) -> Self { Self::from_smtp_reply(SmtpStage::Recipient, status, text, error) }
     #[deprecated = "use `next_step`"] pub fn next(&self, attempt: u32, now: Timestamp, random: u64) -> NextMailStep { Self::next_step(self, attempt, now, random) }
 }
 
+#[doc(hidden)]
 impl WebhookBody {
     #[deprecated = "use `validate`"] pub fn check(&self, allowed: &[AllowedNetwork]) -> Result<WebhookSettings, FieldErrors> { Self::validate(self, allowed) }
 }

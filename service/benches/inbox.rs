@@ -103,7 +103,7 @@ async fn run_query(world: &World, caller: &Caller, query: &InboxBenchCase) {
             requests::list(&world.system, caller, filter, &PageRequest::default()).await.unwrap();
         }
         InboxBenchCase::Counts => {
-            requests::counts(&world.system, caller).await.unwrap();
+            requests::totals(&world.system, caller).await.unwrap();
         }
         InboxBenchCase::Search(text) => {
             search(&world.system, caller, text).await.unwrap();

@@ -44,4 +44,5 @@ impl Clock for ManualClock {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::clock::*;

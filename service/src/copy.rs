@@ -24,4 +24,5 @@ pub async fn copy_installation(from: &Store, to: &Store) -> Result<u64, Error> {
     Ok(rows)
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::copy::*;

@@ -136,4 +136,5 @@ pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::live::*;

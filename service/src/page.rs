@@ -39,4 +39,5 @@ impl PageRequest {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::page::*;

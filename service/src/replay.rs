@@ -230,4 +230,5 @@ async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) ->
     Ok(tally.groups.iter().map(group).collect())
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::replay::*;

@@ -154,4 +154,5 @@ pub async fn compact(system: &System) -> Result<(), Error> {
     system.store.try_rebuild_file().await.map_err(|why| Error::Conflict(t!(errors.cannot_compact, why)))
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::retention::*;

@@ -13,25 +13,8 @@ use governance::ids::RequestId;
 use governance::request::ReadLimit;
 use governance::simulation::dry_run_with_options;
 use governance::wire::directory::TokenScope;
-use governance::wire::simulations::{NewSimulationBody, Scenario, SimulationBody, SimulationView};
+use governance::wire::simulations::{NewSimulationBody, Scenario, SimulationView};
 use governance::{Facts, Permission};
-
-/// The short form of [`simulate_with_options`].
-#[operation]
-pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) -> Result<SimulationView, Error> {
-    simulate_with_options(system, caller, body.into(), None).await
-}
-
-/// Like [`simulate`], but assumes the dangers in `assessment` instead of reading the payload.
-#[operation]
-pub async fn simulate_assessed(
-    system: &System,
-    caller: &Caller,
-    body: SimulationBody,
-    assessment: Assessment,
-) -> Result<SimulationView, Error> {
-    simulate_with_options(system, caller, body.into(), Some(assessment)).await
-}
 
 /// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`. With `assumed`, the payload has
 /// those dangers, and isn't read.
@@ -81,13 +64,7 @@ pub async fn simulate_with_options(
     blocking_if_many_members(&roster, move || SimulationView::from_dry_run(played, &scenario, &facts)).await
 }
 
-/// Like [`scenario_from_request`], without the request's options.
-#[operation]
-pub async fn body_from_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
-    Ok(scenario_from_request(system, caller, id).await?.into_parts().0)
-}
-
-/// Builds the input of a simulation from an existing request. Requires the same permissions as [`simulate`].
+/// Builds the input of a simulation from an existing request. Requires the same permissions as a simulation.
 #[operation]
 pub async fn scenario_from_request(
     system: &System,
@@ -111,4 +88,7 @@ async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     }
 }
 
+#[doc(hidden)]
+pub use crate::deprecated::operations::simulations::*;
+#[doc(hidden)]
 pub use crate::deprecated::simulations::*;

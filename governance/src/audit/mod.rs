@@ -61,4 +61,5 @@ pub use stream::{CheckedExport, ExportStream, MAX_LINE_BYTES, UnreadableExport};
 pub use unique_keys::UniqueValue;
 pub use verify::{VerificationSummary, Verifier};
 
+#[doc(hidden)]
 pub use crate::deprecated::audit::*;

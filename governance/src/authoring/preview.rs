@@ -302,6 +302,7 @@ fn describe_apart(sets: &[&BTreeSet<&String>]) -> Vec<String> {
     texts
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::preview::*;
 
 #[cfg(test)]

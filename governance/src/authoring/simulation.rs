@@ -226,4 +226,5 @@ impl PolicySimulation {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::simulation::*;

@@ -69,4 +69,5 @@ impl SessionTransition {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::break_glass::*;

@@ -172,4 +172,5 @@ pub const CHANGES_MEMBERSHIP: [EventKind; 13] = [
     EventKind::OrgRoleDeleted,
 ];
 
+#[doc(hidden)]
 pub use crate::deprecated::audience::*;

@@ -135,4 +135,5 @@ fn meets_all_needs(problem: &CoverProblem, counts: &[usize]) -> bool {
         })
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::evaluation_contributors::*;

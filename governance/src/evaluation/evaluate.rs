@@ -206,4 +206,5 @@ impl QuorumTally<'_> {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::evaluation_evaluate::*;

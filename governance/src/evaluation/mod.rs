@@ -24,4 +24,5 @@ pub use stages::open_stage;
 pub use suggestion::{ApproverSlot, ApproverSuggestion, suggest_approvers};
 pub(crate) use supply::ApproverSupply;
 
+#[doc(hidden)]
 pub use crate::deprecated::evaluation::*;

@@ -214,4 +214,5 @@ impl SlotBuilder<'_> {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::evaluation_suggestion::*;

@@ -58,4 +58,5 @@ impl Event {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::event::*;

@@ -40,7 +40,7 @@ impl From<Resource> for Place {
 }
 
 /// The way in which a request arrives.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Origin {
     Caller,
     /// A change on a cluster, for which its gate opens the request.

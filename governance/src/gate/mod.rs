@@ -168,4 +168,5 @@ pub(crate) fn known_triggers_required<'a>(
     enforced.filter_map(violation).collect()
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::gate::*;

@@ -130,6 +130,7 @@ impl<'a> EffectiveLabels<'a> {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::labels::*;
 
 #[cfg(test)]

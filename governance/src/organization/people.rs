@@ -367,6 +367,7 @@ pub fn summarize_names<'a>(names: impl IntoIterator<Item = &'a str>, count: u64)
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::people::*;
 
 #[cfg(test)]

@@ -147,4 +147,5 @@ impl SignOnRules {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::single_sign_on::*;

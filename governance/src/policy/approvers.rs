@@ -250,4 +250,5 @@ fn reason_if_named(
     team.or_else(|| person.roles.intersection(roles).next().copied().map(EligibilityReason::Role))
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_approvers::*;

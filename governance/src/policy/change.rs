@@ -62,4 +62,5 @@ impl From<Change> for ChangeSet {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_change::*;

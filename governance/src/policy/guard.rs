@@ -281,4 +281,5 @@ fn unhosted_environment_targets(directory: &Directory) -> impl Iterator<Item = T
     })
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_guard::*;

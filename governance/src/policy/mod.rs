@@ -46,4 +46,5 @@ pub use template::{Policy, Template};
 pub use ticket::TicketRule;
 pub use week::Week;
 
+#[doc(hidden)]
 pub use crate::deprecated::policy::*;

@@ -118,4 +118,5 @@ fn action_keys(actions: &[Action]) -> Vec<String> {
     actions.iter().map(ToString::to_string).collect()
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_presets::*;

@@ -60,4 +60,5 @@ fn action_phrase(action: Action, actions: &Actions) -> Cow<'static, str> {
     actions.definition(action).map_or_else(|| action.to_string().into(), Definition::except_phrase)
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_protects::*;

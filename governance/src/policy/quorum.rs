@@ -69,4 +69,5 @@ pub fn with_article(name: &str) -> String {
     format!("{article} {name}")
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_quorum::*;

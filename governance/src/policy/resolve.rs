@@ -347,4 +347,5 @@ fn action_finding(policy: &Policy, action: Action, directory: &Directory) -> Fin
     Finding::new(Rule::Protects, template.protects(action), message)
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::policy_resolve::*;

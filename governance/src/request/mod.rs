@@ -383,4 +383,5 @@ pub(crate) fn targets(target: Target, touches: &BTreeSet<Target>) -> Vec<Target>
     if touches.is_empty() { vec![target] } else { touches.iter().copied().collect() }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::request::*;

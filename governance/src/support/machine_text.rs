@@ -91,6 +91,7 @@ fn replace_lone_surrogates(string: &str) -> String {
     out + rest
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::machine_text::*;
 
 #[cfg(test)]

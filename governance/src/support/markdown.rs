@@ -138,6 +138,7 @@ impl<'a> PlainTextWriter<'a> {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::markdown::*;
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ pub(crate) mod mode;
 pub mod names;
 pub mod nearest;
 #[cfg(feature = "openapi")]
-pub(crate) mod openapi;
+mod openapi;
 pub(crate) mod scope;
 pub(crate) mod sessions;
 pub mod shared;

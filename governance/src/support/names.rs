@@ -135,6 +135,7 @@ pub fn spellings(text: &str) -> BTreeSet<String> {
     cases.iter().flat_map(|text| [text.clone(), composed(text), decomposed(text)]).collect()
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::names::*;
 
 #[cfg(test)]

@@ -51,4 +51,5 @@ pub struct LiveCounts {
     pub unread: u64,
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::wire_live::*;

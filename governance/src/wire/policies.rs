@@ -176,6 +176,7 @@ impl Gated {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::wire_policies::*;
 
 impl PolicyView {

@@ -168,4 +168,5 @@ impl ReplayView {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::wire_replays::*;

@@ -31,4 +31,5 @@ pub use plan::{DEBOUNCE_DELAY, DueMail, MAX_DEBOUNCE_DELAY, MAX_SINGLE_MAILS, Ma
 pub use purpose::MailPurpose;
 pub use rejection::SmtpStage;
 
+#[doc(hidden)]
 pub use crate::deprecated::mail::*;

@@ -133,4 +133,5 @@ pub struct WebhookSettings {
     pub chat: Option<Chat>,
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::outgoing::*;

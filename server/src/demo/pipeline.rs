@@ -1,6 +1,7 @@
 //! The demo's GitLab pipeline, whose jobs sign in with ID tokens.
 
 use governance::CodeHost;
+use governance::pipelines::NewPipelineBody;
 use governance::pipelines::{JobClaims, RunClaims, TrustedPipelineBody};
 use governance::wire::service_accounts::{CodeHostNames, ServiceAccountBody};
 use service::Error;
@@ -37,7 +38,8 @@ pub async fn trust(world: &SeedContext) -> Result<(), Error> {
         branch: Some("main".to_owned()),
         environment: None,
     };
-    service_accounts::trust(system, marcus, account.id.into(), pipeline, None).await?;
+    service_accounts::add_trust(system, marcus, account.id.into(), NewPipelineBody::from(pipeline).into(), None)
+        .await?;
     let names = CodeHostNames { github: None, gitlab: Some(STARTER.to_owned()) };
     code_hosts::set(system, world.person(STARTER)?, &names).await.map(drop)
 }

@@ -44,7 +44,7 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
                 aliases: None,
                 labels: None,
             };
-            let view = environments::create(&world.system, &marcus, body, None).await?;
+            let view = environments::create_input(&world.system, &marcus, body.into(), None).await?.view;
             world.environments.insert(format!("{slug}/{environment}"), EnvironmentId(view.id));
         }
         if slug == PRIVATE_PROJECT {

@@ -187,4 +187,5 @@ pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str)
     account_mails::enqueue(tx, Some(login.id), &login.email, &about, now).await
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::accounts_email::*;

@@ -43,4 +43,5 @@ async fn schema_errors(system: &System, body: &ActionBody) -> Result<FieldErrors
     system.schemas().check_schema("payloadSchema", body).await
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::actions::*;

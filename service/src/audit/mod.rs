@@ -76,4 +76,5 @@ async fn find(
     Ok(Page { items: page.events, next: page.next.map(|next| next.to_string()) })
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::audit::*;

@@ -181,4 +181,5 @@ pub(crate) fn resolve_place(body: &PlaceBody, directory: &Directory) -> Result<P
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::bindings::*;

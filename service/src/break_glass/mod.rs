@@ -103,4 +103,5 @@ async fn session_view(
     Ok(view.with_bypasses(&bypassed))
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::break_glass::*;

@@ -9,31 +9,7 @@ use governance::resources::GateSettings;
 use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateInput};
 use governance::wire::policies::Gated;
 
-/// Changes the settings that `body` names. Needs `policies.manage`.
-#[operation]
-pub async fn change(
-    system: &System,
-    caller: &Caller,
-    id: ClusterId,
-    body: &ClusterGateBody,
-    reason: &str,
-) -> Result<Gated, Error> {
-    edit(system, caller, id, reason, |_, facts| Ok(body.apply_to(id, facts)?)).await
-}
-
-/// Like [`change`], and also turns on the tolerances of a gate that lacks them.
-#[operation]
-pub async fn change_with_tolerances(
-    system: &System,
-    caller: &Caller,
-    id: ClusterId,
-    body: &ClusterGateBody,
-    reason: &str,
-) -> Result<Gated, Error> {
-    edit(system, caller, id, reason, |_, facts| Ok(body.apply_to(id, facts)?.with_tolerances())).await
-}
-
-/// Like [`change`], with the settings that came later.
+/// Changes the settings that `input` names. Needs `policies.manage`.
 #[operation]
 pub async fn update(
     system: &System,
@@ -79,7 +55,7 @@ pub async fn map_user(
     .await
 }
 
-pub(super) async fn edit(
+pub(crate) async fn edit(
     system: &System,
     caller: &Caller,
     id: ClusterId,

@@ -52,7 +52,8 @@ mod way_back;
 pub use access_targets::{AccessTarget, access_targets};
 pub use admission::{MAX_REVIEW_BYTES, PATH};
 pub use authenticate::{GateCaller, authenticate};
-pub use change::{change, change_with_tolerances, map_user, trust_user, update};
+pub(crate) use change::edit as edit_settings;
+pub use change::{map_user, trust_user, update};
 pub use connect::{configuration, connect};
 pub use discard_draft::discard_draft;
 pub use draft_secrets::can_reveal_draft_secrets;
@@ -63,3 +64,6 @@ pub use show::{show, show_details};
 pub use show_draft::{DraftView, show_draft};
 pub use states::{GateState, states};
 pub use submit_draft::submit_draft;
+
+#[doc(hidden)]
+pub use crate::deprecated::operations::cluster_gates::*;

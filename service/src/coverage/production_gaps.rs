@@ -22,12 +22,6 @@ impl ProductionGaps {
     }
 }
 
-/// Returns the total of [`production_gaps_by_kind`].
-#[operation]
-pub async fn production_gaps(system: &System, caller: &Caller) -> Result<usize, Error> {
-    Ok(production_gaps_by_kind(system, caller).await?.total())
-}
-
 #[operation]
 pub async fn production_gaps_by_kind(system: &System, caller: &Caller) -> Result<ProductionGaps, Error> {
     let (_, facts) = begin_read(system, caller).await?;

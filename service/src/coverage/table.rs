@@ -55,20 +55,6 @@ pub struct TableQuery {
     pub page: usize,
 }
 
-/// The short form of [`filtered_table`].
-#[operation]
-pub async fn table(
-    system: &System,
-    caller: &Caller,
-    action: Option<&str>,
-    search: &str,
-    page: usize,
-) -> Result<CoverageTable, Error> {
-    let query =
-        TableQuery { action: action.map(str::to_owned), search: search.to_owned(), page, ..TableQuery::default() };
-    filtered_table(system, caller, &query).await
-}
-
 #[operation]
 pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery) -> Result<CoverageTable, Error> {
     let (tx, facts) = begin_read(system, caller).await?;

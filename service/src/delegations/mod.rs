@@ -55,4 +55,5 @@ async fn close(
     record_event(tx, system, organization, actor, delegation, roster, ended).await
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::delegations::*;

@@ -1,6 +1,7 @@
 //! Former names of operations, kept for programs that were written against earlier releases.
 #![allow(deprecated)]
 
+pub mod operations;
 mod outbox;
 #[rustfmt::skip]
 mod renamed;

@@ -23,6 +23,7 @@ pub mod webhook_sending {
         Webhooks.purge(system).await
     }
 
+    #[doc(hidden)]
     impl DueDelivery {
         #[deprecated(note = "use `HttpMessage::post`")]
         pub fn outgoing(&self) -> Outgoing<'_> {
@@ -49,6 +50,7 @@ pub mod executor_sending {
         Executions.settle(system, handout, attempt).await
     }
 
+    #[doc(hidden)]
     impl Handout {
         #[deprecated(note = "use `HttpMessage::post`")]
         pub fn outgoing(&self) -> HttpPost<'_> {

@@ -86,7 +86,7 @@ pub mod executors {
 
 pub mod home {
     #[deprecated = "use `SetupProgress`"] pub use crate::home::SetupProgress as SetUp;
-    #[deprecated = "use `setup_progress`"] pub async fn set_up(system: &crate::System, caller: &crate::Caller) -> Result<Option<crate::home::SetupProgress>, crate::Error> { crate::home::setup_progress(system, caller).await }
+    #[deprecated = "use `setup_status`"] pub async fn set_up(system: &crate::System, caller: &crate::Caller) -> Result<Option<crate::home::SetupProgress>, crate::Error> { crate::home::setup_progress(system, caller).await }
     #[deprecated = "use `recent_failures`"] pub async fn troubles(system: &crate::System, caller: &crate::Caller, since: governance::Timestamp) -> Result<Vec<governance::wire::requests::RequestView>, crate::Error> { crate::home::recent_failures(system, caller, since).await }
 }
 
@@ -180,7 +180,7 @@ pub mod service_accounts_job {
 }
 
 pub mod simulations {
-    #[deprecated = "use `body_from_request`"] pub async fn of_request(system: &crate::System, caller: &crate::Caller, id: governance::ids::RequestId) -> Result<governance::wire::simulations::SimulationBody, crate::Error> { crate::simulations::body_from_request(system, caller, id).await }
+    #[deprecated = "use `scenario_from_request`"] pub async fn of_request(system: &crate::System, caller: &crate::Caller, id: governance::ids::RequestId) -> Result<governance::wire::simulations::SimulationBody, crate::Error> { crate::simulations::body_from_request(system, caller, id).await }
 }
 
 pub mod store {
@@ -200,43 +200,52 @@ pub mod webhooks {
     #[deprecated = "use `MAX_WEBHOOKS`"] pub const MOST: usize = crate::webhooks::MAX_WEBHOOKS;
 }
 
+#[doc(hidden)]
 impl crate::Caller {
     #[deprecated = "use `require_scope`"] pub fn scope(&self, needed: governance::wire::directory::TokenScope) -> Result<(), crate::Error> { Self::require_scope(self, needed) }
     #[deprecated = "use `require_in_person`"] pub fn in_person(&self, action: &str) -> Result<(), crate::Error> { Self::require_in_person(self, action) }
 }
 
+#[doc(hidden)]
 impl crate::Idempotency {
     #[deprecated = "use `for_form`"] pub fn of_form(form: &str, kind: &str, body: &impl serde::Serialize) -> Result<Option<Self>, crate::Error> { Self::for_form(form, kind, body) }
     #[deprecated = "use `created_id`"] pub async fn made(&self, system: &crate::System, caller: &crate::Caller) -> Result<Option<uuid::Uuid>, crate::Error> { Self::created_id(self, system, caller).await }
 }
 
+#[doc(hidden)]
 impl crate::accounts::browsers::Browser {
     #[deprecated = "use `describe`"] pub fn in_words(&self) -> String { Self::describe(self) }
 }
 
+#[doc(hidden)]
 impl crate::accounts::factors::Proof {
     #[deprecated = "use `is_recent`"] pub fn counts(&self, now: governance::Timestamp) -> bool { Self::is_recent(self, now) }
 }
 
+#[doc(hidden)]
 impl crate::audit::export::Format {
     #[deprecated = "use `key`"] pub const fn word(self) -> &'static str { Self::key(self) }
 }
 
+#[doc(hidden)]
 impl crate::break_glass::SessionFilter {
     #[deprecated = "use `key`"] pub const fn word(self) -> &'static str { Self::key(self) }
 }
 
+#[doc(hidden)]
 impl crate::page::PageRequest {
     #[deprecated = "use `parse_cursor`"] pub fn place<T: std::str::FromStr>(&self) -> Result<Option<T>, crate::Error> { Self::parse_cursor(self) }
     #[deprecated = "use `truncate_to_page`"] pub fn cut<T>(&self, items: &mut Vec<T>, cursor: impl Fn(&T) -> String) -> Option<String> { Self::truncate_to_page(self, items, cursor) }
 }
 
+#[doc(hidden)]
 impl crate::search::SearchTerms {
     #[deprecated = "use `parse`"] pub fn of(text: &str) -> Self { Self::parse(text) }
     #[deprecated = "use `matches`"] pub fn are_in(&self, text: &str) -> bool { Self::matches(self, text) }
     #[deprecated = "use `matches_across`"] pub fn are_in_any(&self, texts: &[&str]) -> bool { Self::matches_across(self, texts) }
 }
 
+#[doc(hidden)]
 impl crate::store::Store {
     #[deprecated = "use `statement_count`"] pub fn statements(&self) -> u64 { Self::statement_count(self) }
 }

@@ -110,4 +110,5 @@ async fn load_view(tx: &Tx, caller: &Caller, member: &Member, roster: &Roster) -
     Ok(views::member_view(member, roster, joined.get(&member.id).copied().unwrap_or_default()))
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::directory_duplicates::*;

@@ -18,9 +18,9 @@ use governance::ids::{EnvironmentId, ProjectId};
 use governance::labels::{self, Labels};
 use governance::names::sort_key;
 use governance::resources::{Directory, Environment};
-use governance::wire::directory::{EnvironmentBody, EnvironmentView};
+use governance::wire::directory::EnvironmentView;
 use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
-use governance::{Digest, FieldErrors, Permission, Place};
+use governance::{FieldErrors, Permission, Place};
 
 /// Returns all environments, sorted by project and name.
 #[operation]
@@ -53,17 +53,6 @@ pub async fn show_details(system: &System, caller: &Caller, id: EnvironmentId) -
     Ok(views::environment_view(environment, &directory))
 }
 
-#[operation]
-pub async fn create(
-    system: &System,
-    caller: &Caller,
-    body: EnvironmentBody,
-    key: Option<&Idempotency>,
-) -> Result<EnvironmentView, Error> {
-    Ok(create_input(system, caller, body.into(), key).await?.view)
-}
-
-/// Like [`create`], with `countsAs`.
 #[operation]
 pub async fn create_input(
     system: &System,
@@ -114,34 +103,10 @@ async fn insert(
     Ok((environment, created))
 }
 
-/// Updates an environment's name, aliases, labels and hosting cluster. A body without a cluster clears the cluster.
+/// Updates an environment. A body without a cluster clears the cluster.
 ///
 /// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to the environment.
-#[operation]
-pub async fn update(
-    system: &System,
-    caller: &Caller,
-    id: EnvironmentId,
-    body: EnvironmentBody,
-) -> Result<EnvironmentView, Error> {
-    Ok(update_input(system, caller, id, body.into(), Consent::Implied).await?.view)
-}
-
-/// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
-///
-/// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
-#[operation]
-pub async fn update_confirmed(
-    system: &System,
-    caller: &Caller,
-    id: EnvironmentId,
-    body: EnvironmentBody,
-    confirmed: Option<Digest>,
-) -> Result<EnvironmentView, Error> {
-    Ok(update_input(system, caller, id, body.into(), Consent::required(confirmed)).await?.view)
-}
-
-/// Like [`update`] and [`update_confirmed`], with `countsAs`.
+/// For web pages, which ask before a policy stops applying, it fails with [`Error::Unconfirmed`] until they confirm.
 #[operation]
 pub async fn update_input(
     system: &System,
@@ -285,3 +250,6 @@ fn resolve_project(
         }
     }
 }
+
+#[doc(hidden)]
+pub use crate::deprecated::operations::environments::*;

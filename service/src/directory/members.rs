@@ -284,4 +284,5 @@ pub(crate) fn describe_membership_changes(before: &Member, after: &Member, roste
     descriptions
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::directory_members::*;

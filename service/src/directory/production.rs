@@ -36,12 +36,6 @@ pub struct ProductionTargets {
     pub clusters: BTreeSet<ClusterId>,
 }
 
-/// Like [`include_targets`], for environments only.
-#[operation]
-pub async fn include(system: &System, caller: &Caller, ids: &BTreeSet<EnvironmentId>) -> Result<(), Error> {
-    include_targets(system, caller, &ProductionTargets { environments: ids.clone(), ..Default::default() }).await
-}
-
 /// Lets environments and clusters count as production, with the permissions of changing each. Those that count as
 /// something already stay as they are, so none loses a policy.
 #[operation]
@@ -100,3 +94,6 @@ pub async fn policies_missing(
     let names = Vec::from_iter(environment.counts_as.iter().chain([&environment.view.name]).map(String::as_str));
     Ok(not_covering_any(&set, &names).into_iter().map(str::to_owned).collect())
 }
+
+#[doc(hidden)]
+pub use crate::deprecated::operations::production::*;

@@ -13,6 +13,7 @@ mod secret;
 mod views;
 
 #[allow(deprecated)]
+#[doc(hidden)]
 pub use crate::deprecated::executor_sending as sending;
 pub use change::change;
 pub use create::create;
@@ -48,4 +49,5 @@ fn view(system: &System, executor: Executor, directory: &Directory) -> ExecutorV
     views::executor_view(executor, directory, system.now())
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::executors::*;

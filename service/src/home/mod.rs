@@ -13,6 +13,9 @@ pub use policy_to_enforce::policy_to_enforce;
 pub use production::recent_in_production;
 pub use recent_failures::recent_failures;
 pub use safety::{Safety, safety};
-pub use setup_progress::{ApproverShortage, SetupProgress, SetupStatus, setup_progress, setup_status};
+pub use setup_progress::{ApproverShortage, SetupProgress, SetupStatus, setup_status};
 
+#[doc(hidden)]
 pub use crate::deprecated::home::*;
+#[doc(hidden)]
+pub use crate::deprecated::operations::home::*;

@@ -47,12 +47,6 @@ pub struct ApproverShortage {
 pub(super) const SETUP_PERMISSIONS: [Permission; 3] =
     [Permission::ResourcesManage, Permission::PoliciesManage, Permission::MembersManage];
 
-/// Like [`setup_status`], without the details.
-#[operation]
-pub async fn setup_progress(system: &System, caller: &Caller) -> Result<Option<SetupProgress>, Error> {
-    Ok(setup_status(system, caller).await?.map(|status| status.progress))
-}
-
 /// Returns `None` if the caller can't complete any step, or once a person has approved a request.
 #[operation]
 pub async fn setup_status(system: &System, caller: &Caller) -> Result<Option<SetupStatus>, Error> {

@@ -242,4 +242,5 @@ fn segment_id(segment: Option<RequestSegment>, organization: OrganizationId) -> 
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::insights::*;

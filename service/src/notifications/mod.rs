@@ -20,4 +20,5 @@ fn reject_tokens(caller: &Caller) -> Result<(), Error> {
     caller.require_in_person(t!(errors.have_notifications))
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::notifications::*;

@@ -26,18 +26,8 @@ pub async fn editor_data(system: &System, caller: &Caller) -> Result<EditorData,
     Ok(EditorData::new(&facts::load(&tx, caller.organization).await?, caller.member, system.now()))
 }
 
-/// Previews a draft policy as if `new_teams` had been created. Writes nothing. Needs `policies.manage`.
-#[operation]
-pub async fn preview(
-    system: &System,
-    caller: &Caller,
-    body: PolicyBody,
-    new_teams: Vec<String>,
-) -> Result<DraftPreview, Error> {
-    preview_draft(system, caller, Draft::new(body, new_teams)).await
-}
-
-/// Like [`preview`], with the approvers of the places that the draft is bound to.
+/// Previews a draft policy as if `new_teams` had been created, with the approvers of the places that it's bound to.
+/// Writes nothing. Needs `policies.manage`.
 #[operation]
 pub async fn preview_draft(system: &System, caller: &Caller, draft: Draft) -> Result<DraftPreview, Error> {
     let tx = system.store.read().await?;

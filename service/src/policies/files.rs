@@ -56,12 +56,6 @@ async fn begin_read(system: &System, caller: &Caller) -> Result<crate::store::Tx
 ///
 /// [`Error::Invalid`] names fields by path, such as `policies[2].quorum.requiredTeamIds`.
 #[operation]
-pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
-    plan_document(system, caller, &file.clone().into()).await
-}
-
-/// Like [`plan`], with the limits of schedules.
-#[operation]
 pub async fn plan_document(system: &System, caller: &Caller, file: &PolicyDocument) -> Result<Plan, Error> {
     let tx = begin_read(system, caller).await?;
     let facts = facts::load_with_deleted(&tx, caller.organization).await?;
@@ -95,18 +89,6 @@ async fn validate_payload_schemas(system: &System, file: &PolicyDocument) -> Res
 ///
 /// Fails with [`Error::Conflict`] if something would be archived without `prune`, or if `base` is outdated. Fails with
 /// [`Error::Unconfirmed`] on an unconfirmed lockout.
-#[operation]
-pub async fn apply(
-    system: &System,
-    caller: &Caller,
-    file: &PolicyFile,
-    options: &ApplyOptions,
-    key: Option<&Idempotency>,
-) -> Result<Gated, Error> {
-    apply_document(system, caller, &file.clone().into(), options, key).await
-}
-
-/// Like [`apply`], with the limits of schedules.
 #[operation]
 pub async fn apply_document(
     system: &System,
@@ -158,4 +140,7 @@ fn check_nothing_archived(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     Err(Error::Conflict(t!(policies.would_be_archived, names = names.join(", "))))
 }
 
+#[doc(hidden)]
+pub use crate::deprecated::operations::policy_files::*;
+#[doc(hidden)]
 pub use crate::deprecated::policies_files::*;

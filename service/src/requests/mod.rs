@@ -23,7 +23,7 @@ pub use deciding::review_many::{review_many, show_all, show_for_bulk_review};
 pub use deciding::warnings::approval_warnings;
 pub use lists::bases::bases;
 pub(crate) use lists::counts::NeededRequests;
-pub use lists::counts::{InboxCounts, InboxTotals, counts, totals};
+pub use lists::counts::{InboxCounts, InboxTotals, totals};
 pub(crate) use lists::discussions::load_discussions;
 pub use lists::discussions::{Discussion, discussions};
 pub use lists::export;
@@ -48,8 +48,7 @@ pub use reading::overview::{RequestOverview, overview};
 pub use reading::payload_text::payload_text;
 pub use reading::secrets::can_reveal_secrets;
 pub use reading::show::{
-    PreviewPolicy, RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options,
-    show,
+    PreviewPolicy, RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview_with_options, show,
 };
 pub use running::allow_older::allow_older;
 pub use running::claim::{ClaimCall, claim, claim_with_credentials};
@@ -59,8 +58,11 @@ pub use running::renew_tokens::renew_tokens;
 pub use running::result::report;
 pub use running::resume::resume;
 pub(crate) use running::resume::retry_execution;
-pub use running::wait::{KnownState, MAX_WAIT, wait, wait_with_context};
+pub use running::wait::{KnownState, MAX_WAIT, wait_with_context};
 pub(crate) use running::watcher::LongPollWatcher;
 pub(crate) use transition::{commit_with_view, record_outcome};
 
+#[doc(hidden)]
+pub use crate::deprecated::operations::requests::*;
+#[doc(hidden)]
 pub use crate::deprecated::requests::*;

@@ -12,9 +12,9 @@ mod versions;
 pub use archive::archive;
 pub use calendar::calendar;
 pub use import::import;
-pub use preview::{SchedulePreview, preview, preview_input};
-pub use replay::{replay, replay_input};
-pub use save::{create, save, save_input};
+pub use preview::{SchedulePreview, preview_input};
+pub use replay::replay_input;
+pub use save::save_input;
 pub use versions::versions;
 
 use crate::blocking::blocking;
@@ -62,3 +62,6 @@ async fn load_facts(tx: &Tx, caller: &Caller) -> Result<Facts, Error> {
     tx.permissions(caller).await?;
     facts::load(tx, caller.organization).await
 }
+
+#[doc(hidden)]
+pub use crate::deprecated::operations::schedules::*;

@@ -8,7 +8,7 @@ use governance::ids::ScheduleId;
 use governance::policy::{Change, ChangeSet};
 use governance::policy_file::Planned;
 use governance::wire::schedule_limits::ScheduleInput;
-use governance::wire::schedules::{SaveScheduleBody, ScheduleView};
+use governance::wire::schedules::ScheduleView;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchedulePreview {
@@ -18,17 +18,6 @@ pub struct SchedulePreview {
 }
 
 /// Validates a new schedule, or the next version of the one with `id`. Writes nothing. Needs `policies.manage`.
-#[operation]
-pub async fn preview(
-    system: &System,
-    caller: &Caller,
-    id: Option<ScheduleId>,
-    body: SaveScheduleBody,
-) -> Result<SchedulePreview, Error> {
-    preview_input(system, caller, id, body.into()).await
-}
-
-/// Like [`preview`], with a limit to environments.
 #[operation]
 pub async fn preview_input(
     system: &System,

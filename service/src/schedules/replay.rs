@@ -6,18 +6,12 @@ use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::Permission;
 use governance::wire::schedule_limits::ScheduleInput;
-use governance::wire::schedules::{SaveScheduleBody, ScheduleReplay};
+use governance::wire::schedules::ScheduleReplay;
 
 const DAYS: u32 = 30;
 
 /// Counts the requests of the last 30 days that the schedule would have refused, if all its bindings had enforced it.
 /// Writes nothing. Needs `policies.manage`.
-#[operation]
-pub async fn replay(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<ScheduleReplay, Error> {
-    replay_input(system, caller, &body.clone().into()).await
-}
-
-/// Like [`replay`], with a limit to environments.
 #[operation]
 pub async fn replay_input(system: &System, caller: &Caller, input: &ScheduleInput) -> Result<ScheduleReplay, Error> {
     let (tx, now) = (system.store.read().await?, system.now());

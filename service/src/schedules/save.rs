@@ -9,29 +9,12 @@ use governance::ids::ScheduleId;
 use governance::policy::Change;
 use governance::wire::policies::Gated;
 use governance::wire::schedule_limits::ScheduleInput;
-use governance::wire::schedules::{SaveScheduleBody, SavedSchedule};
+use governance::wire::schedules::SavedSchedule;
 
-/// Creates a schedule with its bindings. That needs approval where a policy protects policy changes. Needs
-/// `policies.manage`.
-#[operation]
-pub async fn create(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<SavedSchedule, Error> {
-    save_input(system, caller, None, &body.clone().into()).await
-}
-
-/// Replaces a schedule and all its bindings, with the same approval as [`create`]. It keeps its limit to environments.
+/// Replaces a schedule and all its bindings, or creates one if there is no `id`. That needs approval where a policy
+/// protects policy changes. Needs `policies.manage`.
 ///
 /// Fails with [`Error::Conflict`] if `baseVersion` is outdated, or if a policy names a schedule that would be renamed.
-#[operation]
-pub async fn save(
-    system: &System,
-    caller: &Caller,
-    id: ScheduleId,
-    body: &SaveScheduleBody,
-) -> Result<SavedSchedule, Error> {
-    save_input(system, caller, Some(id), &body.clone().into()).await
-}
-
-/// Like [`save`], or without `id` like [`create`]. The input can also set the limit to environments.
 #[operation]
 pub async fn save_input(
     system: &System,

@@ -133,6 +133,7 @@ fn top_results<T>(results: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, S
     results
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::search::*;
 
 #[cfg(test)]

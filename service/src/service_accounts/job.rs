@@ -44,17 +44,6 @@ pub struct RequestedServiceAccount<'a> {
     pub service_account: Option<&'a str>,
 }
 
-/// The short form of [`sign_in_with_run`]. The job's requests then name no commit and no run.
-#[operation]
-pub async fn sign_in(
-    system: &System,
-    claims: &JobClaims,
-    until: Timestamp,
-    requested: RequestedServiceAccount<'_>,
-) -> Result<PipelineSession, Error> {
-    sign_in_with_run(system, claims, &RunClaims::default(), until, requested).await
-}
-
 /// Issues an API token to a job, for the `requested` service account or the only one that trusts the job. `claims` and
 /// `run` must come from a verified ID token that expires at `until`. Each ID token works once.
 ///
@@ -193,4 +182,7 @@ fn id_token_used_error() -> Error {
     Error::IdToken(t!(tokens.id_token_used).to_owned())
 }
 
+#[doc(hidden)]
+pub use crate::deprecated::operations::job::*;
+#[doc(hidden)]
 pub use crate::deprecated::service_accounts_job::*;

@@ -13,7 +13,7 @@ use chrono::TimeDelta;
 use governance::event::Happening;
 use governance::ids::{MemberId, TokenId};
 use governance::people::Roster;
-use governance::pipelines::{NewPipelineBody, PipelineTrustBody, TrustedPipelineBody};
+use governance::pipelines::PipelineTrustBody;
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::AccountTokenBody;
 use governance::{CodeHost, FieldErrors, Timestamp};
@@ -102,30 +102,6 @@ pub async fn add_trust(
         Ok(token.into_view(&roster, system.now()))
     })
     .await
-}
-
-/// Like [`add_trust`], without the merge queue and without bots.
-#[operation]
-pub async fn trust_pipeline(
-    system: &System,
-    caller: &Caller,
-    id: MemberId,
-    body: NewPipelineBody,
-    key: Option<&Idempotency>,
-) -> Result<TokenView, Error> {
-    add_trust(system, caller, id, body.into(), key).await
-}
-
-/// Like [`trust_pipeline`], but trusts the pipeline's jobs whichever event triggered them.
-#[operation]
-pub async fn trust(
-    system: &System,
-    caller: &Caller,
-    id: MemberId,
-    body: TrustedPipelineBody,
-    key: Option<&Idempotency>,
-) -> Result<TokenView, Error> {
-    trust_pipeline(system, caller, id, body.into(), key).await
 }
 
 /// Checks that the service account is active, and that its new token grants no more access than the caller has.

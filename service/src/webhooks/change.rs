@@ -9,13 +9,7 @@ use governance::FieldErrors;
 use governance::event::Happening;
 use governance::ids::WebhookId;
 use messages::outgoing::TargetNames;
-use messages::webhooks::{NewWebhookBody, WebhookBody, WebhookView};
-
-/// The short form of [`change_with_targets`], which keeps the webhook's projects and clusters.
-#[operation]
-pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
-    Ok(change_with_targets(system, caller, id, &body.clone().into()).await?.0)
-}
+use messages::webhooks::{NewWebhookBody, WebhookView};
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
 /// waiting deliveries go to the new URL.

@@ -10,18 +10,7 @@ use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
 use messages::outgoing::TargetNames;
-use messages::webhooks::{NewWebhookBody, WebhookBody, WebhookCreated};
-
-/// The short form of [`create_with_targets`].
-#[operation]
-pub async fn create(
-    system: &System,
-    caller: &Caller,
-    body: WebhookBody,
-    key: Option<&Idempotency>,
-) -> Result<WebhookCreated, Error> {
-    Ok(create_with_targets(system, caller, body.into(), key).await?.0)
-}
+use messages::webhooks::{NewWebhookBody, WebhookCreated};
 
 /// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
 /// secret.

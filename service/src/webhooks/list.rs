@@ -7,12 +7,6 @@ use governance::ids::WebhookId;
 use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
 
-/// The short form of [`list_with_targets`].
-#[operation]
-pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, Error> {
-    Ok(list_with_targets(system, caller).await?.into_iter().map(|(view, _)| view).collect())
-}
-
 /// Returns the organization's webhooks, sorted by name, without their secrets.
 #[operation]
 pub async fn list_with_targets(system: &System, caller: &Caller) -> Result<Vec<(WebhookView, TargetNames)>, Error> {

@@ -15,12 +15,13 @@ mod test;
 mod views;
 
 #[allow(deprecated)]
+#[doc(hidden)]
 pub use crate::deprecated::webhook_sending as sending;
-pub use change::{change, change_with_targets};
-pub use create::{create, create_with_targets};
+pub use change::change_with_targets;
+pub use create::create_with_targets;
 pub use delete::delete;
 pub use deliveries::{deliveries, delivery, retry, retry_dead};
-pub use list::{list, list_with_targets, show, show_with_targets};
+pub use list::{list_with_targets, show, show_with_targets};
 pub use secret::rotate;
 pub use test::test;
 
@@ -101,4 +102,7 @@ async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<(Webho
     Ok((views.pop().ok_or(Error::NotFound(t!(errors.webhook)))?, targets))
 }
 
+#[doc(hidden)]
+pub use crate::deprecated::operations::webhooks::*;
+#[doc(hidden)]
 pub use crate::deprecated::webhooks::*;

@@ -435,7 +435,6 @@ async fn urgent_mail_has_its_own_queue_and_the_longest_waiting_is_due_first() {
 }
 
 #[tokio::test]
-#[allow(deprecated, reason = "the former interface must keep working")]
 async fn worker_leases_no_more_mails_than_it_can_send_before_the_lease_ends() {
     use service::mail::sending;
     let (world, cast) = world_with_mail().await;

@@ -225,7 +225,7 @@ impl World {
     ) -> EnvironmentId {
         let cluster = cluster.map(str::to_owned);
         let body = EnvironmentBody { project: project.into(), name: name.into(), cluster, aliases: None, labels: None };
-        directory::environments::create(&self.system, caller, body, None).await.unwrap().id.into()
+        directory::environments::create_input(&self.system, caller, body.into(), None).await.unwrap().view.id.into()
     }
 
     pub async fn create_cluster(&self, caller: &Caller, slug: &str, label: Option<&str>) -> ClusterId {

@@ -184,4 +184,5 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
 pub use crate::deprecated::cases::*;

@@ -69,4 +69,5 @@ impl ChangeSet {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::changes::*;

@@ -293,4 +293,5 @@ fn newly_blocked_reasons(old: &VersionAnalysis<'_>, new: &VersionAnalysis<'_>, a
     describe_blocked_requesters(&blocked_requesters_among(new, after, possible), after)
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::impact::*;

@@ -263,4 +263,5 @@ fn only_holds_back(template: &Template) -> bool {
     template.quorum.asks_for_nothing() && !template.requirement_clauses().is_empty()
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::replay::*;

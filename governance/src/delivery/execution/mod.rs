@@ -20,4 +20,5 @@ pub use progress::{
 };
 pub use routing::{ExecutorRoute, find_executor};
 
+#[doc(hidden)]
 pub use crate::deprecated::execution::*;

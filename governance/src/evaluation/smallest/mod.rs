@@ -110,4 +110,5 @@ pub(super) fn solve(problem: &CoverProblem) -> Option<(SearchState, bool)> {
     search::solve(problem, &SearchBudget::default())
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::evaluation_smallest::*;

@@ -239,6 +239,7 @@ impl From<Action> for String {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::action::*;
 
 #[cfg(test)]

@@ -237,6 +237,7 @@ pub fn digest_to_compare(approved: Digest, presented: Digest, payload: Option<&P
     if approved != presented && payload.is_some_and(same) { approved } else { presented }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::payload::*;
 
 #[cfg(test)]

@@ -16,4 +16,5 @@ pub use views::{
     SessionPayload, SessionState, SessionView, SkippedView, Started,
 };
 
+#[doc(hidden)]
 pub use crate::deprecated::wire_break_glass::*;

@@ -26,4 +26,5 @@ pub use reading::{CommentView, DiscussionView, PayloadText, find_change_request,
 pub use seats::{Seat, Seats};
 pub use views::*;
 
+#[doc(hidden)]
 pub use crate::deprecated::wire_requests::*;

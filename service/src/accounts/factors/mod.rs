@@ -216,4 +216,5 @@ enum FactorActor {
     Administrator,
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::accounts_factors::*;

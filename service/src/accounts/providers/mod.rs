@@ -105,4 +105,5 @@ pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error
     Ok(login.is_some_and(|login| password::is_usable(system, &login)))
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::accounts_providers::*;

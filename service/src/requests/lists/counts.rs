@@ -30,12 +30,6 @@ pub struct InboxTotals {
     pub others: u64,
 }
 
-/// The short form of [`totals`].
-#[operation]
-pub async fn counts(system: &System, caller: &Caller) -> Result<InboxCounts, Error> {
-    Ok(totals(system, caller).await?.counts)
-}
-
 #[operation]
 pub async fn totals(system: &System, caller: &Caller) -> Result<InboxTotals, Error> {
     let tx = system.store.read().await?;

@@ -262,18 +262,6 @@ pub struct PreviewPolicy {
 
 /// Predicts the result if the caller opened this request now. Writes nothing.
 #[operation]
-pub async fn preview(
-    system: &System,
-    caller: &Caller,
-    action: &str,
-    target: &TargetBody,
-    reason: &str,
-) -> Result<RequestPreview, Error> {
-    preview_with_options(system, caller, action, target, reason, &OptionsBody::default()).await
-}
-
-/// Like [`preview`], for a request with a planned start or a ticket.
-#[operation]
 pub async fn preview_with_options(
     system: &System,
     caller: &Caller,

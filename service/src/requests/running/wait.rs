@@ -5,7 +5,7 @@ use crate::store::requests::watch::{self, RequestStatus};
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::RequestId;
-use governance::wire::requests::{RequestView, RequestWithContext};
+use governance::wire::requests::RequestWithContext;
 use std::time::Duration;
 
 pub const MAX_WAIT: Duration = Duration::from_secs(60);
@@ -17,19 +17,6 @@ pub struct KnownState {
     pub state: Option<StateName>,
     /// The known number of reviews. If `None`, reviews that don't change the state don't end the wait.
     pub reviews: Option<usize>,
-}
-
-/// Like [`wait_with_context`], without the context.
-#[tracing::instrument(skip_all)]
-pub async fn wait(
-    system: &System,
-    caller: &Caller,
-    id: RequestId,
-    known: KnownState,
-    max_wait: Duration,
-    shutdown: impl Future<Output = ()>,
-) -> Result<RequestView, Error> {
-    Ok(wait_with_context(system, caller, id, known, max_wait, shutdown).await?.view)
 }
 
 /// Waits until the request differs from `known`, a newer release overtakes it, or `max_wait` (capped at [`MAX_WAIT`])

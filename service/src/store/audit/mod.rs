@@ -39,4 +39,5 @@ pub use verification::{
     verify_events,
 };
 
+#[doc(hidden)]
 pub use crate::deprecated::store_audit::*;

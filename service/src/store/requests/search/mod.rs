@@ -459,4 +459,5 @@ impl ScanSource {
     }
 }
 
+#[doc(hidden)]
 pub use crate::deprecated::store_search::*;

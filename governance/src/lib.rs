@@ -4,45 +4,70 @@
 //! [`Outcome`] (the new state and its events) or a [`Refusal`]. The same code runs in the server, the browser and the
 //! CLI. The `messages` crate builds email, chat and webhook messages.
 //!
-//! # Modules
+//! # One approval
+//!
+//! ```
+//! use governance::event::Actor;
+//! use governance::ids::ClaimId;
+//! use governance::request::{ReviewInput, Verdict};
+//! use governance::samples::{self, ANA, CY, EL, PRODUCTION};
+//! use governance::{Place, Refusal, Request, StateName};
+//!
+//! // The policy asks for two approvals from two teams, with one from SRE and one from a tech lead.
+//! let facts = samples::facts_with([(samples::production_gate(), Place::Environment(PRODUCTION))]);
+//! let now = samples::noon();
+//! let approval_by = |member| ReviewInput::new(member, Verdict::Approve);
+//!
+//! // El asks to deploy to production, and can't approve that.
+//! let request = Request::open(samples::request_input(), &facts, now)?.request;
+//! let own_review = request.clone().add_review(approval_by(EL), &facts, now);
+//! assert_eq!(own_review, Err(Refusal::NotEligible));
+//!
+//! // Ana is a tech lead in SRE. Cy adds the second approval and the second team.
+//! let request = request.add_review(approval_by(ANA), &facts, now)?.request;
+//! assert_eq!(request.state_at(now), StateName::Pending);
+//! let request = request.add_review(approval_by(CY), &facts, now)?.request;
+//! assert_eq!(request.state_at(now), StateName::Approved);
+//!
+//! // El takes the one right to run it, for the payload that was approved.
+//! let claim = ClaimId(uuid::Uuid::from_u128(1));
+//! let digest = request.digest;
+//! let decision = request.claim(&facts, Actor::member(EL), claim, digest, now)?;
+//! assert_eq!(decision.answer, Ok(claim));
+//! assert_eq!(decision.outcome.request.state_at(now), StateName::Executing);
+//! # Ok::<(), Refusal>(())
+//! ```
+//!
+//! - The [`Roster`] in the facts has an organization's people: its members, teams and roles.
+//! - The [`Directory`] has what they act on: its projects, environments, clusters and actions.
+//! - A [`Happening`](event::Happening) is the content of an event, such as "approved", without who and when.
+//!
+//! # The core
 //!
 //! | module | purpose |
 //! |---|---|
-//! | [`action`], [`resources`], [`people`] | actions, their targets, and members with their permissions |
-//! | [`grants`] | who can request and approve in a restricted project or cluster |
 //! | [`policy`] | templates, conditions, approvers, quorums, bindings and policy matching |
 //! | [`evaluation`] | quorum evaluation, with explanations and missing approvals |
-//! | [`changes`], [`impact`] | the effects of policy and membership changes, including unsatisfiable quorums |
 //! | [`gate`] | the decision on a newly opened request |
-//! | [`schedule`], [`options`], [`start`], [`queue`] | freeze calendars, planned starts, and when and in which order requests can run |
-//! | [`superseding`] | whether a request takes the place of an older one |
-//! | [`comparison`] | a release, compared with its target's last deployment |
-//! | [`analysis`] | exhaustive policy analysis: findings, and whether an edit is weaker or stronger |
-//! | [`break_glass`] | sessions that bypass the gate, their limits and their mandatory review |
 //! | [`request`] | the request lifecycle: review, supersede, nudge, cancel, expire, claim, result |
-//! | [`factor`] | confirmation of approvals and sessions with a passkey or a code |
-//! | [`simulation`], [`replay`] | dry runs of a request, and replays of past requests against a policy |
-//! | [`insights`] | daily statistics on how long requests waited for a decision |
-//! | [`pipelines`] | the CI jobs that a service account trusts, and who started them |
-//! | [`credentials`] | the tokens that a claim can return, and their subjects |
-//! | [`execution`] | the choice of an executor webhook, and the progress of an execution |
-//! | [`event`], [`audience`] | events as data and as sentences, and the members to notify |
-//! | [`names`], [`letters`] | name comparison that ignores case and the encoding of accents |
-//! | [`labels`] | parsing, storing and comparing labels of environments and clusters |
-//! | [`time`], [`zone`] | local dates, duration formatting and time zones |
+//! | [`break_glass`] | sessions that bypass the gate, their limits and their mandatory review |
+//! | [`event`] | events as data and as sentences |
 //! | [`audit`] | the hash chain that proves the integrity of the audit log |
-//! | [`evidence`], [`report`] | the facts that events record about approvals, and the report that checks them |
-//! | [`erasure`] | finding and replacing personal data in events |
-//! | [`markdown`] | converting Markdown to plain text |
-//! | [`machine_text`] | sanitizing text from pipelines and executors for storage |
-//! | [`visible`], [`terminal`] | deceptive characters, and terminal colours and progress output |
-//! | [`difference`] | text diffs, the reader of payloads, and secret redaction |
-//! | [`danger`], [`change_summary`] | the dangers in a payload, and the summary that approvers read |
-//! | [`refusal`] | all reasons for refusing an operation, with their messages |
-//! | [`single_sign_on`], [`scim`] | joining through an identity provider, group mappings and provisioning |
+//! | [`facts`], [`refusal`] | what every rule reads, and all reasons for refusing, with their messages |
 //! | [`wire`] | JSON types shared by the web app, the REST API and the CLI |
-//! | [`cases`], [`policy_file`], [`preview`] | policy test files, policies as files, and previews of drafts |
-//! | [`nearest`](mod@nearest) | "did you mean" suggestions for unknown names |
+//! | [`samples`] | a small company, for tests and examples |
+//!
+//! # The other modules
+//!
+//! | folder | purpose | modules |
+//! |---|---|---|
+//! | `organization` | people, their targets and their logins | [`action`], [`people`], [`resources`], [`grants`], [`labels`], [`factor`], [`single_sign_on`], [`scim`] |
+//! | `payloads` | what a request would change, and its dangers | [`payload`], [`difference`], [`danger`], [`change_summary`], [`comparison`] |
+//! | `timing` | when and in which order requests can run | [`schedule`], [`options`], [`start`], [`queue`], [`superseding`], [`time`], [`zone`] |
+//! | `delivery` | who runs a request, and who hears of it | [`pipelines`], [`credentials`], [`execution`], [`audience`], [`restore`] |
+//! | `authoring` | writing and trying policies | [`analysis`], [`changes`], [`impact`], [`preview`], [`simulation`], [`replay`], [`cases`], [`policy_file`] |
+//! | `reporting` | reading the audit log | [`evidence`], [`report`], [`insights`], [`erasure`] |
+//! | `support` | IDs, names and text | [`ids`], [`fields`], [`names`], [`letters`], [`nearest`](mod@nearest), [`visible`], [`terminal`], [`machine_text`], [`markdown`], [`yaml`], [`shared`] |
 //!
 //! Modules have no import cycles, so each can be read after its dependencies. `tests/imports.rs` checks this.
 //!
@@ -98,7 +123,6 @@ pub use payloads::{change_summary, comparison, danger, payload};
 #[cfg(feature = "report")]
 pub use reporting::report;
 pub use reporting::{erasure, evidence, insights};
-#[cfg(feature = "openapi")]
 #[cfg(feature = "cases")]
 pub use support::yaml;
 pub use support::{fields, ids, letters, machine_text, markdown, names, nearest, shared, terminal, visible};

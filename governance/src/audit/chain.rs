@@ -12,6 +12,9 @@ use std::collections::VecDeque;
 /// The maximum number of rows examined to diagnose a fault.
 pub const LOOK_AHEAD: usize = 64;
 
+/// The number of recent hashes that are kept to diagnose a fault.
+const LOOK_BACK: usize = LOOK_AHEAD;
+
 /// An event and its stored chain hash.
 pub type Row = (SealedEntry, Hash);
 
@@ -133,7 +136,7 @@ impl Chain {
     }
 
     fn advance(&mut self, hash: Hash) {
-        if self.recent_hashes.len() == LOOK_AHEAD {
+        if self.recent_hashes.len() == LOOK_BACK {
             self.recent_hashes.pop_front();
         }
         self.recent_hashes.push_back(self.hash);

@@ -1,6 +1,6 @@
 //! The facts about one request that [`Request`](crate::Request) has no field for, because that type can't grow.
 //!
-//! Only this file knows that they're kept in the directory and the sessions, where the released setters put them. A
+//! They're kept in the directory and the sessions, where the released setters put them. Callers needn't know that. A
 //! request's co-requester isn't among them. It's in the roster, so that no evaluation of a quorum can miss it.
 
 use super::Facts;
@@ -39,7 +39,8 @@ impl Facts {
 
     /// Adds facts about a request. Start from [`Self::for_request`] to keep its position in the queue.
     ///
-    /// Many requests can have dangers that are ruled out, and lineages. The other facts are kept for one at a time.
+    /// Many requests can have dangers that are ruled out, and lineages. The other facts are kept for one at a time,
+    /// and `outage_record` isn't kept by ID. An empty value leaves an earlier one, except for the queue position.
     #[must_use]
     pub fn with_request(mut self, id: RequestId, request: RequestFacts) -> Self {
         self.directory =

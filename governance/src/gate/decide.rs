@@ -64,21 +64,24 @@ impl Proposed<'_> {
 
         // Break-glass skips approvals and obstacles, but never a required reason or ticket.
         let has_something_to_skip = needs_approval || obstacles.any();
-        let mut violations = self.missing_statements(&enforced);
-        let mut bypass = None;
-        match self.find_session(facts, at) {
-            Some(session) if has_something_to_skip => bypass = Some(obstacles.skip_with(session)),
+        let missing_statements = self.missing_statements(&enforced);
+        let (violations, bypass) = match self.find_session(facts, at) {
+            Some(session) if has_something_to_skip => (missing_statements, Some(obstacles.skip_with(session))),
             _ => {
-                violations = obstacles.add_to(violations);
+                let mut violations = obstacles.into_violations(missing_statements);
                 violations.extend(self.cool_off_past_deadline(&enforced, &freezes, facts, at));
+                (violations, None)
             }
-        }
+        };
 
-        let (gate, bypass) = match bypass {
-            _ if !violations.is_empty() => (Gate::Blocked, None),
-            Some(bypass) => (Gate::Bypassed, Some(bypass)),
-            None if needs_approval => (Gate::Pending, None),
-            None => (Gate::Allowed, None),
+        let (gate, bypass) = if !violations.is_empty() {
+            (Gate::Blocked, None)
+        } else if bypass.is_some() {
+            (Gate::Bypassed, bypass)
+        } else if needs_approval {
+            (Gate::Pending, None)
+        } else {
+            (Gate::Allowed, None)
         };
         GateDecision {
             gate,
@@ -116,12 +119,12 @@ impl Proposed<'_> {
             freezes: freezes.earliest_start(Vec::new(), start).reasons,
             missing_grant: action.and_then(|action| MissingGrant::find(origin, self.by, action, self.targets, facts)),
             missing_permission: action.and_then(|action| freezing::skipped_permission(self.by, action, facts)),
-            lacks_second_person: origin == Origin::Role && !self.needs_second_person(enforced, facts),
+            lacks_second_person: origin == Origin::Role && !self.policies_require_second_person(enforced, facts),
         }
     }
 
     /// Whether one of the policies isn't satisfied by the requester's own approval.
-    fn needs_second_person(self, enforced: &[&PolicyMatch], facts: &Facts) -> bool {
+    fn policies_require_second_person(self, enforced: &[&PolicyMatch], facts: &Facts) -> bool {
         let Some(requester) = self.by.member_id() else { return false };
         let pool = ApproverPool::for_organization(&facts.roster).requested_by(requester);
         enforced.iter().any(|matched| !pool.evaluate(&matched.policy, [requester.into()]).satisfied)
@@ -142,6 +145,7 @@ impl Proposed<'_> {
         }
         let Facts { sessions, directory, roster, .. } = facts;
         let covering = |action: &Action| sessions.covering(self.by, *action, self.targets, directory, roster, at);
+        // One action without a session makes the result `None`.
         self.actions.iter().map(covering).reduce(Option::and).flatten()
     }
 
@@ -168,7 +172,7 @@ struct Obstacles {
     missing_grant: Option<MissingGrant>,
     /// The actor lacks a permission that a session supplies. Without a session, opening has already refused that.
     missing_permission: Option<Violation>,
-    /// A role in other systems always takes a second person, and no policy asks for one.
+    /// The request is for a role in another system, such as AWS. That takes a second person, but no policy asks for one.
     lacks_second_person: bool,
 }
 
@@ -187,14 +191,18 @@ impl Obstacles {
         if self.lacks_second_person {
             skipped.push(Violation::no_other_approver(t!(credentials.skipped_other_approver)));
         }
+        // Despite its name, `freezes` takes every obstacle.
         Bypass { session: session.clone(), freezes: skipped }
     }
 
-    fn add_to(self, mut violations: Vec<Violation>) -> Vec<Violation> {
+    /// Returns all that blocks a request without break-glass. A missing permission never gets this far.
+    fn into_violations(self, missing_statements: Vec<Violation>) -> Vec<Violation> {
         // Nothing else matters to someone who can't request here.
         if let Some(missing) = self.missing_grant {
             return vec![missing.refusal()];
         }
+
+        let mut violations = missing_statements;
         violations.extend(self.freezes);
         if self.lacks_second_person {
             violations.push(Violation::no_other_approver(t!(credentials.needs_other_approver)));

@@ -61,6 +61,7 @@ impl Resolution {
     /// Adds the policies that apply at a later time. Their findings replace those that said they don't apply.
     fn add_later(&mut self, later: Self) {
         self.add_matches(later.matched);
+        // Both have one finding for each policy, in the same order.
         for (finding, later) in self.findings.iter_mut().zip(later.findings) {
             if later.holds && !finding.holds {
                 *finding = later;
@@ -250,7 +251,12 @@ impl Conditions {
     pub(crate) fn next_pause(&self, from: Timestamp, directory: &Directory, zone: Tz) -> Option<Timestamp> {
         let named = self.during.as_deref().and_then(|name| directory.schedule_named(name));
         let opens = named.and_then(|bound| next_opening(&[&bound.schedule], from));
-        let week = from..from + TimeDelta::days(if self.limits_time() { 8 } else { 0 });
+        if !self.limits_time() {
+            return opens;
+        }
+
+        // The eighth day covers a week that a change of the clocks makes longer.
+        let week = from..from + TimeDelta::days(8);
         quarter_hours(week).find(|at| !self.matches_time(*at, zone)).into_iter().chain(opens).min()
     }
 
@@ -266,7 +272,7 @@ impl Conditions {
     }
 }
 
-/// Returns the start of a period and each quarter of an hour in it. Local hours begin at one in every time zone.
+/// Returns the start of a period and each quarter of an hour in it. In every time zone, hours begin on a quarter.
 fn quarter_hours(period: Period) -> impl Iterator<Item = Timestamp> {
     const STEP: TimeDelta = TimeDelta::minutes(15);
     successors(Some(period.start), |at| (*at + STEP).duration_trunc(STEP).ok()).take_while(move |at| *at < period.end)

@@ -24,8 +24,8 @@ pub struct BypassRecord {
     pub at: Timestamp,
     /// The enforced policies, in the versions that applied. At a claim, only those not bypassed before.
     pub policies: Vec<PolicyRef>,
-    /// Descriptions of the freezes, such as "production is frozen: Quarter end", and of closed schedules,
-    /// promotions and cool-offs. At a claim, only those not bypassed before.
+    /// Descriptions of all else that was skipped, such as "production is frozen: Quarter end". Besides freezes, these are
+    /// closed schedules, promotions, cool-offs and missing access. At a claim, only those not bypassed before.
     pub freezes: Vec<String>,
 }
 
@@ -64,7 +64,7 @@ impl Outcome {
 }
 
 impl Request {
-    /// Builds the event that records a bypass of these policies and freezes.
+    /// Builds the event that records a bypass of these obstacles and policies, with their promotions and cool-offs.
     fn bypass_event<'a>(
         &self,
         bypass: &Bypass,
@@ -87,6 +87,7 @@ impl Request {
         self.bypass_happening(session, &policies, skipped, facts, now)
     }
 
+    /// Builds the same event from a complete list of what was `skipped`.
     pub(super) fn bypass_happening(
         &self,
         session: &Session,
@@ -112,8 +113,8 @@ impl Request {
         facts.sessions.find_usable(self.session?, &facts.roster, now).filter(|session| self.is_within(session, facts))
     }
 
-    /// For an API token's request that waits, returns the session of its requester or the token's owner that can let it
-    /// through. That session doesn't name the token, or began after the opening.
+    /// Returns a session that didn't cover this API token's request, but whose holder can still approve it by hand, with
+    /// [`Self::let_through`]. The holder is the requester or the token's owner. Returns `None` for a person's own request.
     pub fn session_without_token<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
         self.token?;
         let mut sessions = self.requesters().iter().filter_map(|member| facts.sessions.for_holder(member, now));
@@ -161,14 +162,14 @@ impl Request {
         let first_bypass_at = self.bypassed.first().map_or(self.opened_at, |first| first.at);
         let is_new =
             |closed: &Violation| !self.bypassed.iter().any(|earlier| earlier.freezes.contains(&closed.skipped_text()));
-        let mut freezes = coverage.freezes_since(first_bypass_at);
-        freezes.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
-        freezes.extend(self.skipped_access(facts).into_iter().filter(is_new));
+        let mut obstacles = coverage.freezes_since(first_bypass_at);
+        obstacles.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
+        obstacles.extend(self.skipped_access(facts).into_iter().filter(is_new));
 
-        if added.is_empty() && freezes.is_empty() {
+        if added.is_empty() && obstacles.is_empty() {
             return None;
         }
-        Some(self.bypass_event(&Bypass { session: session.clone(), freezes }, added.iter(), facts, now))
+        Some(self.bypass_event(&Bypass { session: session.clone(), freezes: obstacles }, added.iter(), facts, now))
     }
 
     /// Returns the violations that no session can bypass. `added` holds the policies that began to apply after the

@@ -9,7 +9,7 @@ use crate::execution::GiveUpReason;
 use crate::facts::Facts;
 use crate::ids::{ClaimId, MemberId};
 use crate::payload::Digest;
-use crate::policy::PolicyMatch;
+use crate::policy::{Conditions, PolicyMatch};
 use crate::refusal::{Refusal, Violation};
 
 /// The result of an attempt to claim a request.
@@ -70,7 +70,8 @@ impl Request {
             self.check_can_manage(member, facts)?;
         }
 
-        // A request that break-glass has approved stands and falls with its session.
+        // A request that break-glass has approved stands and falls with its session. The first claim after that session
+        // is recorded, even if the approval has already expired.
         let is_bypassed = self.session.is_some();
         let is_unclaimed = matches!(self.state, State::Approved { .. } | State::Expired { approved: true, .. });
         let session = self.active_bypass_session(facts, now);
@@ -221,7 +222,8 @@ impl Request {
         Ok(outcome)
     }
 
-    /// Checks an approved request again. All reasons for refusing its claim are computed here.
+    /// Checks an approved request again. For a bypassed one, it returns what `claim_bypassed` or `claim_after_session`
+    /// would refuse, so that [`Self::claim_violations`] can show it.
     fn check_claim(&self, facts: &Facts, digest: Digest, now: Timestamp) -> ClaimCheck {
         if self.session.is_none() {
             let lost = self.lost_quorums(facts);
@@ -263,12 +265,14 @@ impl Request {
     fn non_quorum_violations(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Vec<Violation> {
         let mut violations = self.payload_and_target_violations(facts, digest);
         let start = self.earliest_start(facts, now);
-        // A policy whose hours end before the request can start doesn't stop it.
+
+        // A new policy stops the request if it applies at the start. Without a known start, its hours can't be judged.
         let mut added = self.added_policies(facts, start.at.unwrap_or(now));
-        added.retain(|matched| {
-            let conditions = &matched.policy.template.conditions;
-            start.at.is_some() || !(conditions.limits_time() || conditions.during.is_some())
-        });
+        if start.at.is_none() {
+            let depends_on_time = |conditions: &Conditions| conditions.limits_time() || conditions.during.is_some();
+            added.retain(|matched| !depends_on_time(&matched.policy.template.conditions));
+        }
+
         violations.extend(start.reasons);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
         violations.extend(self.outdated_violation(facts));

@@ -196,7 +196,7 @@ impl OpenInput {
         };
         let mut decision = proposed.decide_with(self.origin, own_facts.ruled_out, facts, now);
 
-        // In an incident, a pipeline can ask despite the freeze, so that the person on call can let it through.
+        // In an incident, a pipeline can ask despite a freeze, so that a break-glass session can then approve it by hand.
         if own_facts.awaited_session.is_some() {
             decision.excuse_waits();
         }
@@ -206,13 +206,18 @@ impl OpenInput {
     /// The person who started a job can't approve its request, so policies can refuse a job that doesn't name them.
     fn unknown_starter_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
         let request = &self.request;
+        // Someone who can't request here learns nothing about the policies.
         if decision.violations.iter().any(Violation::is_no_access) {
             return Vec::new();
         }
-        if self.admission.is_some() && request.token.is_none() {
+
+        // A cluster's gate knows only the Kubernetes user, which can be a machine.
+        let is_from_cluster_gate = self.admission.is_some() && request.token.is_none();
+        if is_from_cluster_gate {
             return decision.unattended_violations(request.requester, facts);
         }
-        // Without a token, a person asks. Under break-glass, no one approves.
+
+        // Otherwise, a request without a token is a person's own. Under break-glass, no one approves.
         if request.token.is_none() || decision.bypass.is_some() {
             return Vec::new();
         }

@@ -143,7 +143,7 @@ impl Request {
         }
         let basis = if self.enforced().next().is_some() { Basis::Quorum } else { Basis::NoPolicy };
         self.state = approved_state(basis, &self.options, facts, now);
-        // The last approver has confirmed that they want this request despite the newer one.
+        // `ran_since` names a request that ran after an earlier approval. This approval is newer than that run.
         self.ran_since = None;
         let happening = Happening::RequestApproved { basis };
         Some(Outcome::new(self, Actor::System, now, happening))

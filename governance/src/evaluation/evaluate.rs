@@ -116,6 +116,7 @@ pub fn evaluate(
         let missing = (have < need).then(|| MissingRequirement::DistinctTeams(need - have, have));
         tally.record_count_requirement(Rule::MinDistinctTeams, says, missing);
     }
+
     for id in &quorum.required_user_ids {
         let by = counted.iter().find(|member| member.id == *id);
         let name = roster.member_name(*id).to_owned();

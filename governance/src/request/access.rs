@@ -288,18 +288,15 @@ impl Request {
         if !self.can_end_access(member, facts) {
             return Err(Refusal::MayNot(Permission::RequestsManage));
         }
-        let is_own = self.is_requested_by(member);
-        let detail = if is_own { ACCESS_ENDED } else { ACCESS_STOPPED }.to_owned();
-        let happening;
-        (self.state, happening) = match is_own {
-            true => (
-                State::Succeeded { at: now, claim, detail: detail.clone() },
-                Happening::RequestSucceeded { detail, executor: None },
-            ),
-            false => (
-                State::Failed { at: now, claim, detail: detail.clone() },
-                Happening::RequestFailed { detail, executor: None, given_up: None },
-            ),
+
+        let happening = if self.is_requested_by(member) {
+            let detail = ACCESS_ENDED.to_owned();
+            self.state = State::Succeeded { at: now, claim, detail: detail.clone() };
+            Happening::RequestSucceeded { detail, executor: None }
+        } else {
+            let detail = ACCESS_STOPPED.to_owned();
+            self.state = State::Failed { at: now, claim, detail: detail.clone() };
+            Happening::RequestFailed { detail, executor: None, given_up: None }
         };
         Ok(Outcome::new(self, by, now, happening))
     }

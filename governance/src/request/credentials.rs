@@ -65,6 +65,7 @@ impl Request {
             Ok(signing) => signing,
             Err(violation) => return Ok(self.refuse_claim(demand.by, vec![violation], now)),
         };
+
         let session = self.active_bypass_session(facts, now);
         let approvals = if session.is_some() { 0 } else { self.count_other_approvers(&facts.roster) };
         let review = match (session, approvals) {
@@ -72,6 +73,7 @@ impl Request {
             (None, 0) => ReviewLevel::Unreviewed,
             (None, _) => ReviewLevel::Approved,
         };
+
         let account = self.opened_by.unwrap_or(self.requester);
         let end = session.map_or(now + life, |session| session.ends_at.min(now + life));
         decision.outcome.credentials = Some(Box::new(IssuedCredentials {
@@ -113,6 +115,7 @@ impl Request {
         let start = (at - CLOCK_TOLERANCE).timestamp();
         // The merge queue's job only reports its requester.
         let proves_starter = demand.job.as_ref().is_some_and(|job| !job.is_from_merge_queue());
+
         let for_audience = |(position, audience): (usize, &String)| TokenClaims {
             iss: issuer.to_owned(),
             sub: issued.subject.clone(),

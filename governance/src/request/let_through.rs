@@ -141,8 +141,8 @@ impl Request {
         let mut skipped: Vec<String> = (closed.iter().map(Violation::skipped_text))
             .chain(promotions.map(|policy| t!(timing.skipped_promotion, policy)))
             .chain(self.cool_off(now).map(|cool_off| t!(timing.skipped_cool_off, policy = policy(cool_off))))
-            .chain(self.options.future_start(now).map(|_| t!(timing.skipped_planned_start).to_owned()))
-            .chain(self.predecessor(facts).map(|_| t!(timing.skipped_turn).to_owned()))
+            .chain(self.options.future_start(now).is_some().then(|| t!(timing.skipped_planned_start).to_owned()))
+            .chain(self.predecessor(facts).is_some().then(|| t!(timing.skipped_turn).to_owned()))
             .chain(self.skipped_access(facts).into_iter().map(|skipped| skipped.message))
             .chain(self.is_held_by_restore(facts).then(|| t!(timing.skipped_restore).to_owned()))
             .collect();

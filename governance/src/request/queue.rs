@@ -44,6 +44,7 @@ impl Request {
             let newer = others().filter(|(other, blocks)| blocks.is_empty() && other.replaces(older, facts, now));
             newer.map(|(other, _)| other.number).max()
         };
+
         // Approvers often approve the newest first, so an older request's cool-off can end a little later.
         let goes_first = |(other, blocks): &(&Self, &Vec<Violation>)| {
             let cool_off = if other.action == self.action { other.cool_off(now) } else { None };
@@ -53,6 +54,7 @@ impl Request {
                 && blocks.iter().all(|block| Some(block) == cool_off.as_ref())
                 && replacement(other).is_none()
         };
+
         let running = runs.iter().rfind(|run| run.state.name() == StateName::Executing);
         let waiting = others().filter(goes_first).map(|(other, _)| other.number).min();
         let failed = self.holding_failure(runs, skipped_turn_at).map(Predecessor::Failed);
@@ -62,6 +64,7 @@ impl Request {
                 running.map(|run| Predecessor::Running(run.number)).or(failed).or(waiting.map(Predecessor::Waiting))
             }
         };
+
         let has_known_end = |other: &Self| {
             behind == Some(Predecessor::Waiting(other.number)) && other.wait.is_some_and(|wait| wait.until.is_some())
         };
@@ -96,6 +99,9 @@ impl Request {
         if let Some(member) = by.member_id() {
             self.check_can_manage(member, facts)?;
         }
-        Ok(self.predecessor(facts).map(|_| Outcome::new(self, by, now, Happening::RequestResumed)))
+        if self.predecessor(facts).is_none() {
+            return Ok(None);
+        }
+        Ok(Some(Outcome::new(self, by, now, Happening::RequestResumed)))
     }
 }

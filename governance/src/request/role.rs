@@ -94,6 +94,7 @@ impl Request {
         if let Some(violation) = self.find_role_obstacle(facts, claimed_at, now) {
             return Err(violation);
         }
+
         let start = (now - CLOCK_TOLERANCE).timestamp();
         let for_audience = |(position, audience): (usize, &String)| TokenClaims {
             iss: issuer.to_owned(),

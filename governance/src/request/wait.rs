@@ -1,7 +1,7 @@
 //! An approved request that has to wait (docs/rules.md, section 15). It stays approved, and the time of its approval
 //! stands still.
 //!
-//! INVARIANT: only `Request::earliest_start` says when a request can run. It builds on `start.rs`. The claim, the
+//! INVARIANT: only `Request::earliest_start` says when a request can run. It builds on [`crate::start`]. The claim, the
 //! pages, chat messages and the simulator all ask it.
 //!
 //! A wait is also recorded with the request. That record moves the request's deadline, wakes executors, and says which

@@ -25,6 +25,7 @@ impl StateEstimate {
             teams: state.open_teams(problem),
             bound: 0,
         };
+
         // Tally members by the number of needs they serve: over all needs, and over single-approval needs only.
         let mut all = WeightHistogram::default();
         let mut single_needs = WeightHistogram::default();
@@ -49,6 +50,7 @@ impl StateEstimate {
         if state.open_needs().any(|need| estimate.supply[need] < state.remaining[need]) {
             return None;
         }
+
         let largest = state.open_needs().map(|need| state.remaining[need]).max().unwrap_or(0);
         let single = state.open_needs().filter(|need| problem.needs[*need].kind.is_single_approval()).count();
         let total = state.open_needs().map(|need| state.remaining[need]).sum();

@@ -141,6 +141,7 @@ impl Search<'_> {
                     path.push(Node { state, choices });
                 }
             }
+
             let Some(node) = path.last_mut() else { return CoverSearchResult::NoSolution };
             let Some(choice) = node.choices.pop() else {
                 path.pop();
@@ -149,6 +150,7 @@ impl Search<'_> {
             let mut state = node.state.clone();
             state.pick(self.problem, choice.peers);
             next = Some(state);
+
             // Later branches can skip the groups that this choice dominates. Any solution with one of those groups also
             // works with this choice instead, so this branch would find it.
             for peers in choice.dominated {

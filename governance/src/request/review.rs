@@ -143,7 +143,8 @@ impl Request {
         }
         let basis = if self.enforced().next().is_some() { Basis::Quorum } else { Basis::NoPolicy };
         self.state = approved_state(basis, &self.options, facts, now);
-        // `ran_since` names a request that ran after an earlier approval. This approval is newer than that run.
+        // `ran_since` names a newer request that has run. It supersedes this one, so the last approver has confirmed that
+        // they want this one anyway.
         self.ran_since = None;
         let happening = Happening::RequestApproved { basis };
         Some(Outcome::new(self, Actor::System, now, happening))

@@ -93,6 +93,11 @@ impl RunContext<'_> {
     }
 
     pub(super) fn say_how_to_resume(&mut self) {
+        let is_superseded = self.request.as_ref().is_some_and(|request| request.superseded_by.is_some());
+        if is_superseded && self.args.ci.is_some() {
+            self.say_if_legs_are_missing();
+        }
+
         self.await_check_of_run();
         match self.args.request.has_idempotency_key() || self.args.request.is_role() {
             true if self.job.automatic_rerun => self.progress.log(t!(run.rerun_hint)),
@@ -108,17 +113,19 @@ impl RunContext<'_> {
             return;
         }
 
-        // A poll lacks this part of the context.
-        self.refresh_request();
-        let context = self.request.as_ref().map(|request| request.context.clone()).unwrap_or_default();
-        if let Some(other) = context.other_part {
-            self.progress.log(&t!(run.other_part_hint, number = other.number));
-        }
-
-        self.job = context.job.unwrap_or_default();
+        self.say_if_legs_are_missing();
+        self.job = self.request.as_ref().and_then(|request| request.context.job.clone()).unwrap_or_default();
         self.await_check_of_run();
         let next_step = if self.job.automatic_rerun { t!(run.then_automatic_rerun) } else { t!(run.then_rerun) };
         self.progress.log(&for_ci(next_step));
+    }
+
+    fn say_if_legs_are_missing(&mut self) {
+        // A poll lacks this part of the context.
+        self.refresh_request();
+        if let Some(other) = self.request.as_ref().and_then(|request| request.context.other_part.as_ref()) {
+            self.progress.log(&t!(run.other_part_hint, number = other.number));
+        }
     }
 
     /// Whether an approved request only has to wait, such as for the end of a freeze. With `--no-wait`, the claim is

@@ -195,6 +195,17 @@ fn log_of_a_superseded_job_names_the_remedy_and_who_reruns_it() {
 }
 
 #[test]
+fn log_of_a_job_that_another_pending_service_supersedes_names_the_remedy() {
+    let server = FakeServer::new(|_, _| None);
+    let newer = json!({ "id": REQUEST_ID, "number": 57 });
+    server.request().view["supersededBy"] = newer.clone();
+    server.request().view["otherPart"] = newer;
+
+    let done = Sandbox::new().run(&server, &["--ci", "--no-wait"], "true").envs(GITHUB.to_vec()).finish();
+    done.expect(20, &["#57 deploys something else. Give each service's job its own --ci=NAME"]);
+}
+
+#[test]
 fn rerun_passes_over_a_superseded_retry_to_roll_back() {
     let server = FakeServer::new(|call, request| {
         if call.matches_route("POST", "/requests") {

@@ -112,3 +112,29 @@ async fn service_that_another_one_supersedes_is_told_to_name_its_leg() {
     bo.find("#checks").assert_shows("Give each service's job its own --ci=NAME");
     bo.save_for_axe();
 }
+
+#[tokio::test]
+async fn plan_that_a_rejected_revert_holds_promises_no_start_and_links_to_the_revert() {
+    let acme = acme_with_pipeline().await;
+    let action = json!({ "key": "terraform.apply", "replacesOlder": true, "targets": ["environment"] });
+    acme.rest.post("/actions", action).await;
+    let policy = merged(one_approval(), json!({ "name": "Plans", "actions": ["terraform.apply"] }));
+    acme.bind(policy, json!({ "environment": "api/production" })).await;
+    let bo = acme.join("Bo").await;
+    let plan = |text: &str| {
+        let payload = json!({ "mediaType": "text/plain", "text": text });
+        json!({ "action": "terraform.apply", "target": deployment()["target"], "payload": payload })
+    };
+    let removal = open_request(&job_of_run(&acme, "1").await, plan("Destroy the database")).await;
+    let revert = open_request(&job_of_run(&acme, "2").await, plan("Keep the database")).await;
+    bo.open(&revert.page).await;
+    reject(&bo, "Not now").await;
+
+    bo.open(&removal.page).await;
+    bo.find("#check-start").assert_shows("Can't start yet, even if it's approved.");
+
+    bo.rest().post(&format!("/requests/{}/reviews", removal.id), json!({ "verdict": "approve" })).await;
+    bo.open(&removal.page).await;
+    assert_eq!(bo.find("#checks").link(&format!("Open #{}", revert.number)).attribute("href"), revert.page);
+    bo.save_for_axe();
+}

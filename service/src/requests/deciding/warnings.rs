@@ -25,11 +25,7 @@ pub(in crate::requests) async fn load_warnings(
     now: Timestamp,
 ) -> Result<Vec<String>, Error> {
     let (request, facts) = (&current.loaded.request, &current.facts);
-    let fix = if current.loaded.hints.absent.newer_run {
-        None
-    } else {
-        current.loaded.find_newer_run(tx, Cutoff::reviewed(now), now).await?
-    };
+    let fix = find_outdating_request(tx, current, now).await?;
     let outdated = fix.map(|(id, number)| match current.loaded.hints.outage_record == Some(id) {
         true => t!(requests.outdated_by_outage, number),
         false if current.loaded.hints.lineage.plan.is_some() => t!(requests.outdated_by_plan, number),
@@ -38,4 +34,16 @@ pub(in crate::requests) async fn load_warnings(
     let start = outdated.or_else(|| request.late_start_warning(facts, now));
     let access = request.lost_access_warning(facts);
     Ok(start.into_iter().chain(access).chain(request.delegate_warnings(caller.member, &facts.roster)).collect())
+}
+
+/// Returns the request that would hold a pending one even after its approval.
+pub(in crate::requests) async fn find_outdating_request(
+    tx: &Tx,
+    current: &RequestWithFacts,
+    now: Timestamp,
+) -> Result<Option<(RequestId, u64)>, Error> {
+    if current.loaded.hints.absent.newer_run {
+        return Ok(None);
+    }
+    current.loaded.find_newer_run(tx, Cutoff::reviewed(now), now).await
 }

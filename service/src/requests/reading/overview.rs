@@ -9,7 +9,9 @@ use super::view::ViewContext;
 use crate::blocking::blocking;
 use crate::break_glass::{LetThroughOffer, find_offer};
 use crate::memory::Reservation;
+use crate::requests::deciding::warnings::find_outdating_request;
 use crate::requests::opening::trigger::add_starter_advice;
+use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, superseding};
 use crate::{Caller, Error, System};
@@ -44,6 +46,8 @@ pub struct RequestOverview {
     pub resubmitted_rejection: Option<EarlierRejection>,
     /// The newest pending request that supersedes this approved one, which can still run.
     pub newer_pending: Option<RequestRef>,
+    /// The request because of which this one runs only if someone allows it, now or after its approval.
+    pub held_by: Option<RequestRef>,
     /// The violations with which the policies in test mode would have refused the request.
     pub refusals_if_enforced: Vec<Violation>,
     /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
@@ -88,6 +92,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         load_bypass_session(&tx, caller.organization, &current.loaded.request, &current.facts.roster).await?;
     let started_session = find_started_session(&tx, caller.organization, &current.loaded.request).await?;
     let newer_pending = superseding::find_newer_pending(&tx, &current.loaded, now).await?;
+    let held_by = find_held_by(&tx, &current, now).await?;
     drop(tx);
 
     let refusals_if_enforced = predict_refusals(system, &current, &detail_parts.timeline);
@@ -115,12 +120,22 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             started_session,
             resubmitted_rejection,
             newer_pending,
+            held_by,
             refusals_if_enforced,
             can_reveal_earlier_secrets,
             memory,
         }
     };
     blocking(build).await
+}
+
+async fn find_held_by(tx: &Tx, current: &RequestWithFacts, now: Timestamp) -> Result<Option<RequestRef>, Error> {
+    let request = &current.loaded.request;
+    let newer = match request.state_at(now) {
+        StateName::Pending => find_outdating_request(tx, current, now).await?,
+        _ => request.ran_since,
+    };
+    Ok(newer.map(|(id, number)| RequestRef { id, number }))
 }
 
 fn predict_refusals(system: &System, current: &RequestWithFacts, timeline: &[EventView]) -> Vec<Violation> {

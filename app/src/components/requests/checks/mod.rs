@@ -150,6 +150,8 @@ pub struct CheckFacts {
     pub resubmitted_rejection: Option<EarlierRejection>,
     /// The newest pending request that supersedes this approved one.
     pub newer_pending: Option<RequestRef>,
+    /// The request because of which this one runs only if someone allows it, now or after its approval.
+    pub held_by: Option<RequestRef>,
     /// The violations with which the policies in test mode would have refused the request.
     pub refusals_if_enforced: Vec<Violation>,
     /// The viewer's break-glass session, and whether the request is within its actions and targets.
@@ -178,6 +180,7 @@ impl CheckFacts {
             change_request: None,
             resubmitted_rejection: None,
             newer_pending: None,
+            held_by: None,
             refusals_if_enforced: Vec::new(),
             session: None,
         }

@@ -51,8 +51,10 @@ pub(super) fn timed_waits(facts: &CheckFacts) -> Vec<&Violation> {
 fn describe_start(facts: &CheckFacts) -> String {
     let request = &facts.request;
     let is_automatic = starts_by_itself(facts);
+    let is_held_once_approved = facts.is_pending() && facts.held_by.is_some();
     // The wait that ends last decides.
-    if let Some(wait) = timed_waits(facts).into_iter().max_by_key(|wait| wait.until)
+    if !is_held_once_approved
+        && let Some(wait) = timed_waits(facts).into_iter().max_by_key(|wait| wait.until)
         && let Some(until) = request.start.as_ref().and_then(|start| start.at).or(wait.until)
     {
         let when = day_and_time(until, facts.moment);
@@ -66,7 +68,7 @@ fn describe_start(facts: &CheckFacts) -> String {
         };
         return if is_automatic { t!(checks.starts, time) } else { t!(checks.can_start, time) };
     }
-    if !obstacles(facts).is_empty() {
+    if !obstacles(facts).is_empty() || is_held_once_approved {
         let text = if facts.is_pending() { t!(checks.would_wait) } else { t!(checks.cannot_start) };
         return text.to_owned();
     }

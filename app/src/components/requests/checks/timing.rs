@@ -6,7 +6,7 @@ use words::view;
 
 use super::super::timing::violation_sentence;
 use super::start::{obstacles, timed_waits};
-use super::{Check, CheckFacts, CheckState};
+use super::{Check, CheckFacts, CheckState, request_link};
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Size};
 use crate::server_functions::requests::{AllowOlderRequest, ResumeExecution};
@@ -34,7 +34,12 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let check = |(index, violation): (usize, &Violation)| {
         let state =
             if violation.is_wait() || violation.is_queued() { CheckState::Waiting } else { CheckState::Blocked };
-        let check = Check::new(format!("obstacle-{index}"), state, violation_sentence(violation));
+        let mut check = Check::new(format!("obstacle-{index}"), state, violation_sentence(violation));
+        if violation.is_newer_released()
+            && let Some(newer) = &facts.held_by
+        {
+            check = check.with_remark(request_link(newer.id, t!(release.open_request, number = newer.number)));
+        }
         let way_out = match violation {
             _ if violation.is_restored() => {
                 view! { <a class="link" href="/approvals/restore">{t!(restore.held_link)}</a> }.into_any()

@@ -107,6 +107,7 @@ fn check_facts(data: &RequestPageData) -> CheckFacts {
         change_request: find_change_request(request, &overview.detail.timeline).cloned(),
         resubmitted_rejection: overview.resubmitted_rejection.clone(),
         newer_pending: overview.newer_pending.clone(),
+        held_by: overview.held_by.clone(),
         refusals_if_enforced: overview.refusals_if_enforced.clone(),
         session: overview.break_glass.as_ref().and_then(|offer| offer.session),
         ..CheckFacts::new(RequestWithContext::new(request.clone(), overview.context.clone()), data.me, data.moment)

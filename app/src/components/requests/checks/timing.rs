@@ -34,18 +34,16 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let check = |(index, violation): (usize, &Violation)| {
         let state =
             if violation.is_wait() || violation.is_queued() { CheckState::Waiting } else { CheckState::Blocked };
-        let mut check = Check::new(format!("obstacle-{index}"), state, violation_sentence(violation));
-        if violation.is_newer_released()
-            && let Some(newer) = &facts.held_by
-        {
-            check = check.with_remark(request_link(newer.id, t!(release.open_request, number = newer.number)));
-        }
+        let check = Check::new(format!("obstacle-{index}"), state, violation_sentence(violation));
         let way_out = match violation {
             _ if violation.is_restored() => {
                 view! { <a class="link" href="/approvals/restore">{t!(restore.held_link)}</a> }.into_any()
             }
-            _ if can_run && violation.is_newer_released() => {
-                offer(form::action::<AllowOlderRequest>(), t!(request_run.allow_older))
+            _ if violation.is_newer_released() && (can_run || facts.held_by.is_some()) => {
+                let allow = can_run.then(|| offer(form::action::<AllowOlderRequest>(), t!(request_run.allow_older)));
+                let newer = facts.held_by.as_ref();
+                let link = newer.map(|newer| request_link(newer.id, t!(release.open_request, number = newer.number)));
+                view! { <div class="actions">{allow} {link}</div> }.into_any()
             }
             _ if can_run && violation.is_queued() && !is_outdated => {
                 offer(form::action::<ResumeExecution>(), t!(request_run.skip_turn))

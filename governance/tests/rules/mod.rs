@@ -46,6 +46,7 @@ mod reminders;
 mod replay;
 mod request_facts;
 mod resolution;
+mod restrictions;
 mod resubmission;
 mod result;
 mod review;

@@ -1,0 +1,57 @@
+//! Who approves in restricted clusters, and which actions timed access can have.
+
+use super::fixtures::{approved_by, open_request, org_facts, policy_needing};
+use governance::gate::BindingPools;
+use governance::grants::{AccessScope, Resource};
+use governance::request::{Access, RequestInput};
+use governance::samples::{self, ANA, DI, EU_1, SRE, noon};
+use governance::{Action, Facts, Request, Roster, Target};
+use serde_json::json;
+
+const CLUSTER: Target = Target { project: None, environment: None, cluster: Some(EU_1) };
+
+fn with_cluster_for_sre(facts: &Facts) -> Roster {
+    let access = json!({ "mode": "restricted", "grants": [{ "to": { "team": SRE }, "level": "request" }] });
+    facts.roster.clone().with_access([(Resource::from(EU_1), serde_json::from_value(access).unwrap())])
+}
+
+fn scope_of_cluster(facts: &Facts) -> AccessScope {
+    let input = RequestInput { action: Action::ClusterSync, target: CLUSTER, ..samples::request_input() };
+    Request::open(input, facts, noon()).unwrap().request.access_scope()
+}
+
+#[test]
+fn approval_counts_in_a_restricted_cluster_only_if_its_people_gave_it() {
+    let policy = policy_needing(1);
+    let facts = org_facts([policy.clone()]);
+    let roster = with_cluster_for_sre(&facts);
+    let cluster = scope_of_cluster(&facts);
+
+    assert!(approved_by(&facts, &[ANA]).has_policy_within(policy.id, &cluster, &roster));
+    assert!(!approved_by(&facts, &[DI]).has_policy_within(policy.id, &cluster, &roster));
+
+    let pending = open_request(&facts);
+    assert!(pending.has_policy_within(policy.id, &pending.access_scope(), &roster));
+}
+
+#[test]
+fn policy_counts_the_approvers_of_the_targets_that_it_covers() {
+    let policy = policy_needing(1);
+    let facts = org_facts([policy.clone()]);
+    assert_eq!(BindingPools::new(&policy, &facts).count_eligible(&policy), 5);
+
+    let roster = with_cluster_for_sre(&facts);
+    let mut of_syncs = policy;
+    of_syncs.template.actions = [Action::ClusterSync].into();
+    let pools = BindingPools::at_targets(&of_syncs.template, [CLUSTER], &roster, &facts.directory);
+    assert_eq!(pools.count_eligible(&of_syncs), 2);
+}
+
+#[test]
+fn role_can_have_the_actions_of_a_cluster_but_no_release() {
+    let audiences = ["sts.amazonaws.com".to_owned()];
+    assert!(Access::with_audiences([Action::CommandExecute], 30, &audiences).unwrap().is_role());
+
+    let errors = Access::with_audiences([Action::ReleaseDeploy], 30, &audiences).unwrap_err();
+    assert_eq!(errors.0[0].field, "access.actions");
+}

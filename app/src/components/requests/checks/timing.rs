@@ -1,14 +1,15 @@
 //! The checks that keep a request from running: a freeze, its turn, and all else that would refuse its claim.
 
 use governance::Violation;
+use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
 use words::view;
 
 use super::super::timing::violation_sentence;
 use super::start::{obstacles, timed_waits};
-use super::{Check, CheckFacts, CheckState, request_link};
+use super::{Check, CheckFacts, CheckState};
 use crate::form;
-use crate::kit::{Button, Form, Glyph, Size};
+use crate::kit::{Button, Form, Glyph, LinkButton, Size};
 use crate::server_functions::requests::{AllowOlderRequest, ResumeExecution};
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
@@ -41,8 +42,7 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
             }
             _ if violation.is_newer_released() && (can_run || facts.held_by.is_some()) => {
                 let allow = can_run.then(|| offer(form::action::<AllowOlderRequest>(), t!(request_run.allow_older)));
-                let newer = facts.held_by.as_ref();
-                let link = newer.map(|newer| request_link(newer.id, t!(release.open_request, number = newer.number)));
+                let link = facts.held_by.as_ref().map(open_button);
                 view! { <div class="actions">{allow} {link}</div> }.into_any()
             }
             _ if can_run && violation.is_queued() && !is_outdated => {
@@ -53,4 +53,10 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         check.with_details(way_out).open_if(true)
     };
     violations.iter().enumerate().map(check).collect()
+}
+
+fn open_button(other: &RequestRef) -> impl IntoView + use<> {
+    let href = format!("/approvals/{}", other.id);
+    let label = t!(release.open_request, number = other.number);
+    view! { <LinkButton href size=Size::Small>{label}</LinkButton> }
 }

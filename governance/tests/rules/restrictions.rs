@@ -1,10 +1,10 @@
-//! Who approves in restricted clusters, and which actions timed access can have.
+//! Who approves and reads in restricted clusters, and which actions timed access can have.
 
 use super::fixtures::{approved_by, open_request, org_facts, policy_needing};
 use governance::gate::BindingPools;
 use governance::grants::{AccessScope, Resource};
-use governance::request::{Access, RequestInput};
-use governance::samples::{self, ANA, DI, EU_1, SRE, noon};
+use governance::request::{Access, ReadLimit, RequestInput};
+use governance::samples::{self, ANA, CY, DI, EU_1, MEMBER, PLATFORM, SRE, noon};
 use governance::{Action, Facts, Request, Roster, Target};
 use serde_json::json;
 
@@ -45,6 +45,14 @@ fn policy_counts_the_approvers_of_the_targets_that_it_covers() {
     of_syncs.template.actions = [Action::ClusterSync].into();
     let pools = BindingPools::at_targets(&of_syncs.template, [CLUSTER], &roster, &facts.directory);
     assert_eq!(pools.count_eligible(&of_syncs), 2);
+}
+
+#[test]
+fn policy_can_name_a_reader_of_a_private_cluster_by_their_id_team_or_role() {
+    let private = serde_json::from_value(json!({ "mode": "private", "grants": [] })).unwrap();
+    let roster = samples::roster().with_access([(Resource::from(EU_1), private)]);
+    let limit = ReadLimit::for_member(CY, &roster).unwrap();
+    assert_eq!(limit.ids_in_policies(), [CY.0, PLATFORM.0, MEMBER.0].into());
 }
 
 #[test]

@@ -41,6 +41,16 @@ fn primary_account_cannot_approve_the_request_of_its_duplicate() {
 }
 
 #[test]
+fn policy_that_requires_a_duplicate_says_why_it_cannot_be_met() {
+    let policy = custom_policy(1, |policy| policy.template.quorum.required_user_ids = [BO].into());
+    let facts = with_duplicate(&org_facts([policy.clone()]), BO, ANA);
+    assert_eq!(
+        feasibility(&policy, None, &facts.roster).reasons,
+        ["needs Bo, who is the same person as another member"]
+    );
+}
+
+#[test]
 fn duplicate_cannot_approve_as_a_delegate_or_for_an_inactive_primary() {
     let facts = with_duplicate(&facts_with_delegates(|_| (), &[(CY, BO)]), BO, ANA);
     assert_eq!(

@@ -2,7 +2,7 @@
 
 use super::fixtures::{approved_by, open_request, org_facts, policy_needing};
 use governance::gate::BindingPools;
-use governance::grants::{AccessScope, Resource};
+use governance::grants::Resource;
 use governance::request::{Access, ReadLimit, RequestInput};
 use governance::samples::{self, ANA, CY, DI, EU_1, MEMBER, PLATFORM, SRE, noon};
 use governance::{Action, Facts, Request, Roster, Target};
@@ -15,9 +15,9 @@ fn with_cluster_for_sre(facts: &Facts) -> Roster {
     facts.roster.clone().with_access([(Resource::from(EU_1), serde_json::from_value(access).unwrap())])
 }
 
-fn scope_of_cluster(facts: &Facts) -> AccessScope {
+fn open_sync(facts: &Facts) -> Request {
     let input = RequestInput { action: Action::ClusterSync, target: CLUSTER, ..samples::request_input() };
-    Request::open(input, facts, noon()).unwrap().request.access_scope()
+    Request::open(input, facts, noon()).unwrap().request
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn approval_counts_in_a_restricted_cluster_only_if_its_people_gave_it() {
     let policy = policy_needing(1);
     let facts = org_facts([policy.clone()]);
     let roster = with_cluster_for_sre(&facts);
-    let cluster = scope_of_cluster(&facts);
+    let cluster = open_sync(&facts).access_scope();
 
     assert!(approved_by(&facts, &[ANA]).has_policy_within(policy.id, &cluster, &roster));
     assert!(!approved_by(&facts, &[DI]).has_policy_within(policy.id, &cluster, &roster));
@@ -53,6 +53,14 @@ fn policy_can_name_a_reader_of_a_private_cluster_by_their_id_team_or_role() {
     let roster = samples::roster().with_access([(Resource::from(EU_1), private)]);
     let limit = ReadLimit::for_member(CY, &roster).unwrap();
     assert_eq!(limit.ids_in_policies(), [CY.0, PLATFORM.0, MEMBER.0].into());
+}
+
+#[test]
+fn secrets_are_hidden_from_outsiders_only_in_a_restricted_cluster() {
+    let facts = org_facts([]);
+    let sync = open_sync(&facts);
+    assert!(sync.can_reveal_secrets(CY, &facts.roster));
+    assert!(!sync.can_reveal_secrets(CY, &with_cluster_for_sre(&facts)));
 }
 
 #[test]

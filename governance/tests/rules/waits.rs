@@ -1,6 +1,6 @@
 //! What holds an approved request: a freeze, a failure before it, and a rollback in staging.
 
-use super::fixtures::{approved_by, event_kinds, freeze, org_facts, policy_needing};
+use super::fixtures::{approved_by, event_kinds, freeze, open_request, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{ClaimId, RequestId};
@@ -56,4 +56,22 @@ fn rollback_undoes_a_success_in_staging_and_a_newer_release_does_not() {
         history.add_runs(STAGING, "1.1", TimeDelta::zero(), &runs);
         assert_eq!(history.runs[&STAGING].succeeded, still_counts, "{next:?}");
     }
+}
+
+#[test]
+fn rollback_undoes_a_success_also_after_a_failed_attempt_to_deploy_its_artifact() {
+    let mut attempt = success(2, Action::ReleaseDeploy, "1.0");
+    attempt.result = Some((after(2), false));
+    let runs = [success(1, Action::ReleaseDeploy, "1.1"), attempt, success(3, Action::RollbackExecute, "1.0")];
+
+    let mut history = ArtifactHistory::default();
+    history.add_runs(STAGING, "1.1", TimeDelta::zero(), &runs);
+    assert_eq!((history.runs[&STAGING].number, history.runs[&STAGING].succeeded), (3, false));
+}
+
+#[test]
+fn release_that_needed_no_approval_can_be_outdated_since_its_opening_once_it_has_waited() {
+    let approved = open_request(&org_facts([]));
+    assert_eq!((approved.outdatable_since(), approved.outdatable_after_wait()), (None, Some(noon())));
+    assert_eq!(open_request(&org_facts([policy_needing(1)])).outdatable_after_wait(), None);
 }

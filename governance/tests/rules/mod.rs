@@ -61,6 +61,7 @@ mod step_up;
 mod superseding;
 mod templates;
 mod time;
+mod timed_access;
 mod views;
 mod waits;
 mod zones;

@@ -1,9 +1,9 @@
-//! Who approves and reads in restricted clusters, and which actions timed access can have.
+//! Who approves and reads in restricted clusters.
 
 use super::fixtures::{approved_by, open_request, org_facts, policy_needing};
 use governance::gate::BindingPools;
 use governance::grants::Resource;
-use governance::request::{Access, ReadLimit, RequestInput};
+use governance::request::{ReadLimit, RequestInput};
 use governance::samples::{self, ANA, CY, DI, EU_1, MEMBER, PLATFORM, SRE, noon};
 use governance::{Action, Facts, Request, Roster, Target};
 use serde_json::json;
@@ -61,13 +61,4 @@ fn secrets_are_hidden_from_outsiders_only_in_a_restricted_cluster() {
     let sync = open_sync(&facts);
     assert!(sync.can_reveal_secrets(CY, &facts.roster));
     assert!(!sync.can_reveal_secrets(CY, &with_cluster_for_sre(&facts)));
-}
-
-#[test]
-fn role_can_have_the_actions_of_a_cluster_but_no_release() {
-    let audiences = ["sts.amazonaws.com".to_owned()];
-    assert!(Access::with_audiences([Action::CommandExecute], 30, &audiences).unwrap().is_role());
-
-    let errors = Access::with_audiences([Action::ReleaseDeploy], 30, &audiences).unwrap_err();
-    assert_eq!(errors.0[0].field, "access.actions");
 }

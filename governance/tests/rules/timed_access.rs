@@ -1,0 +1,45 @@
+//! Timed access, roles, and the title of a request from a cluster's gate.
+
+use super::fixtures::{open_request, org_facts, policy_needing};
+use governance::Action;
+use governance::request::{Access, Admission, RequestInput};
+use governance::samples::{self, EL, TO_PRODUCTION, noon};
+
+#[test]
+fn role_can_have_the_actions_of_a_cluster_but_no_release() {
+    let audiences = ["sts.amazonaws.com".to_owned()];
+    assert!(Access::with_audiences([Action::CommandExecute], 30, &audiences).unwrap().is_role());
+
+    let errors = Access::with_audiences([Action::ReleaseDeploy], 30, &audiences).unwrap_err();
+    assert_eq!(errors.0[0].field, "access.actions");
+}
+
+#[test]
+fn role_needs_no_gate_and_other_access_does() {
+    let role = Access::with_audiences([Action::CommandExecute], 30, &["vault".to_owned()]).unwrap();
+    assert_eq!(role.place(TO_PRODUCTION, &samples::directory()), Ok(TO_PRODUCTION));
+
+    let access = Access::new([Action::CommandExecute], 30).unwrap();
+    assert!(access.place(TO_PRODUCTION, &samples::directory()).is_err());
+}
+
+#[test]
+fn access_cannot_be_ended_before_it_runs() {
+    let facts = org_facts([policy_needing(1)]);
+    let input = RequestInput { action: Action::CommandExecute, ..samples::request_input() };
+    let access = Access::new([Action::CommandExecute], 30).unwrap();
+    let pending = access.open(input, Default::default(), &facts, noon()).unwrap().request;
+    assert!(pending.is_access());
+    assert!(!pending.can_end_access(EL, &facts));
+}
+
+#[test]
+fn rollback_from_a_gate_names_its_application() {
+    let facts = org_facts([]);
+    let mut summary = Access::new([Action::ClusterRollback], 30).unwrap().summary(&facts.directory);
+    summary.headline = "Roll back Application argocd/shop".into();
+    let mut request = open_request(&facts);
+    request.action = Action::ClusterRollback;
+    request.admission = Some(Admission { other_actions: Vec::new() });
+    assert_eq!(request.verb(Some(&summary)), "Roll back shop on");
+}

@@ -1,9 +1,12 @@
 //! Timed access, roles, and the title of a request from a cluster's gate.
 
-use super::fixtures::{open_request, org_facts, policy_needing};
+use super::fixtures::{approve, open_request, org_facts, policy_needing};
+use chrono::TimeDelta;
 use governance::Action;
-use governance::request::{Access, Admission, RequestInput};
-use governance::samples::{self, EL, TO_PRODUCTION, noon};
+use governance::ids::{ClaimId, OrganizationId};
+use governance::request::{Access, Admission, CredentialDemand, RequestInput};
+use governance::samples::{self, ANA, EL, TO_PRODUCTION, noon};
+use uuid::Uuid;
 
 #[test]
 fn role_can_have_the_actions_of_a_cluster_but_no_release() {
@@ -21,6 +24,23 @@ fn role_needs_no_gate_and_other_access_does() {
 
     let access = Access::new([Action::CommandExecute], 30).unwrap();
     assert!(access.place(TO_PRODUCTION, &samples::directory()).is_err());
+}
+
+#[test]
+fn role_gives_tokens_only_for_its_approved_audiences() {
+    let facts = org_facts([policy_needing(1)]);
+    let input = RequestInput { action: Action::CommandExecute, ..samples::request_input() };
+    let role = Access::with_audiences([Action::CommandExecute], 30, &["vault".to_owned()]).unwrap();
+    let pending = role.open(input, Default::default(), &facts, noon()).unwrap().request;
+    let approved = approve(pending, &facts, ANA).unwrap().request;
+
+    for (audience, is_issued) in [("vault", true), ("sts.amazonaws.com", false)] {
+        let mut demand = CredentialDemand::new(OrganizationId(Uuid::nil()), approved.opener(), vec![audience.into()]);
+        demand.signing = Some(("key".into(), TimeDelta::minutes(5)));
+        let decision =
+            approved.clone().claim_role(&facts, &role, &demand, ClaimId(Uuid::nil()), approved.digest, noon());
+        assert_eq!(decision.unwrap().outcome.credentials().is_some(), is_issued, "{audience}");
+    }
 }
 
 #[test]

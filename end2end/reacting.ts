@@ -52,11 +52,11 @@ declare global {
 
 /** Runs in each page before its own scripts. Stops the clock at the first frame after parsing in which `until` is met. */
 function startClock({ notHydratedSelector, until }: { notHydratedSelector: string; until: StopCondition }) {
-  const showsEdit = (sentence: Element) => sentence.textContent.includes("7 approvals") && sentence.checkVisibility();
+  const showsEdit = (summary: Element) => summary.textContent.includes("7 approvals") && summary.checkVisibility();
   const isConditionMet = {
     awake: () => !document.querySelector(notHydratedSelector),
     listening: () => document.querySelector("server-preview:defined") !== null,
-    edited: () => [...document.querySelectorAll("#preview .sentence")].some(showsEdit),
+    edited: () => [...document.querySelectorAll(".preview-summary")].some(showsEdit),
   }[until];
   const edit = () => {
     const approvals = document.querySelector<HTMLInputElement>('[name="quorum.minApprovals"]');

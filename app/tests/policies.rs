@@ -8,10 +8,9 @@ use app::components::policies::editor::{
 use app::components::policies::{
     BindingTable, FindingNotices, FindingsSummary, InfeasibleNotice, PolicyList, PolicySummary, VersionComparisonCard,
 };
-use app::components::studio::{EDITOR_FIELD_LABELS, PolicyPreviewCards};
+use app::components::studio::{EDITOR_FIELD_LABELS, EditorPreview, PolicyPreviewCards};
 use app::form::FormState;
 use app::kit::Choice;
-use app::server_functions::policies::applies_to::AppliesTo;
 use governance::action::Actions;
 use governance::analysis::{Change, PolicyFinding, PolicyFlaw, compare};
 use governance::ids::{BindingId, OrganizationId, RequestId, TemplateId};
@@ -19,12 +18,12 @@ use governance::policy::describe::changes;
 use governance::policy::draft::ConditionsBody;
 use governance::policy::reminders::RemindersBody;
 use governance::policy::{Mode, PolicyBody};
-use governance::preview::DraftPreview;
-use governance::samples::{PRODUCTION, SRE, noon, production_gate_body, roster};
+use governance::samples::{ANA, PRODUCTION, SRE, facts, noon, production_gate_body};
 use governance::wire::Ref;
 use governance::wire::comparisons::ComparisonView;
 use governance::wire::policies::{BindingView, PolicyView};
-use governance::{Scope, Violation};
+use governance::wire::studio::{Draft, EditorData};
+use governance::{Scope, Timestamp, Violation};
 use leptos::prelude::*;
 use service::policies::PendingChange;
 use uuid::Uuid;
@@ -74,13 +73,19 @@ fn options() -> PolicyEditorOptions {
         }]
         .into(),
         environments: ["production".to_owned()].into(),
+        places: Scope::ALL.map(|scope| (scope, vec![Choice::new("1", "api")])).into(),
         zone: "UTC".to_owned(),
         ..PolicyEditorOptions::default()
     }
 }
 
-fn draft(body: &PolicyBody) -> DraftPreview {
-    DraftPreview::new(body, &roster(), &Actions::default(), governance::zone::Tz::UTC, noon())
+fn preview(body: &PolicyBody) -> EditorPreview {
+    preview_at(body, noon())
+}
+
+fn preview_at(body: &PolicyBody, now: Timestamp) -> EditorPreview {
+    let summarized = EditorData::new(&facts(), ANA, now).summarize(&Draft::new(body.clone(), Vec::new()));
+    EditorPreview::new(body, Mode::Enforce, summarized)
 }
 
 fn render_editor(form: FormState, stored: PolicyBody) -> String {
@@ -88,9 +93,9 @@ fn render_editor(form: FormState, stored: PolicyBody) -> String {
 }
 
 fn render_editor_with_options(form: FormState, stored: PolicyBody, options: PolicyEditorOptions) -> String {
-    let draft = draft(&stored);
+    let preview = preview(&stored);
     html(|| {
-        view! { <PolicyEditor form stored draft options action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored preview options action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     })
 }
 
@@ -164,7 +169,7 @@ fn binding_changes_need_permission_and_confirmation() {
 #[test]
 fn editor_selects_a_team_that_is_stored_by_name() {
     let html = render_editor(FormState::default(), production_gate_body());
-    let sre = format!(r#"<option value="{SRE}" selected>SRE"#);
+    let sre = format!(r#"name="quorum.requiredTeamIds[]" value="{SRE}" checked"#);
     assert!(html.contains(&sre), "{html}");
 }
 
@@ -211,53 +216,48 @@ fn editor_shows_findings_before_a_new_policy_is_saved() {
         findings: vec![finding],
     });
     let (stored, options) = (production_gate_body(), options());
-    let (form, draft) = (FormState::default(), draft(&stored));
+    let (form, preview) = (FormState::default(), preview(&stored));
     let html = html(|| {
-        view! { <PolicyEditor form stored draft options comparison action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored preview options comparison action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     });
     assert!(html.contains("Unknown environment") && html.contains("Did you mean Pré-prod?"), "{html}");
 }
 
 fn render_existing_policy_editor(form: FormState) -> String {
     let (stored, options) = (production_gate_body(), options());
-    let (draft, edited) = (draft(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
+    let (preview, edited) = (preview(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
     html(|| {
-        view! { <PolicyEditor form stored draft options edited action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored preview options edited action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
     })
 }
 
 #[test]
 fn editor_of_a_bound_policy_lists_its_bindings_and_locks_its_scope() {
     let (form, stored, options) = (FormState::default(), production_gate_body(), options());
-    let (draft, edited) = (draft(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
+    let (preview, edited) = (preview(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
     let bound = vec!["api / production".to_owned()];
     let html = html(|| {
-        view! { <PolicyEditor form stored draft options edited bound_to=bound action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored preview options edited bound_to=bound action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
     });
     assert!(html.contains(r#"<input type="hidden" name="scope" value="environment">"#), "{html}");
     assert!(
-        html.contains("api / production</strong>") && !html.contains("What you can bind this policy to."),
+        html.contains("api / production") && html.contains("Also bind to") && !html.contains(r#"name="binding""#),
         "{html}"
     );
 }
 
 fn render_new_policy_editor(start: NewPolicyDefaults) -> String {
-    let (form, stored, mut options) = (FormState::default(), production_gate_body(), options());
-    options.production = vec!["production".to_owned()];
-    options.targets = vec![Choice::new(AppliesTo::Organization.value(), "all projects")];
-    let draft = draft(&start.apply_to(&stored).body);
+    let (form, stored, options) = (FormState::default(), production_gate_body(), options());
+    let preview = preview(&stored);
     html(|| {
-        view! { <PolicyEditor form stored draft options defaults=start action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored preview options defaults=start action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     })
 }
 
 #[test]
-fn new_policy_shows_where_it_applies_and_offers_to_create_a_missing_team() {
-    let start =
-        NewPolicyDefaults { applies_to: "organization".into(), new_teams: "on-call".into(), can_create_teams: true };
+fn new_policy_offers_to_create_a_missing_team() {
+    let start = NewPolicyDefaults { new_teams: "on-call".into(), can_create_teams: true };
     let html = render_new_policy_editor(start.clone());
-    assert!(html.contains(r#"<option value="organization" selected>all projects"#), "{html}");
-    assert!(html.contains(r#"<option value="named:production">production"#), "{html}");
     assert!(html.contains(r#"name="newTeams""#) && html.contains(r#"value="on-call""#), "{html}");
     let without = render_new_policy_editor(NewPolicyDefaults { can_create_teams: false, ..start });
     assert!(!without.contains(r#"name="newTeams""#), "{without}");
@@ -361,8 +361,8 @@ fn refused_editor_keeps_extra_typed_values_and_shows_their_error() {
     assert!(html.contains(r#"id="conditions.environments-error""#), "{html}");
 }
 
-fn render_preview(draft: DraftPreview) -> String {
-    html(|| view! { <PolicyPreviewCards draft=Signal::stored(draft) /> })
+fn render_preview(preview: EditorPreview) -> String {
+    html(|| view! { <PolicyPreviewCards preview=Signal::stored(preview) /> })
 }
 
 #[test]
@@ -377,13 +377,7 @@ fn preview_shows_summary_week_upcoming_days_and_approvers() {
     };
     let body = PolicyBody { conditions, ..production_gate_body() };
     let at = "2026-03-06T17:00:00Z".parse().unwrap();
-    insta::assert_snapshot!(render_preview(DraftPreview::new(
-        &body,
-        &roster(),
-        &Actions::default(),
-        governance::zone::Tz::UTC,
-        at
-    )));
+    insta::assert_snapshot!(render_preview(preview_at(&body, at)));
 }
 
 #[test]
@@ -391,13 +385,13 @@ fn preview_shows_missing_fields_and_an_unsatisfiable_warning() {
     let mut body = production_gate_body();
     body.name.clear();
     body.quorum.required_team_ids = vec!["data".into()];
-    let html = render_preview(draft(&body));
+    let html = render_preview(preview(&body));
     assert!(html.contains("Needed to save"), "{html}");
     assert!(html.contains(r##"href="#name""##), "{html}");
     assert!(html.contains("Not enough people can approve this"), "{html}");
     assert!(html.contains("needs 1 more member of data"), "{html}");
     body.conditions.start_hour = Some(9);
-    assert!(render_preview(draft(&body)).contains("Complete the form to see a summary"));
+    assert!(render_preview(preview(&body)).contains("Complete the form to see a summary"));
 }
 
 fn finding(code: PolicyFlaw, other: Option<&str>) -> PolicyFinding {
@@ -429,7 +423,7 @@ fn findings_appear_in_the_list_the_summary_and_the_policy_page() {
 
 #[test]
 fn weaker_version_is_shown_with_an_example_request() {
-    let facts = governance::samples::facts();
+    let facts = facts();
     let old = governance::samples::production_gate().template;
     let mut new = old.clone();
     new.quorum.min_approvals = 1;

@@ -1,28 +1,31 @@
-// Helpers for the policy editor: its sentence and its collapsed conditions.
+// Helpers for the policy editor.
 import type { Page } from "@playwright/test";
 import { choices } from "./locators";
 
-/** The end of the sentence, and the sections under the editor's steps. */
-type Section = "Scope" | "Require a team" | "Labels" | "Kinds of change" | "Days and hours" | "Who can approve" | "Who must approve" | "How people approve" | "Requirements for requests" | "Reminders";
+type Fold = "Self-approval, delegates and reminders" | "Different teams, roles and people" | "Days and hours" | "Labels and changes" | "Reason, ticket and timing";
 
-/** Expands the given sections, if they're collapsed. */
-export async function expandSections(page: Page, ...sections: Section[]) {
-  for (const section of sections) {
-    const details = page.locator("details").filter({ has: page.locator("summary", { hasText: new RegExp(`^\\s*${section}\\s*$`) }) });
+export const REQUIRED_TEAMS = "Including one from each of these teams";
+
+/** Expands the given folds, if they're collapsed. */
+export async function expandSections(page: Page, ...folds: Fold[]) {
+  for (const fold of folds) {
+    const details = page.locator("details").filter({ has: page.locator("summary", { hasText: fold }) });
     if ((await details.getAttribute("open")) === null) await details.locator("summary").click();
   }
 }
 
-export const environmentsSelect = (page: Page) => page.getByRole("combobox", { name: "Which environments" });
+export const environmentsSelect = (page: Page) => page.getByRole("combobox", { name: "Environments", exact: true });
 
-export const actionsSelect = (page: Page) => page.getByRole("combobox", { name: "What it protects" });
+export const actionsSelect = (page: Page) => page.getByRole("combobox", { name: "Actions", exact: true });
+
+export const placeSelect = (page: Page) => page.getByRole("combobox", { name: "Bind to" });
+
+export const scopeRadio = (page: Page, scope: RegExp) => choices(page, "Scope").getByRole("radio", { name: scope });
 
 /** Leaves a new policy unbound, and picks its scope. */
 export async function bindLater(page: Page, scope: RegExp) {
-  await page.getByRole("radio", { name: "Save without a binding" }).check();
-  await expandSections(page, "Scope");
-  await choices(page, "Scope").getByRole("radio", { name: scope }).check();
+  await scopeRadio(page, scope).check();
+  await page.getByRole("radio", { name: "Not yet" }).check();
 }
 
-/** The team in the policy's sentence. */
-export const teamSelect = (page: Page) => page.getByRole("combobox", { name: "Required team", exact: true });
+export const teamCheckbox = (page: Page, team: RegExp) => choices(page, REQUIRED_TEAMS).getByRole("checkbox", { name: team });

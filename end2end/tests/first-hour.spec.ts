@@ -1,24 +1,13 @@
 // From an empty installation to the first approved request of a pipeline, following only what the pages say.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
+import { actionsSelect } from "../support/editor";
 import { card, expectNotice, field, main } from "../support/locators";
 import { expectExit, Pipeline, waitForRequestPath } from "../support/pipeline";
 import { EMPTY, OWNER } from "../support/server";
 
 const link = (page: Page, name: string) => page.getByRole("link", { name, exact: true });
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
-
-/** Returns the visible words of the policy's sentence, with the value of each control in brackets. */
-const readSentence = (page: Page) =>
-  page.locator(".policy-sentence").evaluate((sentence) => {
-    const read = (node: Node): string => {
-      if (!(node instanceof Element)) return node instanceof Text ? node.data : "";
-      if (node.matches("label, summary") || !node.checkVisibility()) return "";
-      if (node instanceof HTMLSelectElement) return `[${node.selectedOptions[0]?.text}]`;
-      return node instanceof HTMLInputElement ? `[${node.value}]` : [...node.childNodes].map(read).join(" ");
-    };
-    return read(sentence).replace(/\s+/g, " ").trim();
-  });
 
 test.describe("an empty installation", () => {
   test.use({ serverOptions: EMPTY });
@@ -41,14 +30,10 @@ test.describe("an empty installation", () => {
     await button(page, "Create project").click();
 
     await link(page, "Next: Create a policy").click();
-    await page.getByRole("combobox", { name: "What it protects" }).selectOption({ label: "Deployments" });
+    await actionsSelect(page).selectOption({ label: "Deployments" });
     await field(page, "Approvals").fill("2");
-    await page.getByText("Require a team").click();
     await field(page, "New team").fill("SRE");
     await field(page, "Name").fill("Production");
-    // Only the island puts the noun into the plural while you type.
-    const noun = hydrated ? "approvals" : "approval";
-    await expect.poll(() => readSentence(page)).toBe(`[Deployments] to [production] of [all projects] need [2] ${noun} including 1 from [SRE]`);
     await button(page, "Create policy").click();
     await expect(card(page, "Bindings")).toContainText("production of all projects");
 

@@ -1,7 +1,7 @@
 // The main workflow: create a policy, open a request, approve it, run it once and check the audit log.
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createTeamsAndRole } from "../support/acme";
-import { bindLater, actionsSelect, expandSections, teamSelect } from "../support/editor";
+import { bindLater, actionsSelect, expandSections, teamCheckbox } from "../support/editor";
 import { choices, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 
@@ -20,9 +20,9 @@ test("an action is requested, approved by two people, run once and audited", { t
     await bindLater(owner, /^Environment/);
     await actionsSelect(owner).selectOption("Deployments");
     await field(owner, "Approvals").fill("2");
-    await expandSections(owner, "Require a team", "Who can approve", "Who must approve");
+    await expandSections(owner, "Different teams, roles and people");
     await field(owner, "Different teams").fill("2");
-    await teamSelect(owner).selectOption({ label: "SRE" });
+    await teamCheckbox(owner, /^SRE/).check();
     await choices(owner, "One person from each role").getByRole("checkbox", { name: /^tech-lead/ }).check();
     await owner.getByRole("button", { name: "Create policy" }).click();
     await expectNotice(owner, "Policy created.");

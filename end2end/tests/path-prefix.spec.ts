@@ -36,6 +36,6 @@ test("pages, forms, islands, live updates and previews work under a path prefix"
   await owner.route("**/*.wasm", () => {});
   await owner.goto("/sign/approval-policies/new", { waitUntil: "domcontentloaded" });
   await Promise.all([owner.waitForResponse(`${server.url}/sign/forms/policies/draw`), field(owner, "Approvals").fill("2")]);
-  await expect(owner.locator(".sentence").filter({ visible: true })).toContainText("2 approvals");
+  await expect(owner.locator(".preview-summary").filter({ visible: true })).toContainText("2 approvals");
   await expect(owner.getByRole("button", { name: "Preview" })).toHaveAttribute("formaction", "/sign/forms/policies/preview");
 });

@@ -2,13 +2,13 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
-import { bindLater, actionsSelect, environmentsSelect, expandSections, teamSelect } from "../support/editor";
+import { bindLater, actionsSelect, environmentsSelect, expandSections, placeSelect, REQUIRED_TEAMS, scopeRadio, teamCheckbox } from "../support/editor";
 import { card, choices, expectError, expectNotice, field, main } from "../support/locators";
 
 const aside = (page: Page) => page.getByRole("complementary", { name: "Preview" });
 const picker = (page: Page, legend: string) => choices(page, legend).getByRole("combobox");
-/** The visible summary sentence. A hidden island also contains one. */
-const sentence = (page: Page) => aside(page).locator(".sentence").filter({ visible: true });
+/** The visible summary. A hidden island also contains one. */
+const summary = (page: Page) => aside(page).locator(".preview-summary").filter({ visible: true });
 const previewButton = (page: Page) => page.getByRole("button", { name: "Preview" });
 /** The preview island, once it renders in the browser and the server no longer does. */
 const activeIsland = (page: Page) => page.locator("[data-drawn]");
@@ -46,36 +46,39 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
   await join({ name: "Bo", teams: ["platform"] });
 
   await visit(owner, "/approval-policies/new");
-  await expect(aside(owner)).toContainText(
-    "Every action in production of all projects, except starting break-glass and changing policies, needs 1 approval, at any time; the requester can't approve.",
-  );
-  await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
   await expect(activeIsland(owner)).toBeAttached();
+  await expect(aside(owner)).not.toContainText("Needed to save");
+  await field(owner, "Description").fill("At night.");
+  await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
   const posts: string[] = [];
   owner.on("request", (request) => posts.push(new URL(request.url()).pathname));
 
   await field(owner, "Name").fill("Production nights");
   await bindLater(owner, /^Environment/);
   await actionsSelect(owner).selectOption("chosen");
-  await choices(owner, "Actions").getByRole("checkbox", { name: /^Release Deploy/ }).check();
+  await choices(owner, "Chosen actions").getByRole("checkbox", { name: /^Release Deploy/ }).check();
   await field(owner, "Approvals").fill("2");
-  await expect(teamSelect(owner)).toBeHidden();
-  await expandSections(owner, "Require a team", "Days and hours");
-  await teamSelect(owner).selectOption({ label: "SRE" });
-  await expect(picker(owner, "Environments")).toBeHidden();
+  await expandSections(owner, "Days and hours");
+  await teamCheckbox(owner, /^SRE/).check();
+  await expect(picker(owner, "Chosen environments")).toBeHidden();
   await environmentsSelect(owner).selectOption("chosen");
-  await picker(owner, "Environments").fill("staging");
-  await expect(aside(owner)).toContainText("Deployments to production or staging need");
-  await picker(owner, "Environments").press("Enter");
+  await picker(owner, "Chosen environments").fill("staging");
+  await expect(aside(owner)).toContainText("In production, staging");
+  await picker(owner, "Chosen environments").press("Enter");
   await environmentsSelect(owner).selectOption({ label: "production" });
   for (const day of ["Sat", "Sun"]) await choices(owner, "Weekdays").getByRole("checkbox", { name: day }).check({ force: true });
   await field(owner, "From hour").fill("18");
   await field(owner, "To hour").fill("9");
   await owner.getByRole("combobox", { name: "Time zone" }).fill("America/New_York");
 
-  await expect(aside(owner)).toContainText(
-    "Deployments to production need 2 approvals, including 1 from SRE, at weekends 18:00–09:00 (America/New_York); the requester can't approve.",
-  );
+  await expect(summary(owner).locator("dd")).toHaveText([
+    "Deploy",
+    "In production, on Saturday, Sunday from 18:00 to 09:00 (America/New_York)",
+    "Nothing yet",
+    "2 approvals, including 1 from SRE",
+    "Everyone who can review requests",
+    "Can't approve their own request",
+  ]);
   await expect(aside(owner)).toContainText("In America/New_York.");
   await expect(aside(owner)).toContainText("Saturday, Sunday");
   await expect(aside(owner)).toContainText("00:00 to 09:00 and 18:00 to 24:00");
@@ -83,20 +86,18 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
   await expect(aside(owner)).toContainText("3 people can approve, 1 of them in SRE.");
   await expect(aside(owner)).toContainText("Some requests can't be approved");
   await expect(aside(owner)).toContainText("Requests from Ana can't be approved");
-  await expect(aside(owner)).toContainText("Member of SRE");
+  await expect(aside(owner)).toContainText("Ana, Bo, olivia");
   await expect(aside(owner)).not.toContainText("Needed to save");
   await axe(owner);
 
-  await expect(card(owner, "Quorum")).toContainText("2 approvals, including 1 from SRE.");
   const gap = owner.getByText("Tuesday 22:00 and Saturday 12:00 aren't covered");
   await expect(gap).toBeVisible();
   await owner.getByRole("button", { name: "Switch to days or hours" }).press("Enter");
   await expect(choices(owner, "Day and hours").getByRole("radio", { name: /^Either/ })).toBeFocused();
   await expect(gap).toBeHidden();
-  await expandSections(owner, "Who must approve");
-  await choices(owner, "Also one from each of these teams").getByRole("checkbox", { name: /^platform/ }).check();
+  await teamCheckbox(owner, /^platform/).check();
   await field(owner, "Approvals").fill("9");
-  await expect(aside(owner)).toContainText("at weekends and daily 18:00–09:00 (America/New_York)");
+  await expect(aside(owner)).toContainText("on Saturday, Sunday, or from 18:00 to 09:00 (America/New_York)");
   await expect(aside(owner)).toContainText("Monday to Friday");
   await expect(aside(owner)).toContainText("Not enough people can approve this");
   await expect(aside(owner)).toContainText("needs 9 approvers, but only 3 can approve");
@@ -121,28 +122,27 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await createApiProject(rest);
   await createTeamsAndRole(rest);
   const release = await holdRequests(owner, WASM_URL);
-  const sre = choices(owner, "Also one from each of these teams").getByRole("checkbox", { name: /^SRE/ });
+  const sre = teamCheckbox(owner, /^SRE/);
 
   await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
   await field(owner, "Name").fill("Early");
   await bindLater(owner, /^Environment/);
   await field(owner, "Approvals").fill("3");
-  await expandSections(owner, "Who must approve");
   await environmentsSelect(owner).selectOption("chosen");
   await sre.check();
-  await picker(owner, "Environments").fill("production");
+  await picker(owner, "Chosen environments").fill("production");
   await field(owner, "Description").pressSequentially("Half a sen");
   await expect(owner.locator("[data-hydrated]")).toHaveCount(0);
 
   release();
   await waitForHydration(owner);
   await expect(activeIsland(owner)).toBeVisible();
-  await expect(aside(owner)).toContainText(/production.* 3 approvals, including 1 from SRE/);
+  await expect(aside(owner)).toContainText(/production.*3 approvals, including 1 from SRE/);
   await owner.keyboard.type("tence");
   await expect(field(owner, "Description")).toHaveValue("Half a sentence");
   await expect(field(owner, "Name")).toHaveValue("Early");
   await expect(sre).toBeChecked();
-  await expect(picker(owner, "Environments")).toHaveValue("production");
+  await expect(picker(owner, "Chosen environments")).toHaveValue("production");
 });
 
 test("the server renders the preview until the island takes over", async ({ owner, axe }) => {
@@ -153,7 +153,7 @@ test("the server renders the preview until the island takes over", async ({ owne
   await owner.goto("/approval-policies/new", { waitUntil: "commit" });
   await approvals.fill("2");
   releaseScript();
-  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(summary(owner)).toContainText("2 approvals");
   await expect(approvals).toBeFocused();
   await axe(owner);
 
@@ -168,24 +168,24 @@ test("the server renders the preview until the island takes over", async ({ owne
   await owner.evaluate(() => fetch("/healthz").then((answer) => answer.text()));
   expect(previewRequests).toHaveLength(0);
   await finishSlowResponse();
-  await expect(sentence(owner)).toContainText("4 approvals");
+  await expect(summary(owner)).toContainText("4 approvals");
   expect(previewRequests).toHaveLength(1);
 
   // The wasm arrives in the middle of a request.
   const finishLateResponse = await typeWithDelayedResponse(owner, "5");
   releaseWasm();
   await expect(activeIsland(owner)).toBeVisible();
-  await expect(sentence(owner)).toContainText("5 approvals");
+  await expect(summary(owner)).toContainText("5 approvals");
   await expect(approvals).toBeFocused();
   await expect(previewButton(owner)).toBeHidden();
 
   const posts: string[] = [];
   owner.on("request", (request) => posts.push(new URL(request.url()).pathname));
   await approvals.fill("6");
-  await expect(sentence(owner)).toContainText("6 approvals");
+  await expect(summary(owner)).toContainText("6 approvals");
   await owner.clock.fastForward(1000);
   await finishLateResponse();
-  await expect(aside(owner).locator(".sentence")).toHaveText([/6 approvals/]);
+  await expect(aside(owner).locator(".preview-summary")).toHaveText([/6 approvals/]);
   expect(posts).not.toContain("/forms/policies/draw");
 });
 
@@ -194,21 +194,21 @@ test("a half-typed form keeps its last preview, also when the wasm arrives", asy
   const outdated = aside(owner).getByText(OUTDATED_MESSAGE).filter({ visible: true });
   await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
   await field(owner, "Approvals").fill("2");
-  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(summary(owner)).toContainText("2 approvals");
   await expandSections(owner, "Days and hours");
   await field(owner, "From hour").fill("9");
   await expect(outdated).toBeVisible();
   await expect(aside(owner).getByRole("link", { name: "To hour" })).toBeVisible();
-  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(summary(owner)).toContainText("2 approvals");
 
   release();
   await waitForHydration(owner);
   await expect(owner.locator("leptos-island").getByText(OUTDATED_MESSAGE)).toBeAttached();
-  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(summary(owner)).toContainText("2 approvals");
 
   await field(owner, "To hour").fill("17");
   await expect(activeIsland(owner)).toBeVisible();
-  await expect(sentence(owner)).toContainText(/2 approvals.*09:00–17:00/);
+  await expect(summary(owner)).toContainText(/09:00 to 17:00.*2 approvals/);
   await expect(outdated).toBeHidden();
 });
 
@@ -227,13 +227,13 @@ test("a failed preview update shows a notice until a response arrives or the isl
   await expect(notice).toHaveCount(1);
 
   await field(owner, "Approvals").fill("4");
-  await expect(sentence(owner)).toContainText("4 approvals");
+  await expect(summary(owner)).toContainText("4 approvals");
   await expect(notice).toHaveCount(0);
 
   await fail("5");
   release();
   await expect(activeIsland(owner)).toBeVisible();
-  await expect(sentence(owner)).toContainText("5 approvals");
+  await expect(summary(owner)).toContainText("5 approvals");
   await expect(notice).toHaveCount(0);
 });
 
@@ -244,22 +244,22 @@ test("without the wasm the preview still updates, and its button works when requ
   await owner.goto(`/approval-policies/${policy}/edit`);
   await field(owner, "Approvals").fill("2");
   await previewButton(owner).focus();
-  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(summary(owner)).toContainText("2 approvals");
   await expect(previewButton(owner)).toBeFocused();
 
   await owner.route(PREVIEW_URL, (route) => route.abort());
   await Promise.all([owner.waitForEvent("requestfailed", (request) => request.url().endsWith("/draw")), field(owner, "Approvals").fill("3")]);
-  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(summary(owner)).toContainText("2 approvals");
   await previewButton(owner).click();
   await expect(aside(owner)).toContainText("Nothing is saved yet.");
-  await expect(sentence(owner)).toContainText("3 approvals");
+  await expect(summary(owner)).toContainText("3 approvals");
 
   await owner.unroute(PREVIEW_URL);
   await owner.context().clearCookies();
   const [refused] = await Promise.all([owner.waitForResponse(PREVIEW_URL), field(owner, "Approvals").fill("4")]);
   expect(refused.status()).toBe(401);
   await expect(aside(owner).getByText(NOT_UPDATED_MESSAGE)).toBeVisible();
-  await expect(sentence(owner)).toContainText("3 approvals");
+  await expect(summary(owner)).toContainText("3 approvals");
   await previewButton(owner).click();
   await expect(owner).toHaveURL(/\/login/);
 });
@@ -279,7 +279,7 @@ test("the policy list prefetches the editor unless it's read-only or saving data
     await Promise.all([owner.waitForEvent("console", (message) => message.text().includes("WebAssembly")), owner.goto(path)]);
   }
   await field(owner, "Approvals").fill("3");
-  await expect(sentence(owner)).toContainText("3 approvals");
+  await expect(summary(owner)).toContainText("3 approvals");
   await owner.unroute(EDITOR_WASM_URL);
 
   expect(await prefetches(await join({ name: "Ana" }))).toBe(false);
@@ -294,17 +294,16 @@ const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search",
 test("a long list of teams is picked by searching", async ({ rest, owner, visit, axe }) => {
   for (let number = 1; number <= 32; number++) await rest.post("/teams", { name: `crew-${number}`, members: [] });
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
-  const legend = "Also one from each of these teams";
+  const legend = REQUIRED_TEAMS;
   const chosen = choices(owner, legend).getByRole("checkbox");
 
   await visit(owner, "/approval-policies/new");
   await field(owner, "Name").fill("Payments");
   await bindLater(owner, /^Project/);
-  await expandSections(owner, "Who can approve", "Who must approve");
   // The styles show the pickers for approvers only after "Only these".
-  await choices(owner, "Approvers").getByRole("radio", { name: /^Only these/ }).check();
+  await choices(owner, "Who can approve").getByRole("radio", { name: /^Only these/ }).check();
   await expect(picker(owner, "Approving teams")).toBeVisible();
-  await choices(owner, "Approvers").getByRole("radio").first().check();
+  await choices(owner, "Who can approve").getByRole("radio").first().check();
 
   // The picker announces all matches, not only those that it shows.
   await picker(owner, legend).pressSequentially("crew");
@@ -321,10 +320,10 @@ test("a long list of teams is picked by searching", async ({ rest, owner, visit,
   await picker(owner, legend).pressSequentially("pay");
   await choices(owner, legend).getByRole("option", { name: "payments" }).click();
   await expect(chosen).toHaveCount(2);
-  await expect(aside(owner)).toContainText("approval from SRE and payments");
+  await expect(aside(owner)).toContainText("Approval from SRE and payments");
   await picker(owner, legend).press("Backspace");
   await expect(chosen).toHaveCount(1);
-  await expect(aside(owner)).toContainText("1 approval from SRE,");
+  await expect(summary(owner).getByText("1 approval from SRE", { exact: true })).toBeVisible();
   await picker(owner, legend).fill("nobody");
   await expect(choices(owner, legend).getByText("No teams found")).toBeAttached();
   await picker(owner, legend).fill("payments, nobody");
@@ -343,10 +342,9 @@ test("a long list of teams is picked by searching", async ({ rest, owner, visit,
 
 test("picked teams are restored on back navigation and cleared on reload", async ({ rest, owner, visit, waitForHydration }) => {
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
-  const legend = "Also one from each of these teams";
+  const legend = REQUIRED_TEAMS;
   const chosen = choices(owner, legend).getByRole("checkbox", { checked: true });
   await visit(owner, "/approval-policies/new");
-  await expandSections(owner, "Who can approve", "Who must approve");
   for (const name of ["SRE", "payments"]) {
     await picker(owner, legend).pressSequentially(name);
     await picker(owner, legend).press("Enter");
@@ -357,14 +355,12 @@ test("picked teams are restored on back navigation and cleared on reload", async
   await visit(owner, "/docs/policies");
   await owner.goBack();
   await waitForHydration(owner);
-  await expandSections(owner, "Who can approve", "Who must approve");
   await expect(chosen).toHaveCount(1);
   await expect(choices(owner, legend)).toContainText("SRE");
 
   for (const again of [() => owner.reload(), () => visit(owner, "/docs/policies").then(() => owner.goBack())]) {
     await again();
     await waitForHydration(owner);
-    await expandSections(owner, "Who can approve", "Who must approve");
     await expect(chosen).toHaveCount(0);
   }
 });
@@ -394,7 +390,7 @@ test("a field shows its error on blur and clears it once fixed", async ({ rest, 
   const alert = owner.getByRole("alert");
   await field(owner, "Name").fill("Told");
   await bindLater(owner, /^Environment/);
-  await expandSections(owner, "Reminders");
+  await expandSections(owner, "Self-approval, delegates and reminders");
   await remind.fill("e5-");
   await escalate.fill("24");
   await field(owner, "Description").fill("Who is told.");
@@ -417,7 +413,7 @@ test("a field shows its error on blur and clears it once fixed", async ({ rest, 
 
   await escalate.fill("24");
   await team.selectOption("SRE");
-  await expect(aside(owner)).toContainText("after 4 hours approvers are reminded, after 24 hours SRE is notified.");
+  await expect(aside(owner)).toContainText("After 4 hours approvers are reminded, after 24 hours SRE is notified");
 });
 
 test("editing a refused policy keeps a lockout warning, but clears the error for a missing reason", async ({ rest, owner, visit, waitForHydration }) => {
@@ -445,21 +441,27 @@ test("editing a refused policy keeps a lockout warning, but clears the error for
   await expect(reason).not.toHaveAccessibleDescription(/requires a reason/);
 });
 
-test("choosing a project keeps production, and the sentence fits a phone", async ({ rest, owner, visit }) => {
+test("the scope decides what you can bind to, by keyboard, and the editor fits a phone", async ({ rest, owner, visit }) => {
   const long = "payments-and-invoicing-platform-for-europe-and-the-middle-east";
   await rest.post("/projects", { slug: long, name: "Payments" });
   for (let number = 0; number < 14; number++) await rest.post("/teams", { name: `${number} ${long}` });
   await owner.setViewportSize({ width: 390, height: 800 });
 
   await visit(owner, "/approval-policies/new?preset=production-release-approval");
-  await expect(activeIsland(owner)).toBeAttached();
-  await owner.getByRole("combobox", { name: "Where it applies" }).selectOption({ label: long });
-  await expect(sentence(owner)).toContainText(`in production of ${long}, except`);
+  await expect(placeSelect(owner)).toBeHidden();
+  await scopeRadio(owner, /^Organization/).focus();
+  await owner.keyboard.press("ArrowRight");
+  await owner.keyboard.press("ArrowRight");
+  await expect(owner.getByText("No clusters yet.")).toBeVisible();
+  await expect(environmentsSelect(owner)).toHaveValue("all");
+  await owner.keyboard.press("ArrowLeft");
+  await expect(environmentsSelect(owner)).toHaveValue("named:production");
+  await placeSelect(owner).press("ArrowDown");
+  await expect(summary(owner)).toContainText(long);
 
   await actionsSelect(owner).selectOption("except:");
-  await teamSelect(owner).selectOption({ label: `0 ${long}` });
-  await expandSections(owner, "Who can approve", "Who must approve");
-  await choices(owner, "Approvers").getByRole("radio", { name: /^Only these/ }).check();
+  await expandSections(owner, "Self-approval, delegates and reminders", "Different teams, roles and people");
+  await choices(owner, "Who can approve").getByRole("radio", { name: /^Only these/ }).check();
   await picker(owner, "Approving teams").fill("1 pay");
   await picker(owner, "Approving teams").press("Enter");
   const overflowing = await owner.locator("form#policy .card :is(select, input, label, summary)").evaluateAll((controls) => {

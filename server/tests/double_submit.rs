@@ -25,7 +25,7 @@ async fn second_submission_creates_nothing_and_redirects_like_the_first() {
         (
             "/forms/policies/create",
             "/approval-policies",
-            &[("name", "Gate"), ("scope", "environment"), ("quorum.minApprovals", "1")],
+            &[("name", "Gate"), ("scope", "environment"), ("binding", "later"), ("quorum.minApprovals", "1")],
             "Policy created.",
         ),
         (

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use governance::names::sort_key;
-use governance::preview::DraftPreview;
 use governance::wire::studio::{EditorData, StudioFacts};
 use governance::{Roster, Timestamp};
 use leptos::prelude::*;
@@ -13,6 +12,7 @@ use leptos::web_sys::js_sys::Date;
 
 use super::dom::fetch_text;
 use super::name_picker::MEMBERS_DATALIST_ID;
+use crate::components::studio::EditorPreview;
 use crate::form;
 use crate::server_functions::policies::editor_facts::LoadEditorFacts;
 use crate::server_functions::policies::form::PolicyForm;
@@ -75,13 +75,10 @@ impl PreviewContext {
         Self { data: facts.to_editor_data(), facts, fetched_at_ms: Date::now() }
     }
 
-    pub(super) fn team_name(&self, id: &str) -> Option<String> {
-        self.data.roster.find_team(id).map(|team| team.name.clone())
-    }
-
     /// Validates and previews the form's values, using the server's time.
-    pub(super) fn draft(&self, form: PolicyForm) -> DraftPreview {
-        self.data.preview_with_clocks(&form.into_draft(), &self.facts.clocks, self.now())
+    pub(super) fn preview(&self, form: PolicyForm) -> EditorPreview {
+        let summarized = self.data.summarize_with_clocks(&form.clone().into_draft(), &self.facts.clocks, self.now());
+        EditorPreview::for_form(form, summarized)
     }
 
     fn now(&self) -> Timestamp {

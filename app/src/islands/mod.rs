@@ -21,6 +21,7 @@ mod facts;
 mod inline_errors;
 pub mod list_keys;
 pub mod name_picker;
+pub(crate) mod off_hours;
 pub mod selection;
 pub mod studio;
 

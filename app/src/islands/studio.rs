@@ -1,21 +1,19 @@
 //! The live policy preview, which runs policy validation and evaluation in the browser.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use governance::preview::DraftPreview;
 use leptos::ev;
 use leptos::leptos_dom::helpers::debounce;
 use leptos::prelude::*;
-use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::{Element, Event, FormData, HtmlElement, HtmlFormElement};
+use leptos::web_sys::{Event, FormData, HtmlFormElement};
 use words::view;
 
+use super::dom::{attribute, closest, find, target};
+use super::facts::{self, PreviewContext};
 use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
-use super::{facts, hydrated};
-use crate::components::studio::{
-    APPROVALS_NOUN_ID, OFF_HOURS_NOTICE_ID, OFF_HOURS_TEXT_ID, PolicyPreviewCards, QUORUM_TEXT_ID, approvals_noun,
-    describe_quorum,
-};
+use super::{hydrated, off_hours};
+use crate::components::studio::{EditorPreview, PolicyPreviewCards};
 use crate::form;
 use crate::kit::field::FieldError;
 use crate::kit::{Button, Glyph, Size};
@@ -34,84 +32,114 @@ const DEBOUNCE_DELAY: Duration = Duration::from_millis(120);
 pub fn Studio(
     /// The form's element ID.
     form: String,
-    /// The draft for the form's initial values.
-    first: DraftPreview,
+    /// The preview of the values that the form was rendered with.
+    first: EditorPreview,
+    /// Whether these are the initial values, and not submitted ones.
+    is_untouched: bool,
 ) -> impl IntoView {
-    let hydrated = hydrated();
-    let draft = RwSignal::new(first);
-    let stale = RwSignal::new(false);
-    let drawn = RwSignal::new(false);
+    let state = PreviewState {
+        preview: RwSignal::new(first),
+        is_stale: RwSignal::new(false),
+        is_untouched: RwSignal::new(is_untouched),
+        is_drawn: RwSignal::new(false),
+    };
     let id = form.clone();
-    Effect::new(move |_| {
-        let inline_errors = draft.with_untracked(|draft| StoredValue::new(InlineErrors::new(&id, &draft.problems)));
-        let context = facts::fetch();
-        let refresh = {
-            let id = id.clone();
-            move |()| {
-                let Some(context) = context.get_untracked() else { return };
-                let Some(form) = read_policy_form(&id) else { return };
-                let body = form.clone().into_body();
-                set_text(APPROVALS_NOUN_ID, approvals_noun(&form.min_approvals));
-                set_text(QUORUM_TEXT_ID, &describe_quorum(&body.quorum, |id| context.team_name(id)));
-                show_off_hours_gap(body.conditions.describe_off_hours_gap());
-                let next = context.draft(form);
-                let readable = next.preview.is_some();
-                stale.set(!readable && draft.with_untracked(|draft| draft.preview.is_some()));
-                inline_errors.with_value(|inline_errors| inline_errors.show(&next.problems));
-                draft.update(|draft| {
-                    draft.problems = next.problems;
-                    // Keep the last preview while the input is temporarily invalid.
-                    draft.preview = next.preview.or_else(|| draft.preview.take());
-                });
-                if readable {
-                    drawn.set(true);
-                }
-            }
-        };
-        let input_trigger = ArcTrigger::new();
-        let mut soon = debounce(DEBOUNCE_DELAY, refresh);
-        // Browsers restore form values on back navigation, so read the form once even without an input event.
-        Effect::new({
-            let input_trigger = input_trigger.clone();
-            move |_| {
-                input_trigger.track();
-                if context.with(Option::is_some) {
-                    soon(());
-                }
-            }
-        });
-        let id = id.clone();
-        let on_edit = move |event: &Event, committed: bool| {
-            let field = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-            // Don't use the form's `id` property, because a field named `id` would shadow it.
-            let is_in_form = |field: &Element| field.closest(&format!("form#{id}")).is_ok_and(|form| form.is_some());
-            if let Some(field) = field.filter(is_in_form) {
-                inline_errors.update_value(|inline_errors| {
-                    inline_errors.touch(&field.get_attribute("name").unwrap_or_default(), committed)
-                });
-                input_trigger.notify();
-            }
-        };
-        let input_listener = window_event_listener(ev::input, {
-            let on_edit = on_edit.clone();
-            move |event| on_edit(&event, false)
-        });
-        let change_listener = window_event_listener(ev::change, move |event| on_edit(&event, true));
-        let click_listener = window_event_listener(ev::click, |event| switch_to_either(&event));
-        on_cleanup(move || {
-            click_listener.remove();
-            input_listener.remove();
-            change_listener.remove();
-        });
-    });
-    let button = preview_button(form, drawn.into());
-    let drawn = move || drawn.get().then_some("true");
+    Effect::new(move |_| follow_form(&id, state));
+
+    let PreviewState { preview, is_stale, is_untouched, is_drawn } = state;
+    let button = preview_button(form, is_drawn.into());
     view! {
-        <div class="stack" data-hydrated=hydrated data-drawn=drawn>
-            <PolicyPreviewCards draft stale button />
+        <div class="stack" data-hydrated=hydrated() data-drawn=move || is_drawn.get().then_some("true")>
+            <PolicyPreviewCards preview stale=is_stale is_untouched button />
             <div hidden><FieldError id=ERROR_TEMPLATE_ID.to_owned() error=String::new().into() /></div>
         </div>
     }
+}
+
+#[derive(Clone, Copy)]
+struct PreviewState {
+    preview: RwSignal<EditorPreview>,
+    is_stale: RwSignal<bool>,
+    is_untouched: RwSignal<bool>,
+    is_drawn: RwSignal<bool>,
+}
+
+impl PreviewState {
+    fn show(self, next: EditorPreview) {
+        // The form may have been edited before the wasm arrived.
+        if self.preview.with_untracked(|last| last.rows != next.rows) {
+            self.is_untouched.set(false);
+        }
+
+        if next.draft.preview.is_some() {
+            self.preview.set(next);
+            self.is_stale.set(false);
+            self.is_drawn.set(true);
+        } else {
+            // Keep the last preview while the input is invalid.
+            self.preview.update(|last| last.draft.problems = next.draft.problems);
+            self.is_stale.set(self.preview.with_untracked(|last| last.draft.preview.is_some()));
+        }
+    }
+}
+
+/// Refreshes the preview after each edit. It also does so when the organization's data arrives, because browsers
+/// restore a form's values on back navigation without an event.
+fn follow_form(form_id: &str, state: PreviewState) {
+    // Not the form's `id` property, because a field named `id` would shadow it.
+    let form = format!("form#{form_id}");
+    let errors =
+        StoredValue::new(state.preview.with_untracked(|first| InlineErrors::new(form_id, &first.draft.problems)));
+    let context = facts::fetch();
+
+    let edited = Trigger::new();
+    listen_for_edits(form.clone(), move |field, is_committed| {
+        errors.update_value(|errors| errors.touch(field, is_committed));
+        state.is_untouched.set(false);
+        edited.notify();
+    });
+
+    let mut refresh_soon = debounce(DEBOUNCE_DELAY, move |context: Arc<PreviewContext>| {
+        let Some(form) = read_policy_form(&form) else { return };
+        off_hours::show_gap(form.clone().into_body().conditions.describe_off_hours_gap().as_deref());
+        let next = context.preview(form);
+        errors.with_value(|errors| errors.show(&next.draft.problems));
+        state.show(next);
+    });
+    Effect::new(move |_| {
+        edited.track();
+        if let Some(context) = context.get() {
+            refresh_soon(context);
+        }
+    });
+}
+
+/// Calls `on_edit` with the name of each edited field, and whether the edit is finished. `form` is a selector.
+fn listen_for_edits(form: String, on_edit: impl Fn(&str, bool) + Clone + 'static) {
+    let report = move |event: Event, is_committed: bool| {
+        if let Some(field) = target(&event).filter(|field| closest(field, &form).is_some()) {
+            on_edit(&attribute(&field, "name"), is_committed);
+        }
+    };
+    let report_input = report.clone();
+    let listeners = [
+        window_event_listener(ev::input, move |event| report_input(event, false)),
+        window_event_listener(ev::change, move |event| report(event, true)),
+        window_event_listener(ev::click, |event| off_hours::switch_to_either(&event)),
+    ];
+    on_cleanup(move || {
+        for listener in listeners {
+            listener.remove();
+        }
+    });
+}
+
+fn read_policy_form(selector: &str) -> Option<PolicyForm> {
+    let fields = FormData::new_with_form(&find::<HtmlFormElement>(selector)?).ok()?;
+    let one = |name: &str| fields.get(name).as_string().unwrap_or_default();
+    let many =
+        |name: &str| Vec::from_iter(fields.get_all(&format!("{name}[]")).iter().filter_map(|one| one.as_string()));
+    Some(PolicyForm::from_fields(one, many))
 }
 
 /// Makes `public/islands.js` load the editor's code in advance. Use it on pages from which the user is likely to open
@@ -129,53 +157,4 @@ pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
         </div>
     }
     .into_any()
-}
-
-fn show_off_hours_gap(gap: Option<String>) {
-    if let Some(notice) = find_element(&format!("#{OFF_HOURS_NOTICE_ID}")) {
-        notice.set_hidden(gap.is_none());
-    }
-    set_text(OFF_HOURS_TEXT_ID, &gap.unwrap_or_default());
-}
-
-/// Lets the button in the notice about off-hours choose "Either is enough".
-fn switch_to_either(click: &Event) {
-    let Some(target) = click.target().and_then(|target| target.dyn_into::<Element>().ok()) else { return };
-    if target.get_attribute("name").as_deref() == Some("useEither")
-        && let Some(either) = find_element("[name='conditions.timeMatch'][value='any']")
-    {
-        click.prevent_default();
-        let choose = move || {
-            either.click();
-            // The button is about to disappear.
-            let _ = either.focus();
-        };
-        // Another click would call this listener while it still runs, which wasm refuses.
-        set_timeout(choose, Duration::ZERO);
-    }
-}
-
-fn find_element(selector: &str) -> Option<HtmlElement> {
-    document().query_selector(selector).ok()??.dyn_into().ok()
-}
-
-/// Leaves an equal text alone, because a screen reader would announce it again.
-fn set_text(id: &str, text: &str) {
-    if let Some(element) = document().get_element_by_id(id)
-        && element.text_content().as_deref() != Some(text)
-    {
-        element.set_text_content(Some(text));
-    }
-}
-
-/// Reads the form's current values from the DOM.
-fn read_policy_form(form: &str) -> Option<PolicyForm> {
-    let form: HtmlFormElement = document().get_element_by_id(form)?.dyn_into().ok()?;
-    let fields = FormData::new_with_form(&form).ok()?;
-    let one = |name: &str| fields.get(name).as_string().unwrap_or_default();
-    let many = |name: &str| {
-        let values = fields.get_all(&format!("{name}[]"));
-        values.iter().filter_map(|value| value.as_string()).collect::<Vec<_>>()
-    };
-    Some(PolicyForm::from_fields(one, many))
 }

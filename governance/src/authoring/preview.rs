@@ -46,33 +46,33 @@ impl DraftPreview {
         organization_zone: Tz,
         now: Timestamp,
     ) -> Self {
-        Self::build(body, roster, actions, |template| {
-            Preview::new(template, roster, actions, organization_zone, clocks, now)
-        })
+        let (template, problems) = check_for_preview(body, roster, actions);
+        let preview = template.map(|template| Preview::new(&template, roster, actions, organization_zone, clocks, now));
+        Self { preview, problems }
     }
+}
 
-    pub(crate) fn build(
-        body: &PolicyBody,
-        roster: &Roster,
-        actions: &Actions,
-        preview: impl Fn(&Template) -> Preview,
-    ) -> Self {
-        match body.check_for_save(roster, actions) {
-            Ok(template) => Self { preview: Some(preview(&template)), problems: FieldErrors::default() },
-            Err(problems) => {
-                // Drop invalid reminders, so that they don't prevent the preview.
-                let has_invalid_reminders = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
-                let previewable = PolicyBody {
-                    reminders: body.reminders.clone().filter(|_| !has_invalid_reminders),
-                    name: "draft".to_owned(),
-                    description: String::new(),
-                    scope: Scope::Organization.word().to_owned(),
-                    ..body.clone()
-                };
-                Self { preview: previewable.check_for_save(roster, actions).ok().as_ref().map(preview), problems }
-            }
-        }
-    }
+/// Returns the template to preview, if the fields that a preview needs are valid, and the errors of all fields.
+pub(crate) fn check_for_preview(
+    body: &PolicyBody,
+    roster: &Roster,
+    actions: &Actions,
+) -> (Option<Template>, FieldErrors) {
+    let problems = match body.check_for_save(roster, actions) {
+        Ok(template) => return (Some(template), FieldErrors::default()),
+        Err(problems) => problems,
+    };
+
+    // Drop invalid reminders, so that they don't prevent the preview.
+    let has_invalid_reminders = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
+    let previewable = PolicyBody {
+        reminders: body.reminders.clone().filter(|_| !has_invalid_reminders),
+        name: "draft".to_owned(),
+        description: String::new(),
+        scope: Scope::Organization.word().to_owned(),
+        ..body.clone()
+    };
+    (previewable.check_for_save(roster, actions).ok(), problems)
 }
 
 /// A summary of when a policy would apply and who could approve.
@@ -251,12 +251,8 @@ fn group_approvers(eligible: &[(&Member, EligibilityReason)], roster: &Roster) -
 }
 
 fn describe_smallest_supply(policy: &Policy, pools: &BindingPools) -> String {
-    let mut places_by_count = BTreeMap::<usize, BTreeSet<&String>>::new();
-    for group in &pools.groups {
-        places_by_count.entry(group.pool.eligible(policy).count()).or_default().extend(&group.places);
-    }
-    let (count, places) = places_by_count.pop_first().unwrap_or_default();
-    t!(grants.supply, count, places = abridge(places.into_iter().cloned()))
+    let fewest = pools.pools().map(|pool| pool.eligible(policy).count()).min();
+    t!(grants.supply, count = fewest.unwrap_or_default())
 }
 
 /// Groups the people who approve in the same places, so that each is listed once.

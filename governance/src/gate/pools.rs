@@ -9,6 +9,7 @@ use crate::evaluation::{ApproverPool, FeasibilityOutlook, outlook};
 use crate::facts::Facts;
 use crate::grants::Insiders;
 use crate::ids::MemberId;
+use crate::letters::capital;
 use crate::list::abridge;
 use crate::people::Roster;
 use crate::policy::{Policy, Template};
@@ -119,6 +120,20 @@ impl BindingPools {
         }
         let named = self.only().and_then(|pool| template.describe_approvers(pool.roster()));
         Some(named.unwrap_or_else(|| t!(grants.project_team).to_owned()))
+    }
+
+    /// Says who can approve: "Everyone who can review requests", "SRE, Ana", "The project's team".
+    pub fn describe_approvers(&self, template: &Template, roster: &Roster) -> String {
+        if let Some(teams) = self.describe_teams(template) {
+            return capital(&teams);
+        }
+        let Some(named) = &template.approvers else { return t!(policy.approvers_everyone).to_owned() };
+
+        let teams = named.teams.iter().map(|id| roster.team_name(*id).to_owned());
+        let roles = named.org_roles.iter().map(|id| t!(policy.approvers_role, role = roster.role_name(*id)));
+        let users = named.users.iter().map(|id| roster.member_name(*id).to_owned());
+        let names: Vec<String> = teams.chain(roles).chain(users).collect();
+        if names.is_empty() { t!(policy.approvers_only_required).to_owned() } else { names.join(", ") }
     }
 
     /// Says where approvers are missing: "needs 1 more approver in billing".

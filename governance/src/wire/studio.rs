@@ -4,21 +4,23 @@
 //! members take about 200 kB before compression.
 
 mod restrictions;
+mod summary;
 
-use crate::action::{Actions, CustomAction, Definition};
+use crate::action::{Action, Actions, CustomAction, Definition};
 use crate::gate::BindingPools;
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::labels;
 use crate::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::clocks::{Clocks, ZoneDatabase, ZoneTable};
-use crate::policy::{Binding, PolicyBody};
-use crate::preview::{DraftPreview, Preview};
+use crate::policy::{Binding, Mode, PolicyBody};
+use crate::preview::{DraftPreview, Preview, check_for_preview};
 use crate::resources::Directory;
 use crate::zone::Tz;
 use crate::{Facts, Place, Timestamp};
 use restrictions::Restrictions;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+pub use summary::{DraftSummary, SummarizedDraft};
 use uuid::Uuid;
 
 /// The number of weeks of local times sent to the browser. The preview looks a week ahead, and a page can stay open for
@@ -150,6 +152,7 @@ impl StudioFacts {
             directory: self.restrictions.directory().with_actions(self.actions()),
             bindings: self.restrictions.bindings.clone(),
             editor: self.reader,
+            protects_policy_changes: false,
             now: self.now,
         }
     }
@@ -164,6 +167,8 @@ pub struct EditorData {
     pub environments: BTreeSet<String>,
     pub labels: BTreeSet<String>,
     pub zone: Tz,
+    /// Whether a change to a policy can need approval. Only the server knows it.
+    pub protects_policy_changes: bool,
     directory: Directory,
     bindings: Vec<Binding>,
     editor: Option<MemberId>,
@@ -200,6 +205,7 @@ impl EditorData {
             environments: environment_names(facts),
             labels: label_texts(facts),
             zone: facts.settings.timezone,
+            protects_policy_changes: protects_policy_changes(facts),
             directory: facts.directory.clone(),
             bindings: facts.policies.bindings.clone(),
             editor: Some(editor),
@@ -219,15 +225,33 @@ impl EditorData {
 
     /// Like [`Self::preview_draft`], for a browser, which has no time zone database.
     pub fn preview_with_clocks(&self, draft: &Draft, clocks: &impl Clocks, now: Timestamp) -> DraftPreview {
+        self.summarize_with_clocks(draft, clocks, now).preview
+    }
+
+    /// Like [`Self::preview_draft`], with a summary of each part of the policy.
+    pub fn summarize(&self, draft: &Draft) -> SummarizedDraft {
+        self.summarize_with_clocks(draft, &ZoneDatabase, self.now)
+    }
+
+    /// Like [`Self::summarize`], for a browser.
+    pub fn summarize_with_clocks(&self, draft: &Draft, clocks: &impl Clocks, now: Timestamp) -> SummarizedDraft {
         let roster = with_teams(self.roster.clone(), &draft.new_teams, self.editor);
+        let (template, problems) = check_for_preview(&draft.body, &roster, &self.actions);
+        let Some(template) = template else {
+            return SummarizedDraft { preview: DraftPreview { preview: None, problems }, summary: None };
+        };
+
         let kept = self.bindings.iter().filter(|binding| Some(binding.policy) == draft.policy);
         let places: BTreeSet<Place> = kept.map(|binding| binding.place).chain(draft.place).collect();
-        DraftPreview::build(&draft.body, &roster, &self.actions, |template| {
-            let pools = BindingPools::at_places(template, &places, &roster, &self.directory);
-            let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.directory));
-            let preview = Preview::for_pools(template, place, &pools, &roster, &self.actions, self.zone, clocks, now);
-            if draft.skips_smallest { preview } else { preview.with_smallest(template, &pools) }
-        })
+        let pools = BindingPools::at_places(&template, &places, &roster, &self.directory);
+
+        let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.directory));
+        let mut preview = Preview::for_pools(&template, place, &pools, &roster, &self.actions, self.zone, clocks, now);
+        if !draft.skips_smallest {
+            preview = preview.with_smallest(&template, &pools);
+        }
+        let summary = DraftSummary::new(&template, &places, &pools, &roster, self);
+        SummarizedDraft { preview: DraftPreview { preview: Some(preview), problems }, summary: Some(summary) }
     }
 
     /// Returns the names that a policy for all production lists.
@@ -243,6 +267,11 @@ pub fn draft(facts: &Facts, editor: MemberId, body: &PolicyBody, new_teams: &[St
 
 fn environment_names(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
     directory.all_environment_names().map(str::to_owned).collect()
+}
+
+fn protects_policy_changes(Facts { policies, .. }: &Facts) -> bool {
+    let mut guards = policies.policies.iter().filter(|one| one.template.protects(Action::EnvironmentPolicyUpdate));
+    guards.any(|guard| policies.bindings_of(guard.id).any(|binding| binding.mode == Mode::Enforce))
 }
 
 fn label_texts(Facts { directory, .. }: &Facts) -> BTreeSet<String> {

@@ -184,8 +184,8 @@ async fn lone_owner_can_unbind_the_off_hours_example_at_night() {
     let owner = acme.owner().await;
 
     owner.open("/approval-policies/new?preset=off-hours-change-gate").await;
-    assert_eq!(owner.field("What it protects").value(), "except:environment.policy_update,break_glass.initiate");
-    assert_eq!(owner.field("Where it applies").value(), "organization");
+    assert_eq!(owner.field("Actions").value(), "except:environment.policy_update,break_glass.initiate");
+    assert!(owner.group("Scope").field("Organization").is_checked());
     owner.press("Create policy").await;
     owner.assert_notice("Policy created.");
 

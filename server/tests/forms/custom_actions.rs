@@ -4,6 +4,7 @@ use axum::http::Method;
 use serde_json::json;
 
 use super::acme::{acme, deployment, merged, one_approval};
+use super::policy_editor::scoped;
 use super::steps::open_request;
 use crate::driver::Page;
 
@@ -25,8 +26,8 @@ async fn ready_made_action_is_turned_on_and_protected() {
     owner.save_for_axe();
 
     owner.find("table").named("Your actions").follow("Create policy").await;
-    assert_eq!(owner.field("What it protects").find("[selected]").text(), "Terraform Apply");
-    assert_eq!(owner.field("Which environments").value(), "named:production");
+    assert_eq!(owner.field("Actions").find("[selected]").text(), "Terraform Apply");
+    assert_eq!(scoped(&owner).field("Environments").value(), "named:production");
     owner.fill("Approvals", "2");
     owner.press("Create policy").await;
     owner.assert_notice("Policy created.");

@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::acme::{Installation, acme, deployment, merged, one_approval};
+use super::policy_editor::{REQUIRED_TEAMS, scoped, summary_row};
 use crate::driver::Page;
 
 #[tokio::test]
@@ -13,8 +14,8 @@ async fn example_protects_production_in_three_clicks_before_there_is_a_team_or_a
 
     owner.find("nav").link("Approval policies").nth(0).click().await;
     owner.link("Use example").containing("Production Deploy Gate").click().await;
-    assert_eq!(owner.field("Which environments").value(), "named:production");
-    assert_eq!(owner.field("Where it applies").value(), "organization");
+    assert_eq!(scoped(&owner).field("Environments").value(), "named:production");
+    assert_eq!(summary_row(&owner, "Bound to"), "The whole organization");
     assert_eq!(owner.field("New team").value(), "SRE");
     owner.save_for_axe();
     owner.press("Create policy").await;
@@ -37,9 +38,8 @@ async fn policy_from_scratch_creates_its_team() {
     owner.find("nav").link("Approval policies").nth(0).click().await;
     owner.follow("Create policy").await;
     // Without any teams, the form offers only a new team.
-    owner.field("Required team").assert_absent();
+    owner.group(REQUIRED_TEAMS).assert_absent();
     owner.fill("Approvals", "2");
-    owner.expand("Require a team");
     owner.fill("New team", "SRE");
     owner.fill("Name", "Production");
     owner.press("Create policy").await;
@@ -133,7 +133,8 @@ async fn off_hours_example_needs_a_reason_and_an_approval_at_night_and_at_weeken
 async fn release_example_keeps_production_when_a_project_is_chosen() {
     let acme = acme().await;
     let owner = use_example(&acme, "Production Release Approval").await;
-    owner.select("Where it applies", "api");
+    owner.group("Scope").check("Project");
+    scoped(&owner).select("Bind to", "api");
     owner.press("Create policy").await;
 
     let stored = &acme.rest.get("/approval-policies").await["items"][0]["policy"];

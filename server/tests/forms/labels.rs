@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::acme::{acme, deployment, merged};
+use super::policy_editor::scoped;
 
 #[tokio::test]
 async fn policy_covers_labelled_environments_including_those_labelled_later() {
@@ -23,7 +24,7 @@ async fn policy_covers_labelled_environments_including_those_labelled_later() {
     owner.card("About").assert_contains("team: payments, tier: critical");
 
     owner.open("/approval-policies/new").await;
-    owner.select("Which environments", "all environments");
+    scoped(&owner).select("Environments", "All environments");
     owner.expand("Labels");
     owner.fill("Labels", "tier: critical, high");
     owner.fill("Name", "Critical systems");

@@ -42,6 +42,7 @@ mod pipeline;
 mod pipelines;
 mod policy_editor;
 mod policy_round_trip;
+mod policy_scopes;
 mod policy_versions;
 mod privacy;
 mod production;

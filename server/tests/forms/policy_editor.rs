@@ -6,7 +6,7 @@ use super::acme::{acme, deployment, merged, one_approval, two_approvals};
 use super::steps::open_request;
 use crate::driver::Page;
 
-const FURTHER_TEAMS: &str = "Also one from each of these teams";
+pub const REQUIRED_TEAMS: &str = "Including one from each of these teams";
 const REMIND: &str = "Remind after … hours";
 const ESCALATE: &str = "Escalate after … hours";
 
@@ -14,18 +14,30 @@ pub fn preview(page: &Page) -> Page {
     page.find("aside").named("Preview")
 }
 
+/// Returns the text of a row of the summary.
+pub fn summary_row(page: &Page, term: &str) -> String {
+    let summary = page.card("Summary");
+    let position = summary.find("dt").texts().iter().position(|text| text == term);
+    summary.find("dd").nth(position.unwrap_or_else(|| panic!("no row {term}: {summary}"))).text()
+}
+
+/// Finds the fields that the styles show for the chosen scope.
+pub fn scoped(page: &Page) -> Page {
+    let scope = page.find("[name=scope][checked], [name=scope][type=hidden]").attribute("value");
+    page.find(&format!("[data-scopes~={scope}]"))
+}
+
 /// Leaves a new policy unbound, and picks its scope.
 pub fn bind_later(page: &Page, scope: &str) {
-    page.check("Save without a binding");
-    page.expand("Scope");
     page.group("Scope").check(scope);
+    page.check("Not yet");
 }
 
 /// Protects only these actions.
 pub fn choose_actions(page: &Page, actions: &[&str]) {
-    page.select("What it protects", "Chosen actions");
+    page.select("Actions", "Chosen actions");
     for action in actions {
-        page.group("Actions").check(action);
+        page.group("Chosen actions").check(action);
     }
 }
 
@@ -40,23 +52,26 @@ async fn preview_updates_as_the_form_changes() {
     let preview = preview(&owner);
 
     owner.open("/approval-policies/new").await;
-    preview.assert_contains(
-        "Every action in production of all projects, except starting break-glass and changing policies, needs 1 approval, at any time; \
-         the requester can't approve.",
+    assert_eq!(
+        preview.card("Summary").find("dd").texts(),
+        [
+            "Every action except starting break-glass and changing policies",
+            "In production",
+            "The whole organization",
+            "1 approval",
+            "Everyone who can review requests",
+            "Can't approve their own request",
+        ]
     );
+    preview.assert_lacks("Needed to save");
+    owner.press("Preview").await;
     assert_eq!(preview.link("Name").attribute("href"), "#name");
 
-    owner.card("Conditions").assert_contains("Days and hours");
-    owner.card("Approvers").assert_contains("Reminders");
-    assert!(!owner.card("Conditions").text().contains("Who can approve"));
-
     owner.fill("Name", "Production nights");
-    bind_later(&owner, "Environment");
+    bind_later(&owner, "Project");
     choose_actions(&owner, &["Release Deploy"]);
     owner.fill("Approvals", "2");
-    owner.field("Required team").shown().assert_absent();
-    owner.expand("Require a team");
-    owner.select("Required team", "SRE");
+    owner.group(REQUIRED_TEAMS).check("SRE");
     owner.expand("Days and hours");
     owner.group("Weekdays").check("Sat");
     owner.group("Weekdays").check("Sun");
@@ -64,10 +79,10 @@ async fn preview_updates_as_the_form_changes() {
     owner.fill("To hour", "9");
     owner.fill("Time zone", "America/New_York");
     owner.press("Preview").await;
-    preview.assert_contains(
-        "Deployments to production need 2 approvals, including 1 from SRE, at weekends 18:00–09:00 (America/New_York); \
-         the requester can't approve.",
-    );
+    assert_eq!(summary_row(&preview, "Protects"), "Deploy");
+    assert_eq!(summary_row(&preview, "Bound to"), "Nothing yet");
+    assert_eq!(summary_row(&preview, "Quorum"), "2 approvals, including 1 from SRE");
+    preview.assert_contains("In production, on Saturday, Sunday from 18:00 to 09:00 (America/New_York)");
     preview.assert_contains("In America/New_York.");
     preview.assert_contains("Saturday, Sunday");
     preview.assert_contains("00:00 to 09:00 and 18:00 to 24:00");
@@ -75,15 +90,14 @@ async fn preview_updates_as_the_form_changes() {
     preview.assert_contains("3 people can approve, 1 of them in SRE.");
     preview.assert_contains("Some requests can't be approved");
     preview.assert_contains("Requests from Ana can't be approved");
-    preview.assert_contains("Member of SRE");
+    preview.card("Who can approve").assert_contains("Ana, Bo, olivia");
     preview.assert_lacks("Needed to save");
 
     owner.group("Day and hours").check("Either");
-    owner.expand("Who must approve");
-    owner.group(FURTHER_TEAMS).check("platform");
+    owner.group(REQUIRED_TEAMS).check("platform");
     owner.fill("Approvals", "9");
     owner.press("Preview").await;
-    preview.assert_contains("at weekends and daily 18:00–09:00 (America/New_York)");
+    preview.assert_contains("on Saturday, Sunday, or from 18:00 to 09:00 (America/New_York)");
     preview.assert_contains("Monday to Friday");
     preview.assert_contains("Not enough people can approve this");
     preview.assert_contains("needs 9 approvers, but only 3 can approve");
@@ -106,7 +120,7 @@ async fn preview_saves_nothing_and_keeps_what_was_typed() {
 
     owner.open("/approval-policies/new?preset=nothing-like-it").await;
     owner.fill("Name", "Gate");
-    owner.select("Which environments", "all environments");
+    scoped(&owner).select("Environments", "All environments");
     owner.fill("Approvals", "4");
     owner.press("Preview").await;
     owner.assert_shows("Nothing is saved yet.");
@@ -147,12 +161,11 @@ async fn teams_of_a_long_list_are_picked_by_name() {
         acme.create("/teams", json!({ "name": name, "members": [] })).await;
     }
     let owner = acme.owner().await;
-    let teams = owner.group(FURTHER_TEAMS);
+    let teams = owner.group(REQUIRED_TEAMS);
 
     owner.open("/approval-policies/new").await;
     owner.fill("Name", "Payments");
     bind_later(&owner, "Project");
-    owner.expand("Who must approve");
     teams.fill("Add teams", "SRE, payments, nobody");
     owner.press("Create policy").await;
     teams.field("Add teams").assert_described("Team “nobody” not found");
@@ -163,7 +176,7 @@ async fn teams_of_a_long_list_are_picked_by_name() {
     owner.press("Create policy").await;
     owner.assert_notice("Policy created.");
     owner.follow("Edit").await;
-    assert_eq!(owner.find("select[aria-label^='Required team'] [selected]").texts(), ["SRE", "payments"]);
+    assert_eq!(teams.find("label:has([checked])").texts(), ["SRENo members yet.", "paymentsNo members yet."]);
     preview(&owner).assert_contains("needs 1 more member of SRE");
 }
 
@@ -177,7 +190,7 @@ async fn reminders_and_escalation_are_validated_previewed_and_saved() {
     owner.open("/approval-policies/new").await;
     owner.fill("Name", "Reminded");
     bind_later(&owner, "Environment");
-    owner.expand("Reminders");
+    owner.expand("reminders");
     owner.fill(REMIND, "4");
     owner.fill(ESCALATE, "3");
     owner.select("Escalate to team", "SRE");
@@ -187,7 +200,7 @@ async fn reminders_and_escalation_are_validated_previewed_and_saved() {
 
     owner.fill(ESCALATE, "24");
     owner.press("Preview").await;
-    preview(&owner).assert_contains("after 4 hours approvers are reminded, after 24 hours SRE is notified.");
+    preview(&owner).assert_contains("After 4 hours approvers are reminded, after 24 hours SRE is notified");
     owner.save_for_axe();
     owner.press("Create policy").await;
     owner.assert_shows("After 4 hours approvers are reminded, after 24 hours SRE is notified");
@@ -201,7 +214,7 @@ async fn field_shows_its_error_until_it_is_fixed() {
     owner.open("/approval-policies/new").await;
     owner.fill("Name", "Reminded");
     bind_later(&owner, "Environment");
-    owner.expand("Reminders");
+    owner.expand("reminders");
     owner.fill(REMIND, "e5-");
     owner.fill(ESCALATE, "24");
     owner.press("Preview").await;
@@ -229,29 +242,32 @@ async fn request_says_when_the_next_reminder_comes() {
 }
 
 #[tokio::test]
-async fn summary_page_and_history_name_the_place_alike() {
+async fn summary_page_and_history_name_the_place() {
     let acme = acme().await;
     acme.create_api_project().await;
     acme.create("/clusters", json!({ "slug": "eu-1", "name": "eu-1" })).await;
     let owner = acme.owner().await;
-    for (environments, resource, place) in [
-        ("production", "api", "production of api"),
-        ("staging", "all projects", "staging of all projects"),
-        ("all environments", "eu-1", "eu-1"),
-        ("all environments", "all projects", "the organization"),
+    for (scope, environments, resource, place) in [
+        ("Project", "production", "api", "production of api"),
+        ("Organization", "staging", "The whole organization", "staging of all projects"),
+        ("Cluster", "All environments", "eu-1", "eu-1"),
+        ("Organization", "All environments", "The whole organization", "the organization"),
     ] {
         owner.open("/approval-policies/new").await;
         owner.fill("Name", &format!("{environments} {resource}"));
-        owner.select("Which environments", environments);
-        owner.select("Where it applies", resource);
+        owner.group("Scope").check(scope);
+        scoped(&owner).select("Environments", environments);
+        if scope != "Organization" {
+            scoped(&owner).select("Bind to", resource);
+        }
         owner.press("Preview").await;
-        preview(&owner).assert_contains(&format!("Every action in {place}, except"));
+        assert_eq!(summary_row(&owner, "Bound to"), resource);
         owner.press("Create policy").await;
         owner.card("Summary").assert_contains(&format!("In {place}"));
         assert_eq!(owner.card("Bindings").find("a.cell-title").text().to_lowercase(), place);
         owner.find("#history").assert_contains(&format!("bound the policy to {place} ("));
         owner.follow("Edit").await;
-        preview(&owner).assert_contains(&format!("Every action in {place}, except"));
+        assert_eq!(summary_row(&owner, "Bound to"), resource);
     }
 }
 
@@ -265,7 +281,7 @@ async fn history_keeps_the_environments_of_its_time() {
     let owner = acme.owner().await;
 
     owner.open(&format!("/approval-policies/{policy}/edit")).await;
-    owner.select("Which environments", "chosen environments");
+    scoped(&owner).select("Environments", "Chosen environments");
     owner.fill("Add environments", "staging");
     owner.press("Save new version").await;
     owner.card("Bindings").assert_contains("production or staging of api");
@@ -299,35 +315,38 @@ async fn row_of_a_policy_change_names_the_policy_and_says_that_it_gets_weaker() 
 }
 
 #[tokio::test]
-async fn a_template_of_each_scope_is_saved_without_a_binding() {
+async fn a_fold_starts_open_if_it_has_a_value_or_an_error() {
     let acme = acme().await;
-    acme.create_api_project().await;
     let owner = acme.owner().await;
-    for scope in ["Organization", "Project", "Cluster", "Environment"] {
-        owner.open("/approval-policies/new").await;
-        let steps = owner.find("#policy h2").texts();
-        assert_eq!(steps, ["Rule", "Name and scope", "Approvers", "Quorum", "Conditions", "Save and bind"]);
-        owner.fill("Name", scope);
-        bind_later(&owner, scope);
-        owner.press("Create policy").await;
-        let saved = acme.rest.get(&owner.path()).await;
-        assert_eq!(saved["policy"]["scope"], scope.to_lowercase());
-        assert_eq!(saved["bindings"], json!([]));
-    }
+    let open_folds = || owner.find("#policy details[open] > summary").texts();
+
+    owner.open("/approval-policies/new").await;
+    let steps = owner.find("#policy h2").texts();
+    assert_eq!(steps, ["Name and scope", "Approvers", "Quorum", "Conditions", "Save and bind"]);
+    assert!(open_folds().is_empty());
+
+    owner.link("Use example: Off-Hours Change Gate").click().await;
+    assert_eq!(open_folds(), ["Days and hours", "Reason, ticket and timing"]);
+    assert_eq!(summary_row(&owner, "Reason"), "Required");
+
+    owner.expand("Labels and changes");
+    owner.fill("Labels", "tier");
+    owner.press("Create policy").await;
+    assert_eq!(open_folds(), ["Days and hours", "Labels and changes", "Reason, ticket and timing"]);
+    owner.link("Use example").assert_absent();
 }
 
 #[tokio::test]
-async fn a_scope_that_does_not_fit_the_binding_is_refused() {
+async fn summary_warns_if_the_policy_can_never_apply() {
     let acme = acme().await;
+    acme.rest.post("/actions", json!({ "key": "dns.change", "targets": ["organization"] })).await;
     let owner = acme.owner().await;
-    owner.open("/approval-policies/new?preset=production-deploy-gate").await;
-    assert_eq!(owner.field("Description").value(), "");
-    owner.card("Quorum").assert_contains("2 approvals, including 1 from SRE.");
-    owner.expand("Scope");
-    owner.group("Scope").check("Project");
-    owner.press("Create policy").await;
-    owner.group("Scope").assert_contains("To keep the scope project, choose “Save without a binding”");
-    assert_eq!(acme.rest.get("/approval-policies").await["items"], json!([]));
+
+    owner.open("/approval-policies/new?action=dns.change").await;
+    preview(&owner).assert_lacks("can never apply");
+    scoped(&owner).select("Environments", "production");
+    owner.press("Preview").await;
+    owner.card("Summary").assert_contains("This policy can never apply");
 }
 
 #[tokio::test]

@@ -39,7 +39,8 @@ async fn one_list_and_one_policy_let_each_team_approve_its_own_services_and_late
     acme.join_as("Bo", &["member"], &["Payments"]).await;
     let cy = acme.join_as("Cy", &["member"], &["Search"]).await;
     owner.open("/approval-policies/new").await;
-    owner.assert_contains("needs 1 approval from the project's team");
+    owner.card("Summary").assert_contains("The project's team");
+    owner.assert_contains("A restricted project is approved by its own team.");
     owner.fill("Name", "Production");
     owner.press("Create policy").await;
     owner.open("/environments").await;
@@ -141,7 +142,7 @@ async fn plan_editor_policy_and_request_agree_that_a_team_of_one_lacks_approvers
     owner.assert_contains("Payments (1 member)");
     owner.assert_contains(&missing[1..]);
     owner.follow("Edit").await;
-    owner.assert_contains("2 approvals from Payments");
+    owner.find(".preview-summary").assert_contains("Quorum2 approvalsApproversPayments");
     owner.assert_contains(&missing[1..]);
     owner.open("/environments").await;
     owner.follow("billing").await;

@@ -1,7 +1,7 @@
 //! A refused form keeps its input, and shows errors beside its fields.
 
 use super::acme::{OWNER_EMAIL, acme, deployment, one_approval};
-use super::policy_editor::{bind_later, choose_actions};
+use super::policy_editor::{REQUIRED_TEAMS, bind_later, choose_actions, scoped};
 use super::steps::{open_request, reject};
 use crate::driver::Page;
 use crate::site::PASSWORD;
@@ -28,7 +28,7 @@ async fn policy_editor_keeps_every_field_after_a_validation_error() {
         ("Time zone", "Europe/Istambul"),
     ];
     let choices = [
-        ("Approvers", "Only these"),
+        ("Who can approve", "Only these"),
         ("Approving teams", "SRE"),
         ("Approving org roles", "tech-lead"),
         ("Approving members", "Ana"),
@@ -40,17 +40,15 @@ async fn policy_editor_keeps_every_field_after_a_validation_error() {
     owner.open("/approval-policies/new").await;
     bind_later(&owner, "Cluster");
     choose_actions(&owner, &["Command", "Manifest Apply"]);
-    owner.expand("Require a team");
-    owner.select("Required team", "platform");
-    owner.select("Which environments", "chosen environments");
-    owner.expand("Who can approve");
-    owner.expand("Who must approve");
-    owner.expand("How people approve");
+    owner.group(REQUIRED_TEAMS).check("platform");
+    scoped(&owner).select("Environments", "Chosen environments");
+    owner.expand("Different teams, roles and people");
+    owner.expand("Self-approval");
     owner.check("Requesters can approve their own");
     owner.expand("Days and hours");
     owner.group("Weekdays").check("Sat");
     owner.group("Weekdays").check("Sun");
-    owner.expand("Requirements for requests");
+    owner.expand("Reason, ticket and timing");
     owner.check("Require a reason");
     for (label, text) in texts {
         owner.fill(label, text);
@@ -76,12 +74,12 @@ async fn policy_editor_keeps_every_field_after_a_validation_error() {
         assert!(owner.group(legend).field(choice).is_checked(), "{legend}");
     }
     assert!(owner.group("Scope").field("Cluster").is_checked());
-    assert!(owner.field("Save without a binding").is_checked());
-    assert_eq!(owner.field("Which environments").value(), "chosen");
-    assert_eq!(owner.field("What it protects").value(), "chosen");
-    assert_eq!(owner.group("Actions").find("[checked]").count(), 2);
-    assert!(owner.group("Actions").field("Command").is_checked());
-    assert_eq!(owner.field("Required team").find("[selected]").text(), "platform");
+    assert!(owner.field("Not yet").is_checked());
+    assert_eq!(scoped(&owner).field("Environments").value(), "chosen");
+    assert_eq!(owner.field("Actions").value(), "chosen");
+    assert_eq!(owner.group("Chosen actions").find("[checked]").count(), 2);
+    assert!(owner.group("Chosen actions").field("Command").is_checked());
+    assert!(owner.group(REQUIRED_TEAMS).field("platform").is_checked());
     assert!(owner.field("Requesters can approve their own").is_checked());
     assert_eq!(owner.group("Weekdays").find("[checked]").count(), 2);
     assert!(owner.field("Require a reason").is_checked());

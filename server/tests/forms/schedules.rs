@@ -66,9 +66,8 @@ async fn planned_request_shows_its_start_its_ticket_and_the_way_of_its_artifact(
     let owner = acme.owner().await;
 
     owner.open(&format!("/approval-policies/{policy}/edit")).await;
-    owner.expand("Order and timing");
+    owner.expand("Reason, ticket and timing");
     owner.fill("Must first succeed in", "staging");
-    owner.expand("Requirements for requests");
     owner.fill("Ticket prefixes", "CHG-");
     owner.fill("Ticket link", "https://tracker.example/{ticket}");
     owner.press("Save new version").await;

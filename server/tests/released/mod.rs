@@ -5,6 +5,7 @@ mod access;
 mod accounts;
 mod command_line;
 mod data;
+mod editor;
 mod encrypted;
 mod evidence;
 mod incidents;

@@ -124,20 +124,25 @@ pub mod job {
 }
 
 pub mod policies {
-    use crate::policies::preview_draft;
+    use crate::policies::summarize_draft;
     use crate::{Caller, Error, System};
     use governance::policy::PolicyBody;
     use governance::preview::DraftPreview;
     use governance::wire::studio::Draft;
 
-    #[deprecated = "use `preview_draft`"]
+    #[deprecated = "use `summarize_draft`"]
     pub async fn preview(
         system: &System,
         caller: &Caller,
         body: PolicyBody,
         new_teams: Vec<String>,
     ) -> Result<DraftPreview, Error> {
-        preview_draft(system, caller, Draft::new(body, new_teams)).await
+        Ok(summarize_draft(system, caller, Draft::new(body, new_teams)).await?.preview)
+    }
+
+    #[deprecated = "use `summarize_draft`"]
+    pub async fn preview_draft(system: &System, caller: &Caller, draft: Draft) -> Result<DraftPreview, Error> {
+        Ok(summarize_draft(system, caller, draft).await?.preview)
     }
 }
 

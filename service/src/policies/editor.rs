@@ -5,8 +5,7 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::policy::PolicyBody;
-use governance::preview::DraftPreview;
-use governance::wire::studio::{Draft, EditorData, StudioFacts};
+use governance::wire::studio::{Draft, EditorData, StudioFacts, SummarizedDraft};
 
 /// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
 /// `policies.manage`.
@@ -29,13 +28,13 @@ pub async fn editor_data(system: &System, caller: &Caller) -> Result<EditorData,
 /// Previews a draft policy as if `new_teams` had been created, with the approvers of the places that it's bound to.
 /// Writes nothing. Needs `policies.manage`.
 #[operation]
-pub async fn preview_draft(system: &System, caller: &Caller, draft: Draft) -> Result<DraftPreview, Error> {
+pub async fn summarize_draft(system: &System, caller: &Caller, draft: Draft) -> Result<SummarizedDraft, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
     let (roster, reader, now) = (facts.roster.clone(), caller.member, system.now());
-    blocking_if_many_members(&roster, move || EditorData::new(&facts, reader, now).preview_draft(&draft)).await
+    blocking_if_many_members(&roster, move || EditorData::new(&facts, reader, now).summarize(&draft)).await
 }
 
 /// Validates a policy without saving it. Needs `policies.manage`.

@@ -26,7 +26,7 @@ pub use archive::archive;
 pub use change_reason::ChangeReason;
 pub use create::create;
 pub use create_bound::{NewPolicy, create_bound};
-pub use editor::{check, editor_data, editor_facts, preview_draft};
+pub use editor::{check, editor_data, editor_facts, summarize_draft};
 pub use history::history;
 pub use lockout_recovery::{find_locking_policies, force_unbind};
 pub use pending::{PendingChange, pending_changes};

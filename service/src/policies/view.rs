@@ -4,9 +4,8 @@ use crate::Error;
 use crate::store::policies::{PolicyRecord, PolicyVersionRecord};
 use governance::evaluation::FeasibilityOutlook;
 use governance::gate::BindingPools;
-use governance::letters::capital;
 use governance::policy::describe::{changes, describe_fields};
-use governance::policy::{Policy, PolicyBody, Template};
+use governance::policy::{Policy, PolicyBody};
 use governance::wire::Ref;
 use governance::wire::policies::{BindingView, PolicyView, VersionView};
 use governance::{Binding, Facts, Place};
@@ -73,25 +72,8 @@ pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> Bi
     }
 }
 
-/// Describes who can approve under a policy.
-pub(super) fn describe_approvers(policy: &Policy, pools: &BindingPools, facts: &Facts) -> String {
-    let count = pools.count_eligible(policy);
-    if let Some(teams) = pools.describe_teams(&policy.template) {
-        return t!(policies.approvers_named, names = capital(&teams), count);
-    }
-    match &policy.template {
-        Template { approvers: None, .. } => t!(policies.approvers_everyone, count),
-        Template { approvers: Some(named), .. } => {
-            let roster = &facts.roster;
-            let teams = named.teams.iter().map(|id| roster.team_name(*id).to_owned());
-            let roles = named.org_roles.iter().map(|id| t!(policies.approvers_with_role, role = roster.role_name(*id)));
-            let users = named.users.iter().map(|id| roster.member_name(*id).to_owned());
-            let names: Vec<String> = teams.chain(roles).chain(users).collect();
-            if names.is_empty() {
-                t!(policies.approvers_required_only, count)
-            } else {
-                t!(policies.approvers_named, names = names.join(", "), count)
-            }
-        }
-    }
+/// Says who can approve under a policy, and how many they are.
+fn describe_approvers(policy: &Policy, pools: &BindingPools, facts: &Facts) -> String {
+    let names = pools.describe_approvers(&policy.template, &facts.roster);
+    t!(policies.approvers, names, count = pools.count_eligible(policy))
 }

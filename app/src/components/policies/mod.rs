@@ -37,7 +37,7 @@ pub use list::PolicyList;
 pub use locked_out::{LockoutConfirmation, LockoutConfirmationForm};
 pub use older_versions::{OlderVersionsNotice, older_versions_message};
 pub use pending_changes::{PendingChips, PendingNotices};
-pub use presets::{PresetCards, find_preset};
+pub use presets::{PresetCards, PresetLinks, find_preset};
 pub use recent_versions::{MAX_RECENT_VERSIONS, RecentVersions};
 pub use restore_dialog::RestoreDialog;
 pub use summary::PolicySummary;

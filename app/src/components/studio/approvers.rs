@@ -1,14 +1,13 @@
 //! Previews who can approve under a policy, and whether its quorum can be met.
 
-use governance::letters::capital;
-use governance::preview::{ApproverGroup, Preview};
+use governance::names::sort_key;
+use governance::preview::ApproverGroup;
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::{Disclosure, Glyph, Icon, Notice, Tone};
+use crate::kit::{Glyph, Icon, Notice, Tone};
 
-/// The number of names per group that are shown before the rest is collapsed.
-const MAX_VISIBLE_NAMES: usize = 8;
+const MAX_VISIBLE_NAMES: usize = 5;
 const MAX_COLLAPSED_NAMES: usize = 200;
 
 /// Shows whether the quorum can be met: the number of approvers, the requesters for whom it can't be
@@ -60,31 +59,21 @@ pub(super) fn QuorumFeasibility(
     .into_any()
 }
 
-/// Lists all eligible approvers, grouped by the reason why they're eligible.
+/// Names the first people who can approve. The others open in the same line.
 #[component]
-pub(super) fn ApproverGroups(preview: Preview) -> impl IntoView {
-    if preview.approvers.is_empty() {
+pub(super) fn ApproverNames(groups: Vec<ApproverGroup>) -> impl IntoView {
+    let mut names = Vec::from_iter(groups.into_iter().flat_map(|group| group.names));
+    if names.is_empty() {
         return view! { <p>{t!(preview.no_one)}</p> }.into_any();
     }
-    let groups: Vec<_> = preview.approvers.into_iter().map(approver_group_item).collect();
-    view! { <ul class="grid gap-3">{groups}</ul> }.into_any()
-}
+    names.sort_by_cached_key(|name| sort_key(name));
 
-fn approver_group_item(group: ApproverGroup) -> impl IntoView {
-    let ApproverGroup { ground, mut names } = group;
-    let rest = names.split_off(names.len().min(MAX_VISIBLE_NAMES));
-    let more = (!rest.is_empty()).then(|| {
-        let summary = t!(preview.more_people, count = rest.len());
-        let unnamed = rest.len().saturating_sub(MAX_COLLAPSED_NAMES);
-        let collapsed_names = rest.into_iter().take(MAX_COLLAPSED_NAMES).collect::<Vec<_>>().join(", ");
+    let mut others = names.split_off(names.len().min(MAX_VISIBLE_NAMES));
+    let more = (!others.is_empty()).then(|| {
+        let summary = t!(preview.more_people, count = others.len());
+        let unnamed = others.split_off(others.len().min(MAX_COLLAPSED_NAMES)).len();
         let unnamed = (unnamed > 0).then(|| t!(preview.more_unnamed, count = unnamed));
-        view! { <Disclosure summary><p class="text-sm">{collapsed_names}{unnamed}</p></Disclosure> }
+        view! { " " <details class="more-names"><summary>{summary}</summary>{others.join(", ")}{unnamed}</details> }
     });
-    view! {
-        <li class="grid gap-0.5">
-            <p class="text-sm text-muted">{capital(&ground)}</p>
-            <p>{names.join(", ")}</p>
-            {more}
-        </li>
-    }
+    view! { <div>{names.join(", ")}{more}</div> }.into_any()
 }

@@ -1,36 +1,35 @@
 //! The labels of the policy editor's fields, for use in error messages.
 
-use governance::letters::capital;
-use governance::policy::approvals::NeededApprovals;
-use governance::policy::draft::QuorumBody;
-
 use crate::app_error::{backticks_to_quotes, to_sentence};
 
 /// The name and label of each field that can have an error, in form order. Labels must match those in the form.
-pub const EDITOR_FIELD_LABELS: [(&str, &str); 34] = [
+pub const EDITOR_FIELD_LABELS: [(&str, &str); 37] = [
     ("name", t!(editor.name_label)),
     ("description", t!(editor.description_label)),
     ("scope", t!(editor.scope_label)),
-    ("actions", t!(editor.actions_label)),
     ("approvers", t!(editor.approvers_label)),
     ("approvers.teams", t!(editor.approving_teams_label)),
     ("approvers.orgRoles", t!(editor.approving_roles_label)),
     ("approvers.users", t!(editor.approving_members_label)),
+    ("reminders.remindAfterHours", t!(editor.remind_after_label)),
+    ("reminders.escalateAfterHours", t!(editor.escalate_after_label)),
+    ("reminders.escalateTo", t!(editor.escalate_to_label)),
     ("quorum.minApprovals", t!(editor.approvals_label)),
-    ("quorum.minDistinctTeams", t!(editor.different_teams_label)),
     ("quorum.requiredTeamIds", t!(editor.required_teams_label)),
     ("newTeams", t!(editor.new_team_label)),
+    ("quorum.minDistinctTeams", t!(editor.different_teams_label)),
     ("quorum.requiredOrgRoles", t!(editor.required_roles_label)),
     ("quorum.requiredUserIds", t!(editor.required_people_label)),
-    ("conditions.environments", t!(editor.environments_label)),
-    ("conditions.labels", t!(editor.labels_label)),
-    ("conditions.changes", t!(editor.changes_label)),
+    ("actions", t!(editor.chosen_actions)),
+    ("conditions.environments", t!(editor.chosen_environments)),
     ("conditions.weekdays", t!(editor.weekdays_label)),
     ("conditions.startHour", t!(editor.start_hour_label)),
     ("conditions.endHour", t!(editor.end_hour_label)),
-    ("conditions.timezone", t!(editor.zone_label)),
     ("conditions.timeMatch", t!(editor.time_match_label)),
+    ("conditions.timezone", t!(editor.zone_label)),
     ("conditions.during", t!(timing.during_label)),
+    ("conditions.labels", t!(editor.labels_label)),
+    ("conditions.changes", t!(editor.changes_label)),
     ("conditions.requireTicket.prefixes", t!(timing.ticket_prefixes_label)),
     ("conditions.requireTicket.link", t!(timing.ticket_link_label)),
     ("conditions.unknownTrigger", t!(editor.unknown_starter_label)),
@@ -38,30 +37,11 @@ pub const EDITOR_FIELD_LABELS: [(&str, &str); 34] = [
     ("waitMinutes", t!(timing.cool_off_label)),
     ("requireSuccessIn.environments", t!(timing.promotion_label)),
     ("requireSuccessIn.soakMinutes", t!(timing.soak_label)),
-    ("reminders.remindAfterHours", t!(editor.remind_after_label)),
-    ("reminders.escalateTo", t!(editor.escalate_to_label)),
-    ("reminders.escalateAfterHours", t!(editor.escalate_after_label)),
+    ("bindTo.project", t!(editor.place_label)),
+    ("bindTo.cluster", t!(editor.place_label)),
+    ("bindTo.environment", t!(editor.place_label)),
     ("reason", t!(editor.reason_label)),
 ];
-
-/// The id of the word after the number of approvals in the editor's sentence.
-pub const APPROVALS_NOUN_ID: &str = "approvals-noun";
-
-pub fn approvals_noun(typed_number: &str) -> &'static str {
-    if typed_number.trim() == "1" { t!(editor.rule_approval) } else { t!(editor.rule_approvals) }
-}
-
-pub(crate) const OFF_HOURS_NOTICE_ID: &str = "off-hours-notice";
-pub(crate) const OFF_HOURS_TEXT_ID: &str = "off-hours-text";
-pub(crate) const QUORUM_TEXT_ID: &str = "quorum-text";
-
-/// Repeats the numbers of the editor's sentence. `team_name` looks up a team by its id.
-pub(crate) fn describe_quorum(quorum: &QuorumBody, team_name: impl Fn(&str) -> Option<String>) -> String {
-    let teams = quorum.required_team_ids.iter().map(|team| team_name(team).unwrap_or_else(|| team.clone()));
-    let count = usize::try_from(quorum.min_approvals).unwrap_or_default();
-    let needed = NeededApprovals { count, required_teams: teams.collect(), ..NeededApprovals::default() };
-    t!(editor.quorum_text, quorum = capital(needed.phrase().as_deref().unwrap_or(t!(editor.quorum_none))))
-}
 
 /// Returns a field's label, or its name if it has no label.
 pub fn editor_field_label(field: &str) -> &str {

@@ -4,9 +4,12 @@ mod approvers;
 mod labels;
 mod next_days;
 mod problems;
+mod summary;
 mod view;
 mod week;
 
-pub use labels::{APPROVALS_NOUN_ID, EDITOR_FIELD_LABELS, approvals_noun, editor_field_label, message_with_labels};
-pub(crate) use labels::{OFF_HOURS_NOTICE_ID, OFF_HOURS_TEXT_ID, QUORUM_TEXT_ID, describe_quorum};
+pub use labels::{EDITOR_FIELD_LABELS, editor_field_label, message_with_labels};
+#[cfg(feature = "ssr")]
+pub(crate) use summary::setting_rows;
+pub use summary::{EditorPreview, SummaryRow};
 pub use view::PolicyPreviewCards;

@@ -1,20 +1,23 @@
 //! Data loading that the policy pages share.
 
-use governance::ids::TemplateId;
-use governance::policy::PolicyBody;
-use governance::preview::DraftPreview;
+use std::collections::{BTreeMap, BTreeSet};
+
+use governance::ids::{ClusterId, EnvironmentId, ProjectId, TemplateId};
+use governance::policy::{Mode, PolicyBody};
+use governance::wire::policies::BindingView;
 use governance::wire::replays::ReplayView;
-use governance::wire::studio::EditorData;
-use governance::{Permission, Scope};
+use governance::wire::studio::{Draft, EditorData};
+use governance::{Permission, Place, Scope};
 use service::{Caller, System, directory};
 
 use crate::AppError;
 use crate::components::policies::editor::{NewPolicyDefaults, PolicyEditorOptions};
 use crate::components::resources::cluster_label;
+use crate::components::studio::EditorPreview;
 use crate::form::FormState;
 use crate::kit::Choice;
-use crate::server_functions::policies::applies_to::AppliesTo;
-use crate::server_functions::policies::form::PolicyForm;
+use crate::server_functions::policies::binding::place_value;
+use crate::server_functions::policies::form::{PolicyForm, append_names};
 use crate::server_functions::policies::preview::PREVIEW_STATUS;
 use crate::server_functions::policies::replay::replay_draft;
 use crate::session::{Viewer, viewer};
@@ -52,62 +55,81 @@ impl EditorContext {
             labels: facts.labels.clone(),
             production: facts.production_names(),
             schedules: self.schedules.clone(),
+            protects_policy_changes: facts.protects_policy_changes,
             ..options
         }
     }
 
-    /// Builds the draft from the submitted form if there is one, or else from `stored` and the initial values.
-    pub(super) fn draft(
+    /// Previews the submitted form if there is one, or else `stored` and the initial values.
+    pub(super) fn preview(
         &self,
         id: Option<TemplateId>,
         form: &FormState,
         stored: &PolicyBody,
-        start: &NewPolicyDefaults,
-    ) -> DraftPreview {
-        let mut draft =
-            if form.refused.is_some() { PolicyForm::from(form).into_draft() } else { start.apply_to(stored) };
+        defaults: &NewPolicyDefaults,
+    ) -> EditorPreview {
+        if form.refused.is_some() {
+            let form = PolicyForm::from(form);
+            return EditorPreview::for_form(form.clone(), self.facts.summarize(&form.into_draft()));
+        }
+
+        let mut draft = Draft::new(stored.clone(), append_names(Vec::new(), &defaults.new_teams));
+        draft.body.quorum.required_team_ids.extend(draft.new_teams.clone());
         draft.policy = id;
-        self.facts.preview_draft(&draft)
+        draft.skips_smallest = true;
+        if id.is_none() && stored.scope == Scope::Organization.word() {
+            draft.place = Some(Place::Organization);
+        }
+        EditorPreview::new(&draft.body, Mode::Enforce, self.facts.summarize(&draft))
     }
 
-    /// Returns the initial values of a new policy: the resource to bind it to, and the teams to create with it. Removes
-    /// these teams from `stored`, and limits a policy for environments or projects to production.
+    /// Prepares `stored` for a new policy, and returns the teams to create with it. A policy for environments or
+    /// projects becomes one for production in the whole organization, so that it also covers later projects.
     pub(super) fn initial_values(&self, stored: &mut PolicyBody, creates_teams: bool) -> NewPolicyDefaults {
         if matches!(stored.scope.as_str(), "" | "environment" | "project") {
             stored.conditions.environments = self.facts.production_names();
+            Scope::Organization.word().clone_into(&mut stored.scope);
         }
-        let applies_to = (stored.scope != Scope::Cluster.word()).then_some(AppliesTo::Organization);
         let mut new_teams = Vec::new();
         if creates_teams {
             let missing = |name: &String| self.facts.roster.find_team(name).is_none();
             new_teams.extend(stored.quorum.required_team_ids.extract_if(.., |name| missing(name)));
         }
-        let applies_to = applies_to.map(|applies_to| applies_to.value()).unwrap_or_default();
-        NewPolicyDefaults { applies_to, new_teams: new_teams.join(", "), can_create_teams: creates_teams }
+        NewPolicyDefaults { new_teams: new_teams.join(", "), can_create_teams: creates_teams }
     }
 }
 
-/// Returns the resources that a policy can be bound to. Single environments are only for a policy with that `scope`,
-/// because the sentence's first choice names the environments of all others.
-pub(super) async fn applies_to_choices(system: &System, caller: &Caller, scope: &str) -> Result<Vec<Choice>, AppError> {
-    let choice = |place: AppliesTo, label: String| Choice::new(place.value(), label);
-    let mut places = vec![choice(AppliesTo::Organization, t!(editor.place_organization).to_owned())];
+/// Returns the resources that a policy can be bound to, without those in `bindings`.
+pub(super) async fn place_choices(
+    system: &System,
+    caller: &Caller,
+    bindings: &[BindingView],
+) -> Result<BTreeMap<Scope, Vec<Choice>>, AppError> {
+    let mut places = vec![(Place::Organization, t!(editor.place_organization).to_owned())];
     for project in directory::projects::list(system, caller).await? {
-        places.push(choice(AppliesTo::Project(project.id.to_string()), project.slug).group(t!(editor.place_project)));
-    }
-    if scope == Scope::Environment.word() {
-        for environment in directory::environments::list(system, caller).await? {
-            let label = format!("{} / {}", environment.project.name, environment.name);
-            let place = AppliesTo::Environment(environment.id.to_string());
-            places.push(choice(place, label).group(t!(editor.place_environment)));
-        }
+        places.push((Place::Project(ProjectId(project.id)), project.slug));
     }
     for cluster in directory::clusters::list(system, caller).await? {
-        places.push(
-            choice(AppliesTo::Cluster(cluster.id.to_string()), cluster_label(&cluster)).group(t!(editor.place_cluster)),
-        );
+        places.push((Place::Cluster(ClusterId(cluster.id)), cluster_label(&cluster)));
     }
-    Ok(places)
+    for environment in directory::environments::list(system, caller).await? {
+        let label = format!("{} / {}", environment.project.name, environment.name);
+        places.push((Place::Environment(EnvironmentId(environment.id)), label));
+    }
+
+    let value = |binding: &BindingView| match &binding.resource {
+        Some(resource) => resource.id.to_string(),
+        None => place_value(Place::Organization),
+    };
+    let bound = BTreeSet::from_iter(bindings.iter().map(value));
+    let mut choices = BTreeMap::<Scope, Vec<Choice>>::new();
+    for (place, label) in places {
+        let value = place_value(place);
+        if !bound.contains(&value) {
+            choices.entry(place.scope()).or_default().push(Choice::new(value, label));
+        }
+    }
+    Ok(choices)
 }
 
 /// Replays the form's policy against the last 30 days of requests. Returns `None` unless the form was submitted for a

@@ -11,8 +11,7 @@ use words::view;
 use super::{data, policy_breadcrumbs};
 use crate::components::policies::editor::{EditedVersion, NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
 use crate::form::{self, FormState};
-use crate::kit::{Choice, Notice, PageHeader, Tone};
-use crate::server_functions::policies::applies_to::AppliesTo;
+use crate::kit::{Notice, PageHeader, Tone};
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PreviewPolicy;
 use crate::server_functions::policies::save::SavePolicy;
@@ -40,8 +39,7 @@ pub fn EditPolicyPage() -> impl IntoView {
             let comparison = service::policies::compare_draft(&system, &viewer.caller, id, &draft).await.ok();
             let studio = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
-            options.targets = data::applies_to_choices(&system, &viewer.caller, &policy.body.scope).await?;
-            options.targets.retain(|choice| can_add_binding(choice, &policy));
+            options.places = data::place_choices(&system, &viewer.caller, &policy.bindings).await?;
             Ok((policy, studio, options, form, comparison, replay))
         },
         |(policy, studio, options, form, comparison, replay)| {
@@ -59,7 +57,7 @@ fn render(
     replay: Option<Result<ReplayView, AppError>>,
 ) -> impl IntoView + use<> {
     let id = policy.id;
-    let draft = context.draft(Some(id), &form, &policy.body, &NewPolicyDefaults::default());
+    let preview = context.preview(Some(id), &form, &policy.body, &NewPolicyDefaults::default());
     let name = |binding: &BindingView| match binding.resource {
         Some(_) => binding.name.clone(),
         None => t!(editor.place_organization).to_owned(),
@@ -86,7 +84,7 @@ fn render(
             <PolicyEditor
                 form
                 stored=policy.body
-                draft
+                preview
                 replay
                 options
                 edited=Some(edited)
@@ -98,17 +96,6 @@ fn render(
             />
         </div>
     }
-}
-
-/// Returns whether the policy can also be bound to `choice`. A policy that already has bindings must keep its scope,
-/// and can't be bound to the same resource twice.
-fn can_add_binding(choice: &Choice, policy: &PolicyView) -> bool {
-    let Some(place) = AppliesTo::parse(&choice.value) else { return false };
-    let is_same_resource = |binding: &BindingView| {
-        binding.resource.as_ref().is_none_or(|resource| choice.value.ends_with(&resource.id.to_string()))
-    };
-    policy.bindings.is_empty()
-        || (place.scope().word() == policy.body.scope && !policy.bindings.iter().any(is_same_resource))
 }
 
 /// Returns the form as it was submitted to save or preview the policy.

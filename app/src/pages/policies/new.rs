@@ -10,9 +10,9 @@ use words::view;
 
 use super::{breadcrumbs, data};
 use crate::components::policies::editor::PolicyEditor;
-use crate::components::policies::{PresetCards, find_preset};
+use crate::components::policies::{PresetLinks, find_preset};
 use crate::form::{self, FormState};
-use crate::kit::{Disclosure, PageHeader};
+use crate::kit::PageHeader;
 use crate::server_functions::policies::compare::compare_with_current;
 use crate::server_functions::policies::create::CreatePolicy;
 use crate::server_functions::policies::form::PolicyForm;
@@ -28,7 +28,7 @@ pub fn NewPolicyPage() -> impl IntoView {
             let system = system()?;
             let studio = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
-            options.targets = data::applies_to_choices(&system, &viewer.caller, "").await?;
+            options.places = data::place_choices(&system, &viewer.caller, &[]).await?;
             let creates_teams = viewer.can(Permission::MembersManage);
             let preset = page::query("preset").as_deref().and_then(find_preset);
             let action = page::query("action").and_then(|key| options.actions.find(&key).ok());
@@ -50,11 +50,9 @@ pub fn NewPolicyPage() -> impl IntoView {
                 (None, None) => blank_policy(),
             };
             let start = studio.initial_values(&mut stored, creates_teams);
-            let draft = studio.draft(None, &form, &stored, &start);
+            let preview = studio.preview(None, &form, &stored, &start);
             // Hide the presets after a submission, so that no one discards their input by mistake.
-            let presets = form.refused.is_none().then(|| {
-                view! { <Disclosure summary=t!(policies.examples_title)><PresetCards chosen /></Disclosure> }
-            });
+            let presets = form.refused.is_none().then(|| view! { <PresetLinks chosen /> });
             view! {
                 <Title text=t!(editor.new_title) />
                 <div class="page">
@@ -67,7 +65,7 @@ pub fn NewPolicyPage() -> impl IntoView {
                     <PolicyEditor
                         form
                         stored
-                        draft
+                        preview
                         replay
                         comparison
                         options

@@ -5,8 +5,9 @@ use governance::payload::Digest;
 use governance::policy::Mode;
 use leptos::prelude::*;
 
-use super::applies_to::AppliesTo;
-use super::form::{BIND_IN_TEST_MODE, PolicyForm};
+use super::binding::place_body;
+use super::form::PolicyForm;
+use super::preview::check_form;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
@@ -27,10 +28,14 @@ pub async fn create_policy(
     use service::Idempotency;
     use service::policies::{ChangeReason, NewPolicy, create_bound};
 
-    policy.check_scope()?;
-    let mode = if policy.binding == BIND_IN_TEST_MODE { Mode::Observe } else { Mode::Enforce };
-    let place = policy.applies_to().map(AppliesTo::place);
-    let new = NewPolicy { new_teams: policy.new_team_names(), place, mode, body: policy.into_body() };
+    // `check_form` names the other wrong fields, too.
+    let Ok(place) = policy.place() else { return check_form(policy).await };
+    let new = NewPolicy {
+        new_teams: policy.new_team_names(),
+        place: place.map(place_body),
+        mode: policy.mode(),
+        body: policy.into_body(),
+    };
     let change_reason = ChangeReason::new(reason, locked_out::confirmed_digest(confirmed, &understood));
     let (system, caller) = (system()?, caller().await?);
     let key = Idempotency::for_form(&once, "approval-policies", &(&new.body, &new.new_teams, &new.place, new.mode))?;
@@ -44,7 +49,7 @@ pub async fn create_policy(
         }
     };
     let page = page(created.id);
-    match (gated, mode) {
+    match (gated, new.mode) {
         (None, _) => form::redirect_with_notice(&page, t!(editor.created_unbound)),
         (Some(gated), Mode::Enforce) => form::redirect_after_gate(&gated, &page, t!(editor.created)),
         (Some(gated), Mode::Observe) => form::redirect_after_gate(&gated, &page, t!(editor.created_in_test_mode)),

@@ -1,5 +1,6 @@
 //! The policy editor's form fields, and their conversion to a policy.
 
+use governance::Scope;
 use governance::labels::parse_multi_valued;
 use governance::people;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
@@ -10,16 +11,9 @@ use governance::wire::studio::Draft;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-use super::applies_to::{AppliesTo, EnvironmentChoice};
+use super::environment_choice::EnvironmentChoice;
 use super::protected::ProtectedActions;
-use crate::AppError;
 use crate::form::FormState;
-
-pub const ANY_TEAM: &str = "any";
-pub const NEW_TEAM: &str = "new";
-#[cfg(feature = "ssr")]
-pub(crate) const BIND_IN_TEST_MODE: &str = "observe";
-pub(crate) const BIND_LATER: &str = "later";
 
 /// Declares [`PolicyForm`] from lines of the form `field: Type = "name in the HTML form"`.
 macro_rules! policy_form {
@@ -50,11 +44,12 @@ policy_form! {
     id: String = "id",
     name: String = "name",
     description: String = "description",
-    /// The policy's scope. If it's empty, it follows `applies_to`.
     scope: String = "scope",
-    /// An encoded [`AppliesTo`] that says where to bind a new policy, or empty.
-    applies_to: String = "appliesTo",
-    /// [`BIND_IN_TEST_MODE`], [`BIND_LATER`], or any other value to enforce the policy.
+    /// This field and the next four are read by [`Self::place`].
+    organization: String = "bindTo.organization",
+    project: String = "bindTo.project",
+    cluster: String = "bindTo.cluster",
+    environment: String = "bindTo.environment",
     binding: String = "binding",
     /// The choice of actions to protect, parsed by [`ProtectedActions::parse`].
     protects: String = "protects",
@@ -73,15 +68,14 @@ policy_form! {
     more_required_users: String = "quorum.requiredUserIds.more",
     required_teams: Vec<String> = "quorum.requiredTeamIds",
     more_required_teams: String = "quorum.requiredTeamIds.more",
-    /// The sentence's choices of required teams: an id, [`ANY_TEAM`] or [`NEW_TEAM`].
-    teams: Vec<String> = "teams",
-    /// Comma-separated names of required teams to create with the policy. Ignored if the sentence has choices and none
-    /// is [`NEW_TEAM`].
+    /// Comma-separated names of required teams to create with the policy.
     new_teams: String = "newTeams",
     required_roles: Vec<String> = "quorum.requiredOrgRoles",
     more_required_roles: String = "quorum.requiredOrgRoles.more",
-    /// An encoded [`EnvironmentChoice`].
+    /// An encoded [`EnvironmentChoice`], for the scopes organization and project.
     environment_choice: String = "environments",
+    /// The same, for the scopes cluster and environment.
+    narrow_environment_choice: String = "narrowEnvironments",
     environments: Vec<String> = "conditions.environments",
     more_environments: String = "conditions.environments.more",
     /// The required labels, one per line.
@@ -121,25 +115,23 @@ impl PolicyForm {
         if self.outside_office_hours == "true" {
             return self.with_office_hours().into_body();
         }
-        let scope = match AppliesTo::parse(&self.applies_to) {
-            Some(place) if self.scope.is_empty() => place.scope().word().to_owned(),
-            _ => self.scope.clone(),
-        };
-        let new_teams = self.new_team_names();
-        let time_match = if self.use_either == "true" { "any".to_owned() } else { self.time_match };
-        let in_sentence = self.teams.into_iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str()));
-        let environments = match EnvironmentChoice::parse(&self.environment_choice) {
+
+        let is_narrow = [Scope::Cluster.word(), Scope::Environment.word()].contains(&self.scope.as_str());
+        let environment_choice = if is_narrow { &self.narrow_environment_choice } else { &self.environment_choice };
+        let environments = match EnvironmentChoice::parse(environment_choice) {
             EnvironmentChoice::All => Vec::new(),
             EnvironmentChoice::Named(names) => names,
             EnvironmentChoice::Chosen => append_names(self.environments, &self.more_environments),
         };
-        let others = append_names(self.required_teams, &self.more_required_teams);
+
+        let time_match = if self.use_either == "true" { "any".to_owned() } else { self.time_match };
+        let required_teams = append_names(self.required_teams, &self.more_required_teams);
         let ProtectedActions { actions, except_actions } = ProtectedActions::parse(&self.protects, self.actions);
         PolicyBody {
             name: self.name,
             // A browser sends each line end as CRLF.
             description: self.description.replace("\r\n", "\n"),
-            scope,
+            scope: self.scope,
             actions,
             except_actions,
             approvers: (self.approvers == "named").then_some(ApproversBody {
@@ -151,7 +143,7 @@ impl PolicyForm {
                 min_approvals: parse_number(&self.min_approvals).unwrap_or(0),
                 min_distinct_teams: parse_number(&self.min_distinct_teams).unwrap_or(0),
                 required_user_ids: append_people(self.required_users, &self.more_required_users),
-                required_team_ids: in_sentence.chain(others).chain(new_teams).collect(),
+                required_team_ids: append_names(required_teams, &self.new_teams),
                 required_org_roles: append_names(self.required_roles, &self.more_required_roles),
             },
             conditions: ConditionsBody {
@@ -195,7 +187,7 @@ impl PolicyForm {
         let mut draft = Draft::default();
         draft.new_teams = self.new_team_names();
         draft.policy = self.id.parse().ok();
-        draft.place = self.applies_to().and_then(|choice| choice.bound_place());
+        draft.place = self.place().ok().flatten();
         draft.skips_smallest = true;
         draft.body = self.into_body();
         draft
@@ -206,24 +198,9 @@ impl PolicyForm {
         Self { new_teams: String::new(), ..self }.into_body()
     }
 
-    /// Returns where to bind a new policy, or `None` to leave it unbound.
-    pub fn applies_to(&self) -> Option<AppliesTo> {
-        if self.binding == BIND_LATER { None } else { AppliesTo::parse(&self.applies_to) }
-    }
-
-    /// Fails if the policy is to be bound to a resource that the chosen scope doesn't allow.
-    pub fn check_scope(&self) -> Result<(), AppError> {
-        let Some(place) = self.applies_to() else { return Ok(()) };
-        if self.scope.is_empty() || self.scope == place.scope().word() {
-            return Ok(());
-        }
-        Err(AppError::invalid().field("scope", t!(editor.scope_mismatch, scope = self.scope)))
-    }
-
     /// Returns the names of the teams to create with the policy, if they don't exist yet.
     pub fn new_team_names(&self) -> Vec<String> {
-        let is_chosen = self.teams.is_empty() || self.teams.iter().any(|team| team == NEW_TEAM);
-        append_names(Vec::new(), if is_chosen { &self.new_teams } else { "" })
+        append_names(Vec::new(), &self.new_teams)
     }
 }
 
@@ -340,33 +317,21 @@ mod tests {
     }
 
     #[test]
-    fn each_choice_of_the_place_sets_only_its_own_part() {
-        let picked = vec!["qa".to_owned()];
-        for (choice, names) in
-            [("all", vec![]), ("named:live,production", vec!["live", "production"]), ("chosen", vec!["qa"])]
-        {
-            for (applies_to, scope) in [("organization", "organization"), ("cluster:7", "cluster"), ("", "")] {
-                let form = PolicyForm {
-                    scope: String::new(),
-                    environment_choice: choice.into(),
-                    applies_to: applies_to.into(),
-                    environments: picked.clone(),
-                    ..valid_form()
-                };
-                let body = form.into_body();
-                assert_eq!(body.scope, scope);
-                assert_eq!(body.conditions.environments, names);
-            }
-        }
-    }
-
-    #[test]
-    fn typed_team_counts_only_while_the_sentence_chooses_a_new_team() {
-        let teams = |choice: &str| {
-            let form = PolicyForm { teams: vec![choice.into()], new_teams: "SRE".into(), ..valid_form() };
-            form.into_body().quorum.required_team_ids
+    fn the_scope_decides_which_choice_of_environments_counts() {
+        let environments = |scope: &str, narrow_choice: &str| {
+            let form = PolicyForm {
+                scope: scope.into(),
+                environment_choice: "named:live,production".into(),
+                narrow_environment_choice: narrow_choice.into(),
+                environments: vec!["qa".into()],
+                ..valid_form()
+            };
+            form.into_body().conditions.environments
         };
-        assert_eq!([teams(NEW_TEAM), teams("7"), teams(ANY_TEAM)], [vec!["SRE"], vec!["7"], vec![]]);
+        assert_eq!(environments("organization", "all"), ["live", "production"]);
+        assert_eq!(environments("project", "chosen"), ["live", "production"]);
+        assert_eq!(environments("cluster", "chosen"), ["qa"]);
+        assert!(environments("environment", "all").is_empty());
     }
 
     #[test]

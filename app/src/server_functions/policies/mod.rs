@@ -1,13 +1,14 @@
 //! Server functions and form types for policies.
 
-pub mod applies_to;
 #[cfg(feature = "ssr")]
 pub mod archive;
+pub mod binding;
 #[cfg(feature = "ssr")]
 pub mod compare;
 #[cfg(feature = "ssr")]
 pub mod create;
 pub mod editor_facts;
+pub mod environment_choice;
 pub mod form;
 pub mod preview;
 pub mod protected;

@@ -12,8 +12,20 @@ pub const PREVIEW_STATUS: u16 = 200;
 /// preview. Validation errors are the same as for saving.
 #[server(endpoint = "policies/preview")]
 pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(), AppError> {
-    use crate::session::{caller, system};
-    policy.check_scope()?;
-    service::policies::check(&system()?, &caller().await?, &policy.into_body_without_new_teams()).await?;
+    check_form(policy).await?;
     Err(AppError::new(PREVIEW_STATUS, t!(editor.not_saved_yet)))
+}
+
+/// Fails with the errors of all fields.
+#[cfg(feature = "ssr")]
+pub(super) async fn check_form(policy: PolicyForm) -> Result<(), AppError> {
+    use crate::session::{caller, system};
+
+    let mut errors = policy.place().err().unwrap_or_default();
+    match service::policies::check(&system()?, &caller().await?, &policy.into_body_without_new_teams()).await {
+        Ok(()) => {}
+        Err(service::Error::Invalid(others)) => errors.0.extend(others.0),
+        Err(error) => return Err(error.into()),
+    }
+    Ok(errors.or(()).map_err(service::Error::from)?)
 }

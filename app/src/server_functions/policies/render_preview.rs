@@ -9,9 +9,12 @@ use crate::AppError;
 #[server(endpoint = "policies/draw")]
 pub async fn render_policy_preview(#[server(flatten)] policy: PolicyForm) -> Result<String, AppError> {
     use crate::components::policies::editor::PreviewFragment;
+    use crate::components::studio::EditorPreview;
     use crate::kit::form_answer::render_fragment;
     use crate::session::{caller, system};
 
-    let draft = service::policies::preview_draft(&system()?, &caller().await?, policy.into_draft()).await?;
-    Ok(render_fragment(|| view! { <PreviewFragment draft /> }))
+    let summarized =
+        service::policies::summarize_draft(&system()?, &caller().await?, policy.clone().into_draft()).await?;
+    let preview = EditorPreview::for_form(policy, summarized);
+    Ok(render_fragment(|| view! { <PreviewFragment preview /> }))
 }

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 #[cfg(feature = "ssr")]
 use service::policies::PolicySaveResult;
 
-use super::applies_to::AppliesTo;
+use super::binding::place_body;
 use super::form::PolicyForm;
 use crate::session::{caller, system};
 use crate::{AppError, form};
@@ -23,9 +23,8 @@ pub async fn save_policy(
     #[server(default)] understood: String,
     #[server(flatten)] policy: PolicyForm,
 ) -> Result<(), AppError> {
-    policy.check_scope()?;
     let confirm = crate::components::policies::locked_out::confirmed_digest(confirmed, &understood);
-    let new_binding = policy.applies_to().map(AppliesTo::place);
+    let new_binding = policy.place().map_err(service::Error::from)?.map(place_body);
     let body = VersionBody { base_version: Some(base_version), policy: policy.into_body(), reason, confirm };
     let saved = service::policies::save_and_bind(&system()?, &caller().await?, id, &body, new_binding.as_ref()).await?;
     finish_save(&saved, &format!("/approval-policies/{id}")).await

@@ -1,6 +1,6 @@
 //! The options of the policy editor's selects and pickers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use governance::action::{Actions, Definition, Risk};
@@ -9,7 +9,7 @@ use governance::names::sort_key;
 use governance::policy::presets::recovery_action_keys;
 use governance::policy::protects::every_action_but;
 use governance::policy::{PolicyBody, Weekday};
-use governance::{Action, Member, OrgRole, Roster, Team, names};
+use governance::{Action, Member, OrgRole, Roster, Scope, Team, names};
 
 use super::super::scope::capital;
 use crate::actions;
@@ -42,9 +42,10 @@ pub struct PolicyEditorOptions {
     pub production: Vec<String>,
     /// The labels in use on environments and clusters, such as "tier: critical".
     pub labels: BTreeSet<String>,
-    /// The targets that a new policy can be bound to, as values of
-    /// [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
-    pub targets: Vec<Choice>,
+    /// The resources that the policy can be bound to. A scope that has none is missing.
+    pub places: BTreeMap<Scope, Vec<Choice>>,
+    /// Whether a change to a policy can need approval.
+    pub protects_policy_changes: bool,
     /// Schedules, with their names as values.
     pub schedules: Vec<Choice>,
     /// The organization's time zone.
@@ -54,7 +55,7 @@ pub struct PolicyEditorOptions {
 }
 
 impl PolicyEditorOptions {
-    /// Builds the options from the roster. `production`, `targets`, `labels` and `schedules` start empty.
+    /// Builds the options from the roster. The other options start empty.
     pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let is_suggested = |member: &Member| member.active && roster.duplicate_of(member.id).is_none();
         let team = |team: &Team| {
@@ -81,14 +82,11 @@ impl PolicyEditorOptions {
             unlisted_members: (!is_listed).then(|| roster.clone()),
             teams: sort_by_label(roster.teams().map(team)).into(),
             roles: sort_by_label(roster.roles().map(role)),
-            production: Vec::new(),
             has_restrictions: roster.has_restrictions(),
-            targets: Vec::new(),
-            labels: BTreeSet::new(),
-            schedules: Vec::new(),
             environments,
             zone,
             actions,
+            ..Self::default()
         }
     }
 }

@@ -1,46 +1,39 @@
 //! The policy editor. Its fields are named after the paths that validation errors refer to.
 
-mod applies;
-mod approval;
+mod approvers;
+mod bind;
 mod choices;
 mod comparison;
-mod form_state;
+mod conditions;
+mod environments;
 mod name;
-mod place;
 mod preview;
+mod quorum;
 mod reminders;
 mod replay;
 mod requirements;
 mod roster_field;
-mod rule;
-mod save;
-mod steps;
-mod teams;
+mod step;
+mod times;
 mod timing;
 
 use governance::ids::TemplateId;
 use governance::names::sort_key;
 use governance::policy::PolicyBody;
-use governance::preview::DraftPreview;
 use governance::wire::comparisons::ComparisonView;
 use governance::wire::replays::ReplayView;
-use governance::wire::studio::Draft;
 use leptos::prelude::*;
 use words::view;
 
 use self::comparison::LiveComparison;
-use self::form_state::FormHandle;
-use self::name::NameCard;
 use self::preview::LivePreview;
 use self::replay::ReplayDraft;
-use self::rule::RuleCard;
-use self::save::SaveCard;
-use self::steps::StepCards;
+use self::step::EditorState;
 use super::LockoutConfirmation;
 use crate::AppError;
 use crate::components::picker::{PickerKind, SuggestionList};
-use crate::components::studio::{EDITOR_FIELD_LABELS, message_with_labels};
-use crate::form::{FormState, IdempotencyKeyInput};
+use crate::components::studio::{EDITOR_FIELD_LABELS, EditorPreview, message_with_labels};
+use crate::form::{FormHandle, FormState, IdempotencyKeyInput};
 use crate::kit::{Button, Choice, ErrorSummary, Form, LinkButton, Variant};
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PREVIEW_STATUS;
@@ -64,29 +57,9 @@ pub struct EditedVersion {
 /// Initial form values for a new policy that aren't part of the policy body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NewPolicyDefaults {
-    /// The resource to bind to, as a value of [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
-    pub applies_to: String,
     /// Comma-separated names of required teams that don't exist yet.
     pub new_teams: String,
     pub can_create_teams: bool,
-}
-
-impl NewPolicyDefaults {
-    /// Returns the draft that has these defaults applied.
-    pub fn apply_to(&self, stored: &PolicyBody) -> Draft {
-        let Self { applies_to, new_teams, .. } = self.clone();
-        let form = PolicyForm { applies_to, new_teams, ..PolicyForm::default() };
-        let (mut body, new_teams) = (stored.clone(), form.new_team_names());
-        body.quorum.required_team_ids.extend(new_teams.clone());
-        let place = form.applies_to().and_then(|choice| choice.bound_place());
-        if let Some(choice) = form.applies_to() {
-            choice.scope().word().clone_into(&mut body.scope);
-        }
-        let mut draft = Draft::new(body, new_teams);
-        draft.place = place;
-        draft.skips_smallest = true;
-        draft
-    }
 }
 
 /// The policy form with its live preview. Submitted values take precedence over stored ones.
@@ -96,8 +69,8 @@ pub fn PolicyEditor(
     form: FormState,
     /// The initial values.
     stored: PolicyBody,
-    /// The form's current content, for the preview.
-    draft: DraftPreview,
+    /// The preview of the form's current content.
+    preview: EditorPreview,
     options: PolicyEditorOptions,
     /// `None` when creating a policy.
     #[prop(optional_no_strip)]
@@ -126,55 +99,63 @@ pub fn PolicyEditor(
     let previewed = form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEW_STATUS);
     // If someone else saved a version first, the page itself reports the conflict and links to the changes.
     let has_conflict = form.has_edit_conflict();
-    let question = form.clone();
+    let is_untouched = form.refused.is_none();
+    let lockout = view! { <LockoutConfirmation form=form.clone() /> };
     let form = with_field_labels(form);
-    let current =
-        if form.refused.is_some() { PolicyForm::from(&form).into_body() } else { defaults.apply_to(&stored).body };
-    let invalid = Vec::from_iter(form.refused.iter().flat_map(|refused| refused.errors.keys().cloned()));
     let problems = if previewed || has_conflict { Vec::new() } else { form.problems(&EDITOR_FIELD_LABELS) };
-    let typed = FormHandle::new(form);
-    let is_new = edited.is_none();
-    let is_bound = !bound_to.is_empty();
-    let has_default_place = !defaults.applies_to.is_empty();
-    let further_targets = if is_bound { options.targets.clone() } else { Vec::new() };
-    let defaults = is_new.then_some(defaults);
-    let edited = match edited {
-        Some(EditedVersion { id, base }) => view! {
-            <input type="hidden" name="id" value=id.to_string() />
-            <input type="hidden" name="baseVersion" value=base.to_string() />
-        }
-        .into_any(),
-        None => view! { <IdempotencyKeyInput /> }.into_any(),
+
+    let state = EditorState {
+        current: if is_untouched { stored.clone() } else { PolicyForm::from(&form).into_body() },
+        invalid: Vec::from_iter(form.refused.iter().flat_map(|refused| refused.errors.keys().cloned())),
+        form: FormHandle::new(form),
+        stored,
+        options,
+        is_new: edited.is_none(),
     };
-    let suggested = suggestion_lists(&options);
+    let steps = [
+        name::name_step(&state, !bound_to.is_empty()),
+        approvers::approvers_step(&state),
+        quorum::quorum_step(&state, &defaults),
+        conditions::conditions_step(&state),
+        bind::bind_step(&state, bound_to),
+    ];
+    let suggestions = suggestion_lists(&state.options);
+
     let note = previewed.then(|| view! { <p class="text-sm text-muted">{t!(editor.not_saved_yet)}</p> });
     view! {
-        <div class="split split-wide">
+        <div class="split">
             <Form action id=POLICY_FORM_ID>
                 // Enter presses a form's first button, and must save.
                 <button type="submit" hidden=true></button>
                 <ErrorSummary errors=problems />
-                <LockoutConfirmation form=question />
-                {edited}
-                <RuleCard form=typed stored=stored.clone() options=options.clone() defaults bound=bound_to />
-                <NameCard form=typed stored=stored.clone() is_bound has_default_place />
-                <StepCards form=typed stored current invalid options />
-                <SaveCard form=typed is_new further_targets />
-                {suggested}
-                <div class="save-bar">
-                    <Button variant=Variant::Primary>{submit}</Button>
-                    <LinkButton href=back variant=Variant::Ghost>{t!(editor.discard)}</LinkButton>
-                    <LinkButton href="#preview" variant=Variant::Ghost class="save-bar-preview">{t!(editor.preview)}</LinkButton>
+                {lockout}
+                {hidden_fields(edited)}
+                <div class="card policy-editor">
+                    {steps}
+                    <div class="policy-buttons">
+                        <Button variant=Variant::Primary>{submit}</Button>
+                        <LinkButton href=back variant=Variant::Ghost>{t!(editor.discard)}</LinkButton>
+                    </div>
                 </div>
+                {suggestions}
             </Form>
             <aside id="preview" aria-label=t!(preview.label) class=if previewed { "stack max-lg:order-first" } else { "stack" }>
                 {note}
                 <LiveComparison form=POLICY_FORM_ID initial=comparison />
-                <LivePreview initial=draft />
+                <LivePreview initial=preview is_untouched />
                 <ReplayDraft form=POLICY_FORM_ID initial=replay />
             </aside>
         </div>
     }
+}
+
+fn hidden_fields(edited: Option<EditedVersion>) -> AnyView {
+    let Some(EditedVersion { id, base }) = edited else { return view! { <IdempotencyKeyInput /> }.into_any() };
+    view! {
+        <input type="hidden" name="id" value=id.to_string() />
+        <input type="hidden" name="baseVersion" value=base.to_string() />
+    }
+    .into_any()
 }
 
 /// Replaces field names in error messages with the fields' labels.

@@ -1,10 +1,9 @@
 //! The policy preview next to the form. The server renders it until the wasm has loaded.
 
-use governance::preview::DraftPreview;
 use leptos::prelude::*;
 
 use super::POLICY_FORM_ID;
-use crate::components::studio::PolicyPreviewCards;
+use crate::components::studio::{EditorPreview, PolicyPreviewCards};
 use crate::form;
 use crate::islands::studio::{Studio, preview_button};
 use crate::kit::Script;
@@ -14,12 +13,13 @@ use crate::server_functions::policies::render_preview::RenderPolicyPreview;
 #[component]
 pub(super) fn LivePreview(
     /// The form's content at the time of rendering.
-    initial: DraftPreview,
+    initial: EditorPreview,
+    is_untouched: bool,
 ) -> impl IntoView {
     let action = form::action::<RenderPolicyPreview>();
     view! {
         <server-preview form=POLICY_FORM_ID action=action class="stack">
-            <Studio form=POLICY_FORM_ID.to_owned() first=initial />
+            <Studio form=POLICY_FORM_ID.to_owned() first=initial is_untouched />
             <template>
                 <p class="text-sm font-medium" role="alert">{t!(preview.not_updated)}</p>
             </template>
@@ -32,9 +32,9 @@ pub(super) fn LivePreview(
 /// The preview fragment that `public/server-preview.js` fetches. If the form is invalid, the script keeps the previous
 /// preview, and takes only the errors and the "outdated" note from this fragment.
 #[component]
-pub fn PreviewFragment(draft: DraftPreview) -> impl IntoView {
-    let stale = Signal::stored(draft.preview.is_none());
-    let draft = Signal::stored(draft);
+pub fn PreviewFragment(preview: EditorPreview) -> impl IntoView {
+    let stale = Signal::stored(preview.draft.preview.is_none());
+    let preview = Signal::stored(preview);
     let button = preview_button(POLICY_FORM_ID.to_owned(), Signal::stored(false));
-    view! { <PolicyPreviewCards draft stale button /> }
+    view! { <PolicyPreviewCards preview stale button /> }
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::choices::{PolicyEditorOptions, resolve_to_values, with_missing_choices};
-use super::form_state::FormHandle;
+use crate::form::FormHandle;
 use crate::kit::{Field, FormRow, NumberInput, Select};
 
 #[component]
@@ -19,8 +19,7 @@ pub(super) fn ReminderFields(form: FormHandle, stored: PolicyBody, options: Poli
     let chosen: Vec<String> = Some(team.clone()).filter(|team| !team.is_empty()).into_iter().collect();
     let teams = with_missing_choices(&options.teams, &chosen, t!(editor.kind_team));
     view! {
-            <div class="form">
-                <p class="field-hint">{t!(editor.reminders_hint)}</p>
+            <div class="grid gap-2">
                 <FormRow>
                     <Field
                         name="reminders.remindAfterHours"
@@ -31,14 +30,6 @@ pub(super) fn ReminderFields(form: FormHandle, stored: PolicyBody, options: Poli
                         <NumberInput value=remind />
                     </Field>
                     <Field
-                        name="reminders.escalateTo"
-                        label=t!(editor.escalate_to_label)
-                        hint=t!(editor.escalate_to_hint)
-                        error=form.error("reminders.escalateTo")
-                    >
-                        <Select choices=teams selected=team blank=t!(editor.no_team) />
-                    </Field>
-                    <Field
                         name="reminders.escalateAfterHours"
                         label=t!(editor.escalate_after_label)
                         hint=t!(editor.escalate_after_hint)
@@ -46,7 +37,16 @@ pub(super) fn ReminderFields(form: FormHandle, stored: PolicyBody, options: Poli
                     >
                         <NumberInput value=escalate />
                     </Field>
+                    <Field
+                        name="reminders.escalateTo"
+                        label=t!(editor.escalate_to_label)
+                        hint=t!(editor.escalate_to_hint)
+                        error=form.error("reminders.escalateTo")
+                    >
+                        <Select choices=teams selected=team blank=t!(editor.no_team) />
+                    </Field>
                 </FormRow>
+                <p class="field-hint">{t!(editor.reminders_hint)}</p>
             </div>
     }
 }

@@ -4,7 +4,7 @@ use governance::policy::draft::ConditionsBody;
 use leptos::prelude::*;
 use words::view;
 
-use super::form_state::FormHandle;
+use crate::form::FormHandle;
 use crate::kit::{Checkbox, Choice, Field, FormRow, Select, TextInput};
 
 #[component]

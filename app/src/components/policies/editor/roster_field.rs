@@ -6,8 +6,8 @@ use governance::Roster;
 use leptos::prelude::*;
 
 use super::choices::{member_choice, resolve_to_values, with_missing_choices};
-use super::form_state::FormHandle;
 use crate::components::picker::{MAX_CHECKBOXES, PickedItem, Picker, PickerKind};
+use crate::form::FormHandle;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout};
 
 /// Selects teams, roles or members, with checkboxes for a few options and a search field for many.
@@ -52,8 +52,8 @@ pub(super) fn RosterField(
         .into_any();
     }
     let name_of_list = format!("{name}[]");
-    view! { <CheckboxGroup name=name_of_list legend layout=ChoiceLayout::Columns choices selected error=form.error(name) /> }
-        .into_any()
+    let layout = if kind == PickerKind::Members { ChoiceLayout::Columns } else { ChoiceLayout::Inline };
+    view! { <CheckboxGroup name=name_of_list legend layout choices selected error=form.error(name) /> }.into_any()
 }
 
 /// Looks up the labels of the selected values. Values that no longer exist get a hint.

@@ -4,7 +4,7 @@ use governance::policy::PolicyBody;
 use leptos::prelude::*;
 use words::view;
 
-use super::form_state::FormHandle;
+use crate::form::FormHandle;
 use crate::kit::{Field, FormRow, NumberInput, TextInput};
 
 #[component]

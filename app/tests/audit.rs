@@ -151,9 +151,10 @@ fn in_other_session(event: EventView) -> EventView {
 #[test]
 fn interleaved_sessions_each_get_one_summary_banner_per_day() {
     let bypassed = |sequence| event(sequence, EventKind::BreakGlassBypassed, "bypassed");
+    let review = json!({ "account": "Checkout was down.", "justified": true, "followUps": [] });
     let html = render_events(vec![
         in_session(bypassed(5)),
-        in_other_session(event(4, EventKind::BreakGlassReviewed, "reviewed")),
+        in_other_session(EventView { detail: review, ..event(4, EventKind::BreakGlassReviewed, "reviewed") }),
         in_session(bypassed(3)),
         event(2, EventKind::TeamCreated, "created the team"),
         in_session(event(1, EventKind::BreakGlassStarted, "broke the glass")),
@@ -165,8 +166,8 @@ fn interleaved_sessions_each_get_one_summary_banner_per_day() {
         bo < position("event-1\"") && position("event-1\"") < ana && ana < team,
         "each at its newest event: {html}"
     );
-    assert!(html[bo..ana].contains("started, used 2 times, 12:01 to 12:05"), "{html}");
-    assert!(html[ana..].contains("reviewed, 12:04"), "{html}");
+    assert!(html[bo..ana].contains(">used 2 times<"), "{html}");
+    assert!(html[ana..].contains(">found justified<"), "{html}");
     assert_eq!(html.matches("hazard-after").count(), 1, "a review is told more quietly than a bypass: {html}");
 }
 

@@ -6,6 +6,7 @@ mod notice;
 mod notification;
 mod quiet;
 mod quoting;
+mod report_use;
 mod sentence;
 
 pub use crate::actor::Actor;
@@ -15,6 +16,7 @@ pub use notice::{AttributedEvent, Notice};
 pub use notification::NotificationKind;
 pub use quiet::QuietHours;
 pub use quoting::{has_comment, to_plain_text};
+pub use report_use::ReportUse;
 pub(crate) use sentence::describe_bypass;
 pub use sentence::frozen_environment;
 

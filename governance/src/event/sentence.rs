@@ -1,5 +1,6 @@
 //! Renders events as sentences that follow the actor's name ("Bo approved").
 
+use super::ReportUse;
 use super::{DelegationRef, Happening, MemberRef, PolicyRef, TriggerRef};
 use crate::factor::Factor;
 use crate::gate::Gate;
@@ -249,6 +250,9 @@ impl Happening {
             Self::PayloadsRemoved { count, months } => {
                 let months = t!(time.months, count = *months);
                 return t!(events.payloads_removed, count = *count, months);
+            }
+            Self::AuditExported { through, .. } if self.report_use() == Some(ReportUse::Viewed) => {
+                return t!(events.report_viewed, through);
             }
             Self::AuditExported { format, filter, through } => {
                 return match filter.as_str() {

@@ -182,3 +182,25 @@ async fn searches_find_a_request_by_its_id() {
     owner.open(&format!("/search?q={id}")).await;
     assert!(owner.html().contains(&wanted));
 }
+
+#[tokio::test]
+async fn consecutive_reports_share_a_row_which_says_whether_a_file_left() {
+    let acme = acme().await;
+    service::audit::installation_key(&acme.site.system).await.unwrap();
+    let owner = acme.owner().await;
+    let rows = owner.find("li[id^=change-]");
+    for _ in 0..3 {
+        owner.open("/audit/report").await;
+    }
+
+    owner.open("/audit").await;
+    rows.assert_shows("viewed the report");
+    rows.expand("3 events");
+    rows.follow("Show its 3 events").await;
+    assert_eq!(owner.find("li.event").containing("viewed the report, up to #").count(), 3);
+
+    owner.rest().get("/audit-events/report").await;
+    owner.open("/audit").await;
+    rows.assert_shows("exported the report");
+    rows.assert_shows("4 events");
+}

@@ -382,3 +382,37 @@ async fn approved_start_links_to_its_session() {
     owner.find("#outcome").follow("Open the session").await;
     assert_eq!(session_id(&owner.path()), owner.rest().get("/break-glass-sessions").await["items"][0]["id"]);
 }
+
+#[tokio::test]
+async fn the_log_has_one_row_for_a_request_under_break_glass_and_its_band_says_the_verdict() {
+    let acme = frozen_acme().await;
+    let ruth = acme.join_as("Ruth", &["auditor"], &[]).await;
+    let owner = acme.owner().await;
+    let session = format!("/break-glass-sessions/{}", session_id(&start_session(&owner).await));
+    let request = open_request(&owner.rest(), deployment()).await;
+    acme.site.clock.advance(TimeDelta::minutes(14));
+    owner.rest().post(&format!("{session}/revocation"), json!({ "reason": "Checkout is back" })).await;
+    let review = json!({ "account": "Two approvers were online.", "justified": false });
+    ruth.rest().post(&format!("{session}/review"), review).await;
+
+    ruth.open("/audit").await;
+    let band = ruth.find("#audit-events .hazard");
+    assert_eq!(
+        band.find(".hazard-story").text(),
+        "started for 30 minutes, used 1 time, ended early, found not justified"
+    );
+    let rows = band.find("li.event").containing(&format!("#{} ", request.number));
+    assert_eq!(rows.count(), 1);
+    rows.assert_shows("skipped One approval (version 1)");
+    band.assert_shows(REASON);
+    band.assert_shows("ended the session after 14 minutes");
+    ruth.save_for_axe();
+
+    // Without the session's start, the request's row has its justification.
+    acme.site.clock.advance(TimeDelta::hours(11) + TimeDelta::minutes(36));
+    start_session(&owner).await;
+    acme.site.clock.advance(TimeDelta::minutes(20));
+    let next_day = open_request(&owner.rest(), deployment()).await;
+    ruth.reload().await;
+    ruth.find("li.event").containing(&format!("#{} ", next_day.number)).assert_shows(REASON);
+}

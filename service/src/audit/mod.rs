@@ -12,7 +12,7 @@ mod verification;
 pub use baseline::record_baselines;
 pub use filter::AuditFilter;
 pub use key::{SigningKeyUnavailable, installation_key, public_key, read_key, signing_key, try_signing_key};
-pub use report::{AuditReport, report};
+pub use report::{AuditReport, report, view_report};
 pub use request_steps::request_steps;
 pub use verification::{alarm, verification, verify, verify_up_to};
 

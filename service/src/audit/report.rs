@@ -8,6 +8,7 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::audit::{ExportStream, UnreadableExport};
+use governance::event::ReportUse;
 use governance::report::{Report, ReportStream, Selection};
 
 #[derive(Debug)]
@@ -23,7 +24,22 @@ pub struct AuditReport {
 ///
 /// Fails with [`Error::Conflict`] if a signed export would, or if the server is busy with other reports.
 #[operation]
-pub async fn report(system: &System, caller: &Caller, mut selection: Selection) -> Result<AuditReport, Error> {
+pub async fn report(system: &System, caller: &Caller, selection: Selection) -> Result<AuditReport, Error> {
+    build(system, caller, selection, ReportUse::Exported).await
+}
+
+/// Like [`report`], for a page. The log says that the report was viewed.
+#[operation]
+pub async fn view_report(system: &System, caller: &Caller, selection: Selection) -> Result<AuditReport, Error> {
+    build(system, caller, selection, ReportUse::Viewed).await
+}
+
+async fn build(
+    system: &System,
+    caller: &Caller,
+    mut selection: Selection,
+    kind: ReportUse,
+) -> Result<AuditReport, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;
     selection.timezone = facts::settings(&tx, caller.organization).await?.timezone;
@@ -33,7 +49,7 @@ pub async fn report(system: &System, caller: &Caller, mut selection: Selection) 
         return Err(Error::field("from", t!(insights.from_after_until)));
     }
     let _turn = system.reports.try_acquire().map_err(|_| Error::Conflict(t!(audit.reports_busy).to_owned()))?;
-    let mut export = begin_as(system, caller, &AuditFilter::default(), Format::Jsonl, t!(audit.as_report)).await?;
+    let mut export = begin_as(system, caller, &AuditFilter::default(), Format::Jsonl, kind.format()).await?;
     let keys = audit::known_keys(&system.store.read().await?).await?;
     let mut stream = ReportStream::new(ExportStream::new(Some(keys), Vec::new()), selection);
     let unreadable = |why: UnreadableExport| Error::internal(format!("failed to read our own export: {why:?}"));

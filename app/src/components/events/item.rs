@@ -13,7 +13,7 @@ use crate::actions;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
 use crate::components::requests::hidden_chars::reveal_hidden;
-use crate::kit::{Badge, Code, CodeBlock, Disclosure, Fact, Facts, Glyph, TimelineItem, Tone};
+use crate::kit::{Badge, Code, CodeBlock, Disclosure, Fact, Facts, Glyph, TimelineItem, Tone, classes};
 use crate::moment::Moment;
 
 /// An event on a timeline. In the `audit` log, it also shows all details and links to its subject and related events.
@@ -97,13 +97,23 @@ fn remark(text: &str) -> AnyView {
 /// Renders the audit log's extra line: an importance badge, the request's title, the subject and the details.
 fn audit_footer(event: &EventView) -> impl IntoView + use<> {
     let subject = readable_subject(event);
+    // The styles hide a subject under the row or the band that already names it.
+    let class = if is_about_session(event) {
+        "event-session"
+    } else if is_change(event) {
+        ""
+    } else {
+        "event-request"
+    };
     let subject = match subject_path(event) {
-        Some(href) => view! { <a class="link" href=href>{subject}</a> }.into_any(),
+        Some(href) => view! { <a class=classes(&["link", class]) href=href>{subject}</a> }.into_any(),
         None => view! { <span>{subject}</span> }.into_any(),
     };
-    // An opening quotes the whole reason.
+    // An opening and the start of a session quote the whole reason.
     let title = match &event.request {
-        Some(request) if event.kind != Some(EventKind::RequestOpened) => request_title(request.id),
+        Some(request) if event.kind != Some(EventKind::RequestOpened) && !is_about_session(event) => {
+            request_title(request.id)
+        }
         _ => None,
     };
     view! {
@@ -116,9 +126,19 @@ fn audit_footer(event: &EventView) -> impl IntoView + use<> {
     }
 }
 
+/// Whether the event is about a break-glass session itself, and not about one of its requests.
+pub fn is_about_session(event: &EventView) -> bool {
+    event.kind.is_some_and(|kind| kind.key().starts_with("break_glass.") && kind != EventKind::BreakGlassBypassed)
+}
+
+/// Whether an event of a request records what Countersign changed when it ran that request.
+pub fn is_change(event: &EventView) -> bool {
+    event.kind.is_some_and(|kind| !kind.key().starts_with("request.") && kind != EventKind::BreakGlassBypassed)
+}
+
 /// Returns whether to highlight an event. Prominent events are highlighted, except in a break-glass session, where all
 /// are prominent. There, only bypasses, refused claims, frequent use and overdue reviews or follow-ups are.
-fn is_highlighted(event: &EventView) -> bool {
+pub fn is_highlighted(event: &EventView) -> bool {
     use EventKind as K;
     let highlighted_kinds =
         [K::BreakGlassBypassed, K::ClaimRefused, K::BreakGlassFrequent, K::BreakGlassReviewOverdue, K::FollowUpOverdue];

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use governance::event::{EventKind, Happening};
+use governance::time::length_in_words;
 use governance::wire::events::{EventView, SessionRef};
 use leptos::prelude::*;
 use words::view;
@@ -46,7 +47,7 @@ pub fn EventDays(
 }
 
 /// Returns the session of each row. The request that started a session belongs to it, too.
-fn sessions_of(rows: &[EventRow]) -> Vec<Option<&SessionRef>> {
+fn sessions_of<'a>(rows: &'a [EventRow]) -> Vec<Option<&'a SessionRef>> {
     let mut by_start = BTreeMap::new();
     for event in rows.iter().map(EventRow::newest) {
         if let (Some(session), Some(Happening::BreakGlassStarted { number, .. })) = (&event.session, event.happening())
@@ -55,7 +56,8 @@ fn sessions_of(rows: &[EventRow]) -> Vec<Option<&SessionRef>> {
         }
     }
     let started = |event: &EventView| by_start.get(&event.request.as_ref()?.number).copied();
-    rows.iter().map(EventRow::newest).map(|event| event.session.as_ref().or_else(|| started(event))).collect()
+    let own = |row: &'a EventRow| row.events().iter().find_map(|event| event.session.as_ref());
+    rows.iter().map(|row| own(row).or_else(|| started(row.newest()))).collect()
 }
 
 /// Splits a day's rows into groups of indices. A group is either all rows of one session, or a run of consecutive rows
@@ -77,22 +79,25 @@ fn group_by_session(sessions: &[Option<&SessionRef>]) -> Vec<Vec<usize>> {
 }
 
 fn render_group(events: &[EventRow], indices: &[usize], session: Option<&SessionRef>, moment: Moment) -> AnyView {
-    let group_events: Vec<&EventView> = indices.iter().filter_map(|at| events.get(*at)).map(EventRow::newest).collect();
+    let group_events: Vec<&EventView> =
+        indices.iter().filter_map(|at| events.get(*at)).flat_map(EventRow::events).collect();
     let Some((session, newest)) = session.zip(group_events.first()) else {
-        let rows = indices.iter().filter_map(|at| events.get(*at)).map(|row| row.render(moment)).collect_view();
+        let rows = indices.iter().filter_map(|at| events.get(*at)).map(|row| row.render(moment, &[])).collect_view();
         return view! { <Timeline>{rows}</Timeline> }.into_any();
     };
+    let starts = group_events.iter().filter(|event| event.kind == Some(EventKind::BreakGlassStarted));
+    let reasons = Vec::from_iter(starts.filter_map(|event| event.text.as_deref()));
     let mut last = None;
     let items = indices.iter().map(|at| {
         let skipped = last.replace(*at).and_then(|last| events.get(last + 1..*at));
-        (skipped.and_then(skipped_events_link), events[*at].render(moment))
+        (skipped.and_then(skipped_events_link), events[*at].render(moment, &reasons))
     });
     let items = items.collect_view();
     let timeline = view! { <Timeline>{items}</Timeline> };
     let heading = view! {
         <a href=format!("/break-glass/{}", session.id)>{t!(audit.session_title, name = reveal_hidden(&session.holder.name).0)}</a>
         " "
-        <span class="hazard-story">{summarize_session(&group_events, moment)}</span>
+        <span class="hazard-story">{summarize_session(&group_events)}</span>
     };
     let id = format!("session-{}", newest.sequence);
     // Use the muted banner if the group has only routine events from after the session's end.
@@ -118,32 +123,36 @@ fn is_alarming(event: &EventView) -> bool {
     )
 }
 
-/// Summarizes a session's events on one day, such as "started, used 2 times, ended early, 09:12 to 09:40".
-fn summarize_session(events: &[&EventView], moment: Moment) -> String {
+/// Summarizes a session's events on one day, such as "started for 1 hour, used 2 times, ended early, not justified".
+fn summarize_session(events: &[&EventView]) -> String {
     use EventKind as K;
-    let mut phrases: Vec<String> = Vec::new();
     let count = |kind| events.iter().filter(|event| event.kind == Some(kind)).count();
-    let mut add_phrase = |kind, says: fn(usize) -> String| match count(kind) {
-        0 => {}
-        count => phrases.push(says(count)),
-    };
-    add_phrase(K::BreakGlassStarted, |count| t!(audit.session_started, count));
-    add_phrase(K::BreakGlassBypassed, |count| t!(audit.session_skipped, count));
-    add_phrase(K::BreakGlassRevoked, |count| t!(audit.session_ended_early, count));
-    add_phrase(K::BreakGlassExpired, |count| t!(audit.session_ended, count));
-    add_phrase(K::BreakGlassReviewDue, |count| t!(audit.session_review_due, count));
-    add_phrase(K::BreakGlassReviewOverdue, |count| t!(audit.session_review_overdue, count));
-    add_phrase(K::BreakGlassReviewed, |count| t!(audit.session_reviewed, count));
-    add_phrase(K::FollowUpAsked, |count| t!(audit.session_follow_ups, count));
-    add_phrase(K::FollowUpOverdue, |count| t!(audit.session_follow_ups_overdue, count));
-    add_phrase(K::FollowUpDone, |count| t!(audit.session_follow_ups_done, count));
-    if phrases.is_empty() {
-        phrases.push(t!(audit.events, count = events.len()));
-    }
-    let clock = |event: Option<&&EventView>| event.map(|event| moment.local(event.at).format("%H:%M").to_string());
-    let span = match (clock(events.last()), clock(events.first())) {
-        (Some(from), Some(until)) if from != until => t!(audit.session_times, from, until),
-        (from, _) => from.unwrap_or_default(),
-    };
-    format!("{}, {span}", phrases.join(", "))
+    let counted = |kind, says: fn(usize) -> String| Some(count(kind)).filter(|count| *count > 0).map(says);
+    // Later starts only widen the session.
+    let start = events.iter().rev().find_map(|event| match event.happening()? {
+        Happening::BreakGlassStarted { until, .. } => {
+            Some(t!(audit.session_started, length = length_in_words(until - event.at)))
+        }
+        _ => None,
+    });
+    let verdict = events.iter().find_map(|event| match event.happening()? {
+        Happening::BreakGlassReviewed { justified: true, .. } => Some(t!(audit.session_justified).to_owned()),
+        Happening::BreakGlassReviewed { justified: false, .. } => Some(t!(audit.session_not_justified).to_owned()),
+        _ => None,
+    });
+
+    let phrases = [
+        start,
+        counted(K::BreakGlassBypassed, |count| t!(audit.session_skipped, count)),
+        counted(K::BreakGlassRevoked, |count| t!(audit.session_ended_early, count)),
+        counted(K::BreakGlassExpired, |count| t!(audit.session_ended, count)),
+        counted(K::BreakGlassReviewDue, |count| t!(audit.session_review_due, count)),
+        counted(K::BreakGlassReviewOverdue, |count| t!(audit.session_review_overdue, count)),
+        verdict,
+        counted(K::FollowUpAsked, |count| t!(audit.session_follow_ups, count)),
+        counted(K::FollowUpOverdue, |count| t!(audit.session_follow_ups_overdue, count)),
+        counted(K::FollowUpDone, |count| t!(audit.session_follow_ups_done, count)),
+    ];
+    let phrases = Vec::from_iter(phrases.into_iter().flatten());
+    if phrases.is_empty() { t!(audit.events, count = events.len()) } else { phrases.join(", ") }
 }

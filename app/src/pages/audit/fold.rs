@@ -1,16 +1,22 @@
-//! Folds the events of a request into one row that opens. Break-glass and important events stay in view.
+//! Folds the events of a request, or a person's consecutive reports, into one row that opens. Important events stay in
+//! view.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use governance::event::EventKind;
+use governance::event::{EventKind, ReportUse};
 use governance::ids::RequestId;
 use governance::wire::events::EventView;
+use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
 use words::view;
 
-use super::story::{Story, begun_state, is_change};
+use super::story::{Story, begun_state};
 use crate::actions;
-use crate::components::events::{EventItem, highlight_badge, icon_and_tone, request_title, version_difference};
+use crate::components::events::{
+    EventItem, highlight_badge, icon_and_tone, is_about_session, is_change, is_highlighted, request_title,
+    version_difference,
+};
+use crate::components::plain_text::PlainText;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Disclosure, TimelineItem};
 use crate::moment::Moment;
@@ -19,19 +25,29 @@ use crate::moment::Moment;
 pub const MAX_FOLDED_EVENTS: u64 = 150;
 const MAX_ROWS: usize = 50;
 
-/// One event, or several of one request, the newest first. It stands at the position of its newest event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum RowKind {
+    Event,
+    Request,
+    Reports,
+}
+
+/// One event, or several, the newest first. It stands at the position of its newest event.
 #[derive(Clone, Debug)]
 pub struct EventRow {
     events: Vec<EventView>,
     /// The request's steps before those, which the period or the page's end has cut off.
     earlier: Vec<EventView>,
-    /// Whether the request is the row's subject. Otherwise, the row is its one event.
-    is_request: bool,
+    kind: RowKind,
 }
 
 impl EventRow {
+    fn new(event: EventView, kind: RowKind) -> Self {
+        Self { events: vec![event], earlier: Vec::new(), kind }
+    }
+
     pub fn unfolded(events: Vec<EventView>) -> Vec<Self> {
-        events.into_iter().map(|event| Self { events: vec![event], earlier: Vec::new(), is_request: false }).collect()
+        events.into_iter().map(|event| Self::new(event, RowKind::Event)).collect()
     }
 
     /// A closed row shows one important event. So further ones get their own rows. `steps` are those of the
@@ -40,13 +56,24 @@ impl EventRow {
         let mut rows: Vec<Self> = Vec::new();
         let mut positions = BTreeMap::new();
         for event in events {
+            if report_use(&event).is_some() {
+                match rows.last_mut() {
+                    Some(row) if row.kind == RowKind::Reports && row.newest().actor == event.actor => {
+                        row.events.push(event)
+                    }
+                    _ => rows.push(Self::new(event, RowKind::Reports)),
+                }
+                continue;
+            }
+
             let position = foldable_request(&event).map(|id| *positions.entry(id).or_insert(rows.len()));
-            let is_request = position == Some(rows.len());
+            let kind = if position == Some(rows.len()) { RowKind::Request } else { RowKind::Event };
             match position.and_then(|position| rows.get_mut(position)) {
-                Some(row) if !event.prominent || row.important().is_none() => row.events.push(event),
-                _ => rows.push(Self { events: vec![event], earlier: Vec::new(), is_request }),
+                Some(row) if !is_highlighted(&event) || row.important().is_none() => row.events.push(event),
+                _ => rows.push(Self::new(event, kind)),
             }
         }
+
         for step in steps {
             let position = step.request.as_ref().and_then(|request| positions.get(&request.id));
             if let Some(row) = position.and_then(|position| rows.get_mut(*position))
@@ -62,20 +89,31 @@ impl EventRow {
         &self.events[0]
     }
 
+    pub fn events(&self) -> &[EventView] {
+        &self.events
+    }
+
     fn important(&self) -> Option<&EventView> {
-        self.events.iter().find(|event| event.prominent)
+        self.events.iter().find(|event| is_highlighted(event))
     }
 
     /// Returns the ID of the row's element. The timeline's island reads the number at its end.
     pub fn id(&self) -> String {
-        format!("{}-{}", if self.is_request { "change" } else { "event" }, self.newest().sequence)
+        format!("{}-{}", if self.kind == RowKind::Event { "event" } else { "change" }, self.newest().sequence)
     }
 
-    pub fn render(&self, moment: Moment) -> AnyView {
+    /// `shown_reasons` are those of the starts of the row's break-glass session that are in view.
+    pub fn render(&self, moment: Moment, shown_reasons: &[&str]) -> AnyView {
         let newest = self.newest();
-        let (true, Some(request)) = (self.is_request, &newest.request) else {
-            return view! { <EventItem event=newest.clone() moment audit=true /> }.into_any();
-        };
+        match (self.kind, &newest.request) {
+            (RowKind::Request, Some(request)) => self.render_request(request, moment, shown_reasons),
+            (RowKind::Reports, _) => self.render_reports(moment),
+            _ => view! { <EventItem event=newest.clone() moment audit=true /> }.into_any(),
+        }
+    }
+
+    fn render_request(&self, request: &RequestRef, moment: Moment, shown_reasons: &[&str]) -> AnyView {
+        let newest = self.newest();
         let all = [self.events.as_slice(), &self.earlier].concat();
         let story = Story { events: &all, moment };
         // The subject of a change is what it changed, such as a policy.
@@ -97,21 +135,43 @@ impl EventRow {
         let (icon, tone) = icon_and_tone(self.important().unwrap_or(newest));
         let prominent = self.important().is_some();
         let important = self.important().map(|event| important_line(event, story));
-        let sequences = Vec::from_iter(self.events.iter().map(|event| event.sequence.to_string())).join(" ");
-        // The timeline's island puts this page's events in place of the link.
-        let href = format!("/audit?request={}&after={}", request.number, newest.sequence + 1);
-        let show_events = t!(audit.show_steps, count = self.events.len());
+        let justification = match self.important() {
+            Some(event) if event.kind == Some(EventKind::BreakGlassBypassed) => event.text.clone(),
+            _ => None,
+        };
+        let justification = justification.filter(|text| !shown_reasons.contains(&text.as_str()));
+        let justification = justification.map(|text| view! { <div class="quote"><PlainText text /></div> });
+        let steps = self.steps(summary, &format!("request={}", request.number));
         let id = self.id();
         let time = moment.time_with_seconds(newest.at);
+        view! { <TimelineItem id icon tone prominent sentence time>{important} {justification} {steps}</TimelineItem> }
+            .into_any()
+    }
+
+    fn render_reports(&self, moment: Moment) -> AnyView {
+        let newest = self.newest();
+        let has_file = self.events.iter().any(|event| report_use(event) != Some(ReportUse::Viewed));
+        let text = if has_file { t!(audit.report_exported) } else { t!(audit.report_viewed) };
+        let sentence = view! { <strong>{reveal_hidden(&newest.actor_name()).0}</strong> " " {text} }.into_any();
+        let summary = t!(audit.events, count = self.events.len());
+        let steps = self.steps(summary, &format!("kind={}", EventKind::AuditExported.key()));
+        let (icon, tone) = icon_and_tone(newest);
+        let id = self.id();
+        let time = moment.time_with_seconds(newest.at);
+        view! { <TimelineItem id icon tone sentence time>{steps}</TimelineItem> }.into_any()
+    }
+
+    /// `filter` finds the row's events in the log. The timeline's island puts them in place of the link.
+    fn steps(&self, summary: String, filter: &str) -> AnyView {
+        let sequences = Vec::from_iter(self.events.iter().map(|event| event.sequence.to_string())).join(" ");
+        let href = format!("/audit?{filter}&after={}", self.newest().sequence + 1);
+        let show_events = t!(audit.show_steps, count = self.events.len());
         view! {
-            <TimelineItem id icon tone prominent sentence time>
-                {important}
-                <div class="event-about">
-                    <Disclosure summary class="disclosure-small event-steps">
-                        <a class="link" href=href data-events=sequences>{show_events}</a>
-                    </Disclosure>
-                </div>
-            </TimelineItem>
+            <div class="event-about">
+                <Disclosure summary class="disclosure-small event-steps">
+                    <a class="link" href=href data-events=sequences>{show_events}</a>
+                </Disclosure>
+            </div>
         }
         .into_any()
     }
@@ -169,5 +229,12 @@ pub fn cut_requests(events: &[EventView]) -> Vec<RequestId> {
 
 fn foldable_request(event: &EventView) -> Option<RequestId> {
     let request = event.request.as_ref()?;
-    (event.kind.is_some() && event.session.is_none()).then_some(request.id)
+    (event.kind.is_some() && !is_about_session(event)).then_some(request.id)
+}
+
+fn report_use(event: &EventView) -> Option<ReportUse> {
+    if event.kind != Some(EventKind::AuditExported) {
+        return None;
+    }
+    event.happening()?.report_use()
 }

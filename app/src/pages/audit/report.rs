@@ -104,7 +104,7 @@ pub fn ReportPage() -> impl IntoView {
         let mut selection = Selection::default();
         [selection.from, selection.until] = query.days.instants(moment.zone);
         [selection.project, selection.environment, selection.cluster] = query.targets.clone();
-        let report = audit::report(&system, &caller, selection).await?.report.in_zone(moment.zone);
+        let report = audit::view_report(&system, &caller, selection).await?.report.in_zone(moment.zone);
         Ok::<_, AppError>(Some((query, report, FilterChoices::load(&system, &caller).await?, moment)))
     };
     page::load_in_frame(load, |data| {

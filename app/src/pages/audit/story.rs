@@ -7,7 +7,7 @@ use governance::request::{Basis, Verdict};
 use governance::wire::events::EventView;
 
 use crate::actions;
-use crate::components::events::proposed_change;
+use crate::components::events::{is_change, is_highlighted, proposed_change};
 use crate::components::requests::badges::state_appearance;
 use crate::moment::Moment;
 
@@ -94,7 +94,7 @@ impl Story<'_> {
         let changes = Vec::from_iter(self.events.iter().rev().filter(|event| is_change(event)));
         let Some(first) = changes.first() else { return self.events.iter().filter_map(proposed_change).collect() };
         let mut parts = Vec::new();
-        if changes.iter().all(|change| !change.prominent) {
+        if changes.iter().all(|change| !is_highlighted(change)) {
             parts.push(format!("{}: {}", first.readable_subject(&actions::known()), first.sentence));
         }
         if changes.len() > 1 {
@@ -121,9 +121,4 @@ pub(super) fn begun_state(event: &EventView) -> Option<StateName> {
         EventKind::RequestOpened | EventKind::RequestReopened => Some(StateName::Pending),
         kind => kind.resulting_state(),
     }
-}
-
-/// Whether the event records what Countersign changed when it ran a request.
-pub(super) fn is_change(event: &EventView) -> bool {
-    event.kind.is_some_and(|kind| !kind.key().starts_with("request."))
 }

@@ -104,7 +104,7 @@ fn policy_that_blocks_only_some_requesters_is_not_shown_as_unsatisfiable() {
     let sentence = "Requests from Ana can't be approved: needs 1 more person with the role tech-lead";
     let policy = PolicyView { infeasible: Vec::new(), in_vain: vec![sentence.to_owned()], ..policy() };
     let list = html(|| view! { <PolicyList policies=vec![policy] findings=Vec::new() organization=ORGANIZATION /> });
-    assert!(list.contains(&format!("{sentence}.")) && !list.contains("Not enough people"), "{list}");
+    assert!(list.contains("Too few approvers") && !list.contains("Not enough people"), "{list}");
     let page = html(|| view! { <InfeasibleNotice reasons=Vec::new() blocked_requesters=vec![sentence.to_owned()] /> });
     assert!(page.contains("Some requests can") && page.contains(sentence), "{page}");
     assert!(!page.contains("Not enough people can approve this"), "{page}");
@@ -409,7 +409,7 @@ fn findings_appear_in_the_list_the_summary_and_the_policy_page() {
     let shadowed = finding(PolicyFlaw::Shadowed, Some("Strict"));
     let all = vec![shadowed.clone()];
     let list = html(|| view! { <PolicyList policies=vec![policy()] findings=all organization=ORGANIZATION /> });
-    assert!(list.contains("Covered by a stricter policy: "), "{list}");
+    assert!(list.contains("Covered by a stricter policy"), "{list}");
     let other = PolicyFinding { policy: Ref::new(Uuid::from_u128(103), "Idle"), ..finding(PolicyFlaw::Unbound, None) };
     let all = vec![shadowed.clone(), other];
     let summary = html(|| view! { <FindingsSummary findings=all /> });

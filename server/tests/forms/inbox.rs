@@ -219,7 +219,8 @@ async fn the_filter_rollback_finds_both_kinds_and_hides_the_totals() {
         bo.open(&format!("/approvals?{view}")).await;
         let rows = bo.find("#inbox > li");
         tab.assert_contains(&rows.count().to_string());
-        assert_eq!(rows.containing("You can approve").count(), rows.count());
+        let marked = if view.is_empty() { 0 } else { rows.count() };
+        assert_eq!(rows.containing("You can approve").count(), marked);
         bo.open(&format!("/approvals?{view}&type=rollback")).await;
         assert_eq!(numbers(&bo), [cluster.number, release.number]);
         assert!(!tab.text().contains(char::is_numeric));
@@ -229,4 +230,17 @@ async fn the_filter_rollback_finds_both_kinds_and_hides_the_totals() {
     bo.rest().post(&format!("/requests/{}/reviews", cluster.id), json!({ "verdict": "reject" })).await;
     bo.open("/approvals?view=decided&type=rollback").await;
     assert!(bo.download("Export").await.text().contains(&cluster.id));
+}
+
+#[tokio::test]
+async fn only_all_pending_marks_the_requests_that_you_can_approve() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    open_request(&acme.rest, deployment()).await;
+    let bo = acme.join("Bo").await;
+
+    bo.open("/approvals").await;
+    bo.find("#inbox li").assert_lacks("You can approve");
+    bo.main().follow("All pending").await;
+    bo.find("#inbox li").assert_shows("You can approve");
 }

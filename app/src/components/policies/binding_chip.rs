@@ -34,13 +34,7 @@ pub(super) fn binding_label(binding: &BindingView, environments: &[String]) -> S
 
 /// Shows a policy's bindings sorted by level and name, or a warning if it has none.
 #[component]
-pub fn BindingChips(
-    bindings: Vec<BindingView>,
-    /// The environment names that the policy is limited to.
-    #[prop(optional)]
-    environments: Vec<String>,
-    organization: OrganizationId,
-) -> impl IntoView {
+pub fn BindingChips(bindings: Vec<BindingView>, organization: OrganizationId) -> impl IntoView {
     if bindings.is_empty() {
         return view! { <Badge plain=true tone=Tone::Warn icon=Glyph::TriangleAlert>{t!(bindings.not_in_use)}</Badge> }
             .into_any();
@@ -51,7 +45,7 @@ pub fn BindingChips(
     let chips: Vec<_> = bindings
         .into_iter()
         .take(MAX_VISIBLE_CHIPS)
-        .map(|binding| (binding_label(&binding, &environments), binding))
+        .map(|binding| (binding_label(&binding, &[]), binding))
         .map(|(label, binding)| view! { <BindingChip binding label organization /> })
         .collect();
     view! {

@@ -7,7 +7,7 @@ use governance::ids::TemplateId;
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::{Glyph, Icon, Notice, Tone};
+use crate::kit::{Notice, Tone};
 
 pub fn findings_for_policy(all: &[PolicyFinding], policy: TemplateId) -> Vec<PolicyFinding> {
     all.iter().filter(|finding| finding.policy.id == policy.0).cloned().collect()
@@ -45,22 +45,6 @@ fn flaw_list_item(flaw: PolicyFlaw, policies: Vec<(String, String)>) -> impl Int
         })
         .collect();
     view! { <li>{flaw.title()}": "{links}</li> }
-}
-
-/// Shows one policy's findings, one line each, for use in lists.
-#[component]
-pub fn FindingLines(findings: Vec<PolicyFinding>) -> impl IntoView {
-    findings
-        .into_iter()
-        .map(|finding| {
-            view! {
-                <p class="flex gap-1.5 text-sm text-warn">
-                    <Icon glyph=Glyph::TriangleAlert />
-                    <span>{finding.code.title()}": "{finding.says}</span>
-                </p>
-            }
-        })
-        .collect::<Vec<_>>()
 }
 
 /// Shows one policy's findings as notices, with advice on how to fix each.

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::scope::capital;
-use crate::kit::{Glyph, Icon, Notice, Tone};
+use crate::kit::{Notice, Tone};
 use crate::onboarding::INVITE_APPROVER_URL;
 
 /// Explains why the current members can't satisfy a policy, and for which requesters. Renders nothing if the policy is
@@ -42,25 +42,4 @@ pub fn InfeasibleNotice(
         }
     });
     view! { {never} {not_for_all} }
-}
-
-/// The compact form of [`InfeasibleNotice`] for lists, with one line per warning.
-#[component]
-pub fn InfeasibleLine(
-    /// A minimal set of reasons why no request can be approved.
-    reasons: Vec<String>,
-    /// Sentences that name the requesters whose requests can't be approved, although other requests can.
-    blocked_requesters: Vec<String>,
-) -> impl IntoView {
-    let never = (!reasons.is_empty()).then(|| t!(policies.infeasible_because, reasons = reasons.join("; ")));
-    let lines = never.into_iter().chain(blocked_requesters.into_iter().map(|sentence| format!("{sentence}.")));
-    let lines = lines.map(|text| {
-        view! {
-            <p class="flex gap-1.5 text-sm text-warn">
-                <Icon glyph=Glyph::TriangleAlert />
-                <span>{text}</span>
-            </p>
-        }
-    });
-    lines.collect_view()
 }

@@ -1,7 +1,7 @@
 //! The list of policies.
 
 use chrono::TimeDelta;
-use governance::analysis::PolicyFinding;
+use governance::analysis::{PolicyFinding, PolicyFlaw};
 use governance::ids::OrganizationId;
 use governance::policy::presets::recovery_action_keys;
 use governance::time::length_in_words;
@@ -12,8 +12,8 @@ use words::view;
 
 use super::scope::capital;
 use super::summary::action_title;
-use super::{BindingChips, FindingLines, InfeasibleLine, PendingChips, findings_for_policy};
-use crate::kit::{Cell, Column, Row, Table};
+use super::{BindingChips, PendingChips, findings_for_policy};
+use crate::kit::{Badge, Cell, Column, Glyph, Row, Table, Tone};
 
 const MAX_NAMED_ACTIONS: usize = 3;
 
@@ -38,7 +38,7 @@ pub fn PolicyList(
     .to_vec();
     let rows: Vec<_> =
         policies.into_iter().map(|policy| policy_row(policy, &findings, &pending, organization)).collect();
-    view! { <Table caption=t!(policies.title) columns tall=true>{rows}</Table> }
+    view! { <div class="policy-list"><Table caption=t!(policies.title) columns tall=true>{rows}</Table></div> }
 }
 
 fn policy_row(
@@ -50,32 +50,26 @@ fn policy_row(
     let id = policy.id;
     let mut changes = pending.to_vec();
     changes.retain(|change| change.policy == id);
-    let findings = findings_for_policy(findings, policy.id);
+    let warnings = warnings(&policy, findings);
     let needs = describe_needs(&policy);
     let when = describe_when(&policy);
     let body = policy.body;
-    // An archived policy blocks no requests, so its feasibility doesn't matter.
-    let infeasible = (!policy.archived).then(|| {
-        view! { <InfeasibleLine reasons=policy.infeasible blocked_requesters=policy.in_vain /> }
-    });
-    let environments = body.conditions.environments.clone();
     let bound = if policy.archived {
         view! { <span class="text-muted">{t!(policies.archived)}</span> }.into_any()
     } else if !changes.is_empty() {
         // Don't warn that a policy is unused while a binding is waiting for approval.
-        let bindings = (!policy.bindings.is_empty())
-            .then(|| view! { <BindingChips bindings=policy.bindings environments organization /> });
+        let bindings =
+            (!policy.bindings.is_empty()).then(|| view! { <BindingChips bindings=policy.bindings organization /> });
         view! { <div class="grid gap-1.5">{bindings} <PendingChips changes policy=id /></div> }.into_any()
     } else {
-        view! { <BindingChips bindings=policy.bindings environments organization /> }.into_any()
+        view! { <BindingChips bindings=policy.bindings organization /> }.into_any()
     };
     view! {
         <Row>
             <Cell>
-                <div class="grid gap-1 md:max-w-56 xl:w-56">
+                <div class="grid justify-items-start gap-1">
                     <p><a class="cell-title" href=format!("/approval-policies/{id}")>{body.name}</a></p>
-                    {infeasible}
-                    <FindingLines findings />
+                    {warnings}
                 </div>
             </Cell>
             <Cell label=t!(policies.needs_column)>{needs}</Cell>
@@ -83,6 +77,25 @@ fn policy_row(
             <Cell label=t!(policies.bound_to_column)>{bound}</Cell>
         </Row>
     }
+}
+
+/// The policy's page explains each warning.
+fn warnings(policy: &PolicyView, findings: &[PolicyFinding]) -> impl IntoView + use<> {
+    let mut titles = Vec::new();
+    // An archived policy blocks no requests, so its feasibility doesn't matter.
+    if !policy.archived && (!policy.infeasible.is_empty() || !policy.in_vain.is_empty()) {
+        titles.push(t!(policies.too_few_approvers));
+    }
+    for finding in findings_for_policy(findings, policy.id) {
+        // The last column says that a policy isn't in use.
+        if finding.code != PolicyFlaw::Unbound && !titles.contains(&finding.code.title()) {
+            titles.push(finding.code.title());
+        }
+    }
+    titles
+        .into_iter()
+        .map(|title| view! { <Badge tone=Tone::Warn icon=Glyph::TriangleAlert>{title}</Badge> })
+        .collect_view()
 }
 
 /// Returns a line such as "1 approval · a reason".

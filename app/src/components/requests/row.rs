@@ -84,7 +84,7 @@ pub fn RequestRow(
         .has_open_change_request(&request.reviews)
         .then(|| view! { <Badge tone=Tone::Warn icon=Glyph::MessageSquare>{t!(inbox.changes_requested)}</Badge> });
     let comments = (discussion.comments > 0)
-        .then(|| view! { <Badge plain=true icon=Glyph::MessageSquare>{t!(inbox.comments, count = discussion.comments)}</Badge> });
+        .then(|| view! { <span class="row-comments"><Badge plain=true icon=Glyph::MessageSquare>{t!(inbox.comments, count = discussion.comments)}</Badge></span> });
     let effect = request.context.policy_change.as_ref().and_then(|change| change.effect).map(effect_badge);
     let emergency = request.bypass.is_some() || request.action == Action::BreakGlassInitiate;
     let through = match &request.opened_by {
@@ -112,9 +112,11 @@ pub fn RequestRow(
                 </p>
                 <p class="row-meta">
                     {action_and_target}
-                    <span>{format!("#{}", request.number)}</span>
-                    <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
-                    <span>{moment.ago(request.created_at)}</span>
+                    <span class="row-number">{format!("#{}", request.number)}</span>
+                    <span class="row-by">
+                        <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
+                        <span class="row-age">{moment.ago(request.created_at)}</span>
+                    </span>
                     {(!is_overtaken).then(|| expiry_warning(&request, moment))}
                 </p>
                 {changes_line(&request)}
@@ -129,7 +131,7 @@ pub fn RequestRow(
 }
 
 /// Renders "1.0 → 1.1, replicas 2 → 3", or "Save version 3 of Production Deploy Gate".
-pub fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<>> {
+fn changes_line(request: &RequestWithContext) -> Option<impl IntoView + use<>> {
     let text = match (&request.context.policy_change, &request.context.comparison) {
         (Some(change), _) => reveal_hidden(&change.text).0,
         (None, Some(comparison)) if comparison.summary.dangers.is_empty() => short_heading(&comparison.summary),

@@ -169,13 +169,14 @@ fn is_folded(query: &InboxQuery, request: &RequestWithContext) -> bool {
 fn request_list(query: &InboxQuery, requests: Vec<RequestWithContext>, facts: RowFacts, moment: Moment) -> AnyView {
     let RowFacts { mut discussions, bases, me } = facts;
     let selectable = query.view.is_pending();
+    let all_need_user = query.view == InboxTab::Waiting;
     let class = if selectable { "rows rows-choose" } else { "rows" };
     let mut rows = |requests: Vec<RequestWithContext>| {
         let row = |request: RequestWithContext| {
             let href = query.request_url(request.id);
             let discussion = discussions.remove(&request.id).unwrap_or_default();
             let basis = bases.get(&request.id).copied();
-            view! { <RequestRow request me moment discussion basis selectable href /> }
+            view! { <RequestRow request me moment discussion basis selectable all_need_user href /> }
         };
         requests.into_iter().map(row).collect_view()
     };

@@ -1,8 +1,8 @@
 //! The sidebar list on the request page, which lets reviewers move on without returning to the inbox.
 
+use governance::Action;
 use governance::ids::RequestId;
 use governance::wire::requests::{RequestView, RequestWithContext};
-use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
 use service::page::PageRequest;
 use service::requests;
@@ -11,13 +11,8 @@ use words::view;
 
 use super::filters::{InboxQuery, InboxTab};
 use crate::AppError;
-use crate::components::payload::danger_badge;
 use crate::components::plain_text::one_line;
-use crate::components::requests::badges::{RiskBadge, StaleBadge, action_glyph, headline, state_appearance};
-use crate::components::requests::hidden_chars::reveal_hidden;
-use crate::components::requests::progress::ApprovalProgress;
-use crate::components::requests::row::changes_line;
-use crate::components::requests::superseded::superseded_badge;
+use crate::components::requests::badges::{action_glyph, headline};
 use crate::components::shell::Shortcuts;
 use crate::islands::BESIDE_LIST_ID;
 use crate::islands::list_keys::NeighbourKeys;
@@ -65,7 +60,7 @@ impl InboxSidebar {
 
     /// Renders the list with the current request highlighted. Returns `None` if it has no other request, or if the
     /// current one is finished and doesn't belong to it.
-    pub fn view(self, request: &RequestView, moment: Moment) -> Option<AnyView> {
+    pub fn view(self, request: &RequestView) -> Option<AnyView> {
         let Self { list, lines } = self;
         let current = request.id;
         let is_unrelated = request.state.is_final() && lines.iter().all(|line| line.id != current);
@@ -83,9 +78,9 @@ impl InboxSidebar {
         let is_folded = |line: &&RequestWithContext| list.view == InboxTab::Waiting && line.superseded_by.is_some();
         let unfolded = lines.len() - lines.iter().filter(is_folded).count();
         let rows = lines
-            .into_iter()
+            .iter()
             .enumerate()
-            .map(|(at, line)| row(line, &list, current, at + ROWS_BEFORE_CURRENT < current_index, moment));
+            .map(|(at, line)| row(line, &list, current, at + ROWS_BEFORE_CURRENT < current_index));
         let mut rows: Vec<_> = rows.collect();
         let folded = rows.split_off(unfolded);
         let folded = (!folded.is_empty()).then(|| {
@@ -111,14 +106,9 @@ impl InboxSidebar {
 }
 
 /// Renders a row. `is_far_above` marks rows that are more than [`ROWS_BEFORE_CURRENT`] rows above the current one.
-fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_above: bool, moment: Moment) -> AnyView {
+fn row(line: &RequestView, list: &InboxQuery, current: RequestId, is_far_above: bool) -> AnyView {
     let emergency = line.bypass.is_some() || line.action == Action::BreakGlassInitiate;
-    let action_summary = headline(&line);
-    let status = match (&line.context.overtaken_by, line.state) {
-        (Some(newer), _) => Some(t!(request.superseded, number = newer.number)),
-        (None, StateName::Pending) => ApprovalProgress::from_request(&line).map(|progress| progress.describe_count()),
-        (None, state) => Some(state_appearance(state).2.to_owned()),
-    };
+    let action_summary = headline(line);
     let reason = one_line(&line.reason);
     let (title, action_summary) =
         if reason.is_empty() { (action_summary, None) } else { (reason, Some(action_summary)) };
@@ -132,18 +122,7 @@ fn row(line: RequestWithContext, list: &InboxQuery, current: RequestId, is_far_a
                 <p class="row-title">
                     <a href=list.request_url(line.id) aria-current=is_current><span class="row-reason" dir="auto">{title}</span></a>
                 </p>
-                <p class="row-meta">
-                    {action_summary.map(|action_summary| view! { <span>{action_summary}</span> })}
-                    <span><bdi>{reveal_hidden(&line.requester.name).0}</bdi></span>
-                </p>
-                {changes_line(&line)}
-                <p class="beside-status">
-                    <span>{status.map(|status| format!("{status} · "))} {moment.ago(line.created_at)}</span>
-                    {line.context.overtaken_by.is_none().then(|| superseded_badge(line.superseded_by.as_ref(), false))}
-                    {(line.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
-                    {danger_badge(&line)}
-                    {line.stale.then(|| view! { <StaleBadge /> })}
-                </p>
+                {action_summary.map(|text| view! { <p class="beside-place">{text}</p> })}
                 <p class="row-meta" data-live-gone=""></p>
             </div>
         </li>

@@ -33,6 +33,9 @@ pub fn PayloadCard(
     /// Whether a summary stands above the card, so that it can start folded.
     #[prop(optional)]
     follows_summary: bool,
+    /// Stands above the payload.
+    #[prop(optional_no_strip)]
+    intro: Option<AnyView>,
 ) -> impl IntoView {
     let (title, download_before) = match state {
         Some(StateName::Succeeded) => (t!(payload.title_succeeded), t!(payload.download_previous)),
@@ -74,6 +77,7 @@ pub fn PayloadCard(
     let open = !follows_summary || rendered.starts_open();
     view! {
         <CollapsibleCard title id="payload" flush=true open title_suffix=Some(suffix)>
+            {intro}
             <PayloadViewer rendered label=title />
             {footer}
         </CollapsibleCard>

@@ -28,6 +28,17 @@ impl LinkedComparison {
         link_lines(&mut comparison.unchanged_dangers, payload);
         Self { comparison, followers }
     }
+
+    /// Renders the dangers that the last deployment had, too, unless the summary lists them.
+    pub fn unchanged_dangers(&self) -> Option<AnyView> {
+        let comparison = &self.comparison;
+        let lines = Vec::from_iter(&comparison.unchanged_dangers);
+        if lines.is_empty() || !comparison.folds_unchanged_dangers() {
+            return None;
+        }
+        let title = t!(release.unchanged_dangers, count = lines.len());
+        Some(view! { <div class="changes">{folded_lines(title, &lines, comparison.summary.format)}</div> }.into_any())
+    }
 }
 
 #[component]
@@ -52,9 +63,6 @@ pub fn ComparisonCard(
         .as_deref()
         .map(|leg| view! { <span><bdi>{t!(release.leg, leg = reveal_hidden(leg).0)}</bdi></span> });
     let same = comparison.same_as.map(|number| view! { <p class="changes-note">{t!(release.same_as, number)}</p> });
-    let unchanged = Vec::from_iter(&comparison.unchanged_dangers);
-    let unchanged = (comparison.folds_unchanged_dangers() && !unchanged.is_empty())
-        .then(|| folded_lines(t!(release.unchanged_dangers, count = unchanged.len()), &unchanged, summary.format));
     view! {
         <section id="summary" class=card_class(&summary)>
             <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {heading.text}</h2>
@@ -63,7 +71,6 @@ pub fn ComparisonCard(
             {same}
             {note_list(&summary, is_own)}
             {followers.render(summary.format)}
-            {unchanged}
         </section>
     }
 }

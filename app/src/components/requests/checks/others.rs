@@ -25,16 +25,12 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         checks.push(check.with_remark(view! { {rich!(release.name_legs, flag = <Code>"--ci=NAME"</Code>)} }));
     }
 
-    let is_waiting_rollback =
-        |other: &&RunView| is_rollback_undone_by(other, request) && other.state != StateName::Executing;
-    let (rollbacks, unfinished): (Vec<_>, Vec<_>) = context.unfinished.iter().partition(is_waiting_rollback);
-    checks.extend(rollbacks.into_iter().map(waiting_rollback));
+    checks.extend(open_requests(request));
     checks.extend(context.later_runs.iter().map(later_run));
     if let Some(comparison) = context.comparison.as_ref().filter(|found| !found.base.approved_by_others) {
         let title = t!(release.base_unapproved, number = comparison.base.number);
         checks.push(Check::new("base", CheckState::Warning, title));
     }
-    checks.extend(request_list("unfinished", t!(release.unfinished), unfinished));
     checks.extend(request_list("same-run", t!(release.same_run), context.same_run.iter().collect()));
     if let Some(member) = &context.co_requester {
         let title = t!(release.co_requester, name = reveal_hidden(&member.name).0);
@@ -84,13 +80,22 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
     Some(Check::new("newer", CheckState::Warning, replaced_by(request.number, newer)))
 }
 
-fn waiting_rollback(rollback: &RunView) -> Check {
-    let link = request_link(rollback.id, t!(release.open_request, number = rollback.number));
-    let title =
-        view! { <bdi class="check-excerpt">{format!("#{} {}", rollback.number, one_line(&rollback.reason))}</bdi> };
-    Check::new(format!("rollback-{}", rollback.number), CheckState::Warning, t!(release.rollback_waits))
-        .with_remark(title)
-        .with_details(view! { <p>{t!(release.rollback_advice)} " " {link}</p> })
+/// The other open requests for the same target share one line. It warns if one of them is a waiting rollback.
+fn open_requests(request: &RequestWithContext) -> Option<Check> {
+    let others = Vec::from_iter(&request.context.unfinished);
+    let is_waiting_rollback =
+        |other: &&&RunView| is_rollback_undone_by(other, request) && other.state != StateName::Executing;
+    let Some(rollback) = others.iter().find(is_waiting_rollback) else {
+        return request_list("unfinished", t!(release.unfinished), others);
+    };
+
+    let title = format!("#{} {}", rollback.number, one_line(&rollback.reason));
+    let more = (others.len() > 1).then(|| t!(release.more_open, count = others.len() - 1));
+    let lines = others.iter().map(|other| view! { <p>{other_request(other)}</p> }).collect_view();
+    let check = Check::new("unfinished", CheckState::Warning, t!(release.rollback_waits))
+        .with_remark(view! { <bdi class="check-excerpt">{title}</bdi> {more} })
+        .with_details(view! { <p>{t!(release.rollback_advice)}</p> {lines} });
+    Some(check)
 }
 
 fn later_run(run: &RunView) -> Check {

@@ -2,7 +2,7 @@
 
 use chrono::TimeDelta;
 use governance::letters::capital;
-use governance::{Executor, StateName, Timestamp, Violation};
+use governance::{Executor, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;
 
@@ -72,11 +72,7 @@ fn describe_start(facts: &CheckFacts) -> String {
         let text = if facts.is_pending() { t!(checks.would_wait) } else { t!(checks.cannot_start) };
         return text.to_owned();
     }
-    let time = match request.state {
-        StateName::Pending if request.can_approve.last => t!(checks.time_at_your_approval),
-        StateName::Pending => t!(checks.time_at_approval),
-        _ => t!(checks.time_now),
-    };
+    let time = if facts.is_pending() { t!(checks.time_at_approval) } else { t!(checks.time_now) };
     match (is_automatic, request.via_token) {
         (true, _) => t!(checks.starts, time),
         (false, true) => t!(checks.can_start, time),

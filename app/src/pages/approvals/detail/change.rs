@@ -8,7 +8,7 @@ use words::view;
 use super::data::RequestPageData;
 use crate::components::break_glass::RequestedSession;
 use crate::components::payload::{
-    ChangeSummaryCard, ComparisonCard, LinkedComparison, LinkedSummary, PayloadCard, ResubmissionCard,
+    ChangeSummaryCard, ComparisonCard, LinkedComparison, LinkedSummary, PayloadCard, RenderedPayload, ResubmissionCard,
 };
 use crate::components::requests::access::is_access;
 use crate::components::requests::bound_inputs::BoundInputsCard;
@@ -18,8 +18,12 @@ use crate::kit::Disclosure;
 
 /// Takes the payloads out of `data`, because they can be large.
 pub(super) fn render(data: &mut RequestPageData) -> AnyView {
-    let summary = summary(data);
-    let payload = payload(data);
+    let comparison = shown_payload(data).zip(data.overview.context.comparison.clone());
+    let comparison = comparison.map(|(payload, comparison)| LinkedComparison::new(comparison, payload));
+    let unchanged_dangers = comparison.as_ref().and_then(LinkedComparison::unchanged_dangers);
+    let summary = summary(data, comparison);
+    let payload = payload(data, unchanged_dangers);
+
     let request = data.request().clone();
     // Live updates replace the changes only if another run has changed their base or their headline. That keeps what the
     // user unfolded.
@@ -44,17 +48,21 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     .into_any()
 }
 
+/// Other parts of the page say what Countersign's own actions change.
+fn shown_payload(data: &RequestPageData) -> Option<&RenderedPayload> {
+    if data.request().action.executor() == Executor::Countersign { None } else { data.payload.as_ref() }
+}
+
 /// Renders the changes since the last deployment, or else those of the whole payload, with where they come from.
-fn summary(data: &RequestPageData) -> AnyView {
+fn summary(data: &RequestPageData, comparison: Option<LinkedComparison>) -> AnyView {
     let request = data.request();
     let context = &data.overview.context;
     let source = source_links(context);
     let is_own = data.is_own();
-    let payload = if request.action.executor() == Executor::Countersign { None } else { data.payload.as_ref() };
-    if let Some((payload, comparison)) = payload.zip(context.comparison.clone()) {
-        let comparison = LinkedComparison::new(comparison, payload);
+    if let Some(comparison) = comparison {
         return view! { <ComparisonCard comparison source is_own moment=data.moment /> }.into_any();
     }
+    let payload = shown_payload(data);
     // A request of an earlier release has no stored summary.
     let stored = payload.and_then(|payload| request.payload.summary.clone().or_else(|| payload.summary.clone()));
     let Some((payload, summary)) = payload.zip(stored) else {
@@ -65,7 +73,7 @@ fn summary(data: &RequestPageData) -> AnyView {
     view! { <ChangeSummaryCard summary is_own source not_compared /> }.into_any()
 }
 
-fn payload(data: &mut RequestPageData) -> Option<AnyView> {
+fn payload(data: &mut RequestPageData, intro: Option<AnyView>) -> Option<AnyView> {
     let rendered = data.payload.take();
     let request = data.request();
     let removed = request.payload.removed.map(|removed| {
@@ -81,6 +89,7 @@ fn payload(data: &mut RequestPageData) -> Option<AnyView> {
     let card = view! {
         <PayloadCard
             rendered
+            intro
             digest=request.payload.digest
             download_url=format!("/approvals/{}/payload", request.id)
             removed=removed.unwrap_or_default()

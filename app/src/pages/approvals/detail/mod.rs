@@ -69,7 +69,7 @@ fn render_page(mut data: RequestPageData) -> impl IntoView {
     let skip_link =
         data.can_decide().then(|| view! { <a class="skip-link" href="#review">{t!(request.skip_to_decision)}</a> });
     let request = data.overview.detail.request;
-    let pane = data.sidebar.view(&request, data.moment);
+    let pane = data.sidebar.view(&request);
     let class = if pane.is_some() { "page page-beside" } else { "page page-request" };
     let id = request.id.to_string();
     let cancel =

@@ -54,10 +54,10 @@ test("a second tap never approves the next request", { tag: "@also-without-scrip
   const first = await rest.post("/requests", deployRequest());
   const bo = await join({ name: "Bo" });
   await bo.setViewportSize(PHONE);
-  await visit(bo, `/approvals/${first.id}`);
+  await visit(bo, `/approvals/${first.id}?view=waiting`);
   await expect(card(bo, "Your review")).toContainText("Yours is the last approval.");
   await bo.getByRole("button", { name: `Approve #${first.number}` }).click();
-  await expect(bo).toHaveURL(`/approvals/${next.id}`);
+  await expect(bo).toHaveURL(`/approvals/${next.id}?view=waiting`);
   await expect(bo.getByRole("status").filter({ hasText: `You approved #${first.number}.` })).toBeFocused();
   const box = (await bo.getByRole("button", APPROVE).boundingBox())!;
   for (let tap = 0; tap < 3; tap++) await bo.mouse.click(box.x + box.width / 2, box.y + box.height / 2);

@@ -177,12 +177,12 @@ test("keyboard shortcuts move, open, select and search, except while typing or w
   await help.getByRole("button", { name: "Close" }).click();
   await bo.keyboard.press("j");
   await bo.keyboard.press("o");
-  await expect(bo).toHaveURL(`/approvals/${three.id}`);
+  await expect(bo).toHaveURL(`/approvals/${three.id}?view=waiting`);
   await bo.goBack();
   await visit(bo, "/approvals");
   await bo.keyboard.press("j");
   await bo.keyboard.press("Enter");
-  await expect(bo).toHaveURL(`/approvals/${three.id}`);
+  await expect(bo).toHaveURL(`/approvals/${three.id}?view=waiting`);
 
   await visit(bo, "/account");
   const off = card(bo, "Keyboard shortcuts").getByRole("button", { name: "Off" });

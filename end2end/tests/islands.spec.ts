@@ -69,10 +69,10 @@ test("the decision bar shows a decision while it's being recorded", async ({ res
 test("beside a request, j and k open its neighbours unless a comment is typed, and a link skips to the decision", async ({ rest, join, visit, waitForHydration }) => {
   const [newer, older] = await openRequests(rest);
   const bo = await join({ name: "Bo" });
-  await visit(bo, `/approvals/${newer?.id}`);
-  await expect(bo.locator(".beside .row").first()).toContainText("0 of 1 approval · just now");
+  await visit(bo, `/approvals/${newer?.id}?view=waiting`);
+  await expect(bo.locator(".beside .row").first()).toHaveText("Fix checkoutDeploy api / production");
   await bo.keyboard.press("j");
-  await expect(bo).toHaveURL(`/approvals/${older?.id}`);
+  await expect(bo).toHaveURL(`/approvals/${older?.id}?view=waiting`);
   await waitForHydration(bo);
 
   await bo.getByRole("link", { name: "Skip to decision" }).focus();
@@ -86,7 +86,7 @@ test("beside a request, j and k open its neighbours unless a comment is typed, a
   await expect(bo).toHaveURL(new RegExp(`${older?.id}`));
   await bo.getByRole("heading", { level: 1 }).click();
   await bo.keyboard.press("k");
-  await expect(bo).toHaveURL(`/approvals/${newer?.id}`);
+  await expect(bo).toHaveURL(`/approvals/${newer?.id}?view=waiting`);
 });
 
 test("typing in the decision bar doesn't scroll the page", async ({ rest, join, visit }) => {

@@ -36,16 +36,35 @@ async fn each_decision_opens_the_next_request_until_none_is_left() {
     bo.save_for_axe();
 
     bo.press("Approve #").await;
-    assert_eq!(bo.path(), two.page);
+    assert_eq!(bo.url().path(), two.page);
     let confirmation = bo.find("[role=status]").containing(&format!("You approved #{}.", three.number));
     assert_eq!(confirmation.link("View it").attribute("href"), three.page);
     reject(&bo, "Not this one.").await;
-    assert_eq!(bo.path(), one.page);
+    assert_eq!(bo.url().path(), one.page);
     approve_and_confirm(&bo).await;
     bo.assert_notice(&format!("You approved #{}.", one.number));
-    assert_eq!(bo.path(), one.page);
+    assert_eq!(bo.url().path(), one.page);
     sidebar.assert_absent();
     assert_eq!(acme.rest.get(&format!("/requests/{}", two.id)).await["state"], "rejected");
+}
+
+#[tokio::test]
+async fn a_decision_from_a_link_stays_on_the_request() {
+    let acme = acme().await;
+    let [one, two, _] = open_in_regions(&acme, ["The first", "The second", "The third"]).await;
+    let bo = acme.join("Bo").await;
+
+    bo.open(&one.page).await;
+    bo.press("Approve #").await;
+    assert_eq!(bo.path(), one.page);
+    bo.card("Outcome").assert_shows("Approved by Bo");
+
+    bo.open(&two.page).await;
+    bo.fill("Comment", "Is this planned?");
+    bo.press("Comment").await;
+    reject(&bo, "Not this one.").await;
+    assert_eq!(bo.path(), two.page);
+    bo.card("Outcome").assert_shows("Rejected by Bo · just now");
 }
 
 #[tokio::test]
@@ -61,7 +80,7 @@ async fn list_beside_a_request_keeps_its_filters() {
     bo.card("What will change").follow("Side by side").await;
     assert_eq!(rows.count(), 2);
     bo.press("Approve #").await;
-    assert_eq!(bo.path(), format!("{}?q=fix", checkout.page));
+    assert_eq!(bo.path(), format!("{}?view=waiting&q=fix", checkout.page));
     bo.main().assert_contains("Fix checkout");
 }
 

@@ -27,7 +27,7 @@ pub fn submitted_text(form: &FormState) -> String {
 pub struct AfterReviewRedirect {
     /// The number of the next request in the sidebar's list.
     pub next: Option<u64>,
-    /// The query string of the sidebar's list, without the question mark.
+    /// The query string of the sidebar's list, without the question mark. Empty unless the user came from the inbox.
     pub list_query: String,
 }
 

@@ -276,13 +276,17 @@ impl InboxQuery {
 
     /// Returns a request's URL, with this list as its sidebar.
     pub fn request_url(&self, id: RequestId) -> String {
-        to_url(&format!("/approvals/{id}"), &self.query_params(|_| true, self.after.as_deref()))
+        to_url(&format!("/approvals/{id}"), &self.sidebar_params())
     }
 
-    /// Returns the query parameters that a request's URL needs to keep this list as its sidebar.
-    pub fn sidebar_params(&self) -> Vec<(String, String)> {
-        let query = self.query_params(|_| true, self.after.as_deref());
-        query.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+    /// Returns the query parameters that a request's URL needs to keep this list as its sidebar. They always name the
+    /// tab, which tells the request's page that it was opened from the inbox.
+    pub fn sidebar_params(&self) -> Vec<(&'static str, String)> {
+        let mut params = self.query_params(|_| true, self.after.as_deref());
+        if self.view.key().is_none() {
+            params.insert(0, ("view", "waiting".to_owned()));
+        }
+        params
     }
 
     fn build_url(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> String {
@@ -331,10 +335,9 @@ mod tests {
     #[test]
     fn request_url_preserves_the_list_query() {
         let id = RequestId(uuid::Uuid::nil());
-        assert_eq!(InboxQuery::default().request_url(id), format!("/approvals/{id}"));
+        assert_eq!(InboxQuery::default().request_url(id), format!("/approvals/{id}?view=waiting"));
         let narrowed = InboxQuery { project: Some("api".into()), after: Some("7".into()), ..InboxQuery::default() };
-        assert_eq!(narrowed.request_url(id), format!("/approvals/{id}?project=api&after=7"));
-        assert_eq!(narrowed.sidebar_params(), [("project".into(), "api".into()), ("after".into(), "7".into())]);
+        assert_eq!(narrowed.request_url(id), format!("/approvals/{id}?view=waiting&project=api&after=7"));
     }
 
     #[test]

@@ -10,7 +10,6 @@ use service::{Caller, Error, System};
 use words::view;
 
 use super::filters::{InboxQuery, InboxTab};
-use crate::AppError;
 use crate::components::plain_text::one_line;
 use crate::components::requests::badges::{action_glyph, headline};
 use crate::components::shell::Shortcuts;
@@ -18,6 +17,7 @@ use crate::islands::BESIDE_LIST_ID;
 use crate::islands::list_keys::NeighbourKeys;
 use crate::kit::{Disclosure, Glyph, Icon, Script, classes};
 use crate::moment::Moment;
+use crate::{AppError, page};
 
 /// The number of rows that stay visible above the current one if no script scrolls the list to it.
 const ROWS_BEFORE_CURRENT: usize = 2;
@@ -28,6 +28,7 @@ const ROWS_BEFORE_CURRENT: usize = 2;
 pub struct InboxSidebar {
     pub list: InboxQuery,
     lines: Vec<RequestWithContext>,
+    is_from_inbox: bool,
 }
 
 impl InboxSidebar {
@@ -46,7 +47,13 @@ impl InboxSidebar {
             // As in the inbox, replaced requests come last.
             lines.sort_by_key(|request| request.superseded_by.is_some());
         }
-        Ok(Self { list, lines })
+        Ok(Self { list, lines, is_from_inbox: page::query("view").is_some() })
+    }
+
+    /// Returns the query parameters that keep this list. There are none unless the user came from the inbox.
+    pub fn params(&self) -> Vec<(String, String)> {
+        let params = if self.is_from_inbox { self.list.sidebar_params() } else { Vec::new() };
+        params.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
     }
 
     /// Returns the number of the next request to review, wrapping around to the first. Only the list of requests that
@@ -61,7 +68,7 @@ impl InboxSidebar {
     /// Renders the list with the current request highlighted. Returns `None` if it has no other request, or if the
     /// current one is finished and doesn't belong to it.
     pub fn view(self, request: &RequestView) -> Option<AnyView> {
-        let Self { list, lines } = self;
+        let Self { list, lines, .. } = self;
         let current = request.id;
         let is_unrelated = request.state.is_final() && lines.iter().all(|line| line.id != current);
         if is_unrelated || lines.iter().all(|line| line.id == current) {

@@ -20,8 +20,7 @@ pub enum ReviewChoice {
     Back,
 }
 
-/// Records the viewer's review, and redirects to the next request that needs one. Submitting the same review again
-/// changes nothing and gives the same response.
+/// Records the viewer's review. Submitting the same review again changes nothing and gives the same response.
 ///
 /// - `reason` explains a rejection, and is required to request changes.
 /// - `superseded_by` must be the newer request's number to approve a superseded request.
@@ -29,7 +28,7 @@ pub enum ReviewChoice {
 /// - `on_behalf_of` is the member for whom a delegate decides.
 /// - `once` is the idempotency key of a comment or a request for changes.
 /// - `next` is the number of the request to show next, if it still needs the viewer's review.
-/// - `list` is the query string of the list shown next to the request.
+/// - `list` is the query string of the inbox's list that the viewer came from. Without it, they stay on the request.
 /// - `code` or `passkey` confirms an approval if a policy requires that.
 #[server(endpoint = "requests/review")]
 pub async fn review_request(

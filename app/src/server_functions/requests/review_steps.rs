@@ -61,7 +61,7 @@ pub(super) async fn submit_review(
     }
 }
 
-/// Goes to the next request that needs the caller's review, or else stays.
+/// Goes to the next request that needs the caller's review, if they came from the inbox. Otherwise, stays.
 pub(super) async fn redirect_after_review(
     system: &System,
     caller: &Caller,
@@ -71,7 +71,8 @@ pub(super) async fn redirect_after_review(
     list: &str,
 ) {
     let notice = describe_result(reviewed, verdict, caller);
-    match next_to_review(system, caller, next).await {
+    let next = if list.is_empty() { None } else { next_to_review(system, caller, next).await };
+    match next {
         Some(next) => {
             form::redirect_with_linked_notice(&request_url_with_list(next, list), &notice, request_url(reviewed.id));
         }

@@ -66,7 +66,7 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
 
     let read = |prefix| {
         let options = ViewerOptions::from_query(&format!("/approvals/{id}"), prefix, page::query);
-        options.with_extra_params(sidebar.list.sidebar_params()).allowing_secrets(overview.can_reveal_secrets)
+        options.with_extra_params(sidebar.params()).allowing_secrets(overview.can_reveal_secrets)
     };
     let (own, since) = (read(""), read("since-"));
     let (own, since) = (own.clone().preserving_options_of(&since), since.preserving_options_of(&own));

@@ -28,7 +28,7 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     let is_too_late = !request.can_approve.eligible && review.refused.is_some();
     let draft_comment = if is_too_late { submitted_text(&review) } else { carried_draft() };
     let form = if can_decide { review } else { FormState::default() };
-    let list_params = data.sidebar.list.sidebar_params();
+    let list_params = data.sidebar.params();
     let after = AfterReviewRedirect {
         next: data.sidebar.next_request_number(request.id),
         list_query: form_urlencoded::Serializer::new(String::new()).extend_pairs(list_params).finish(),

@@ -85,7 +85,7 @@ fn sent_execution_shows_its_attempts_and_last_response() {
         ..execution(S::Sent)
     };
     let card = render_outcome_card(StateName::Executing, sent);
-    for expected in ["Sending this to the executor of project api.", "Sending", "The receiver answered 500."] {
+    for expected in ["Sending this to the executor of project api · ", "Sending", "The receiver answered 500."] {
         assert!(card.contains(expected), "{card}");
     }
     insta::assert_snapshot!(card);
@@ -95,7 +95,7 @@ fn sent_execution_shows_its_attempts_and_last_response() {
 fn executor_report_is_shown_as_escaped_text() {
     let running = ExecutionView { detail: "2 of 3 <b>pods</b>".into(), ..execution(S::Running) };
     let card = render_outcome_card(StateName::Executing, running);
-    assert!(card.contains("is running this.") && card.contains("2 of 3 &lt;b&gt;pods&lt;/b&gt;"), "{card}");
+    assert!(card.contains("is running this · ") && card.contains("2 of 3 &lt;b&gt;pods&lt;/b&gt;"), "{card}");
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn last_executor_report_is_still_shown_after_a_timeout() {
     let silent =
         render_outcome_card(StateName::Failed, ended(Some("the executor reported no result within 30 minutes")));
     assert!(silent.contains("Last report") && silent.contains("2 of 3 pods"), "{silent}");
-    assert!(silent.contains("The executor reported no result within 30 minutes."), "{silent}");
+    assert!(silent.contains("The executor reported no result within 30 minutes · "), "{silent}");
     assert!(!silent.contains("reported that this failed"), "{silent}");
     let failed = render_outcome_card(StateName::Failed, ended(None));
     assert!(!failed.contains("Last report") && failed.contains("reported that this failed"), "{failed}");
@@ -222,7 +222,7 @@ fn executor_timeout_is_not_shown_as_a_report_from_the_executor() {
         let given_up = gave_up.clone();
         || view! { <OutcomeCard request claimed_by=None given_up can_open_requests=true moment=moment() /> }
     });
-    assert!(outcome.contains(expected) && !outcome.contains(r#"class="quote""#), "{outcome}");
+    assert!(outcome.contains(&expected.replace('.', " · ")) && !outcome.contains(r#"class="quote""#), "{outcome}");
     let asked = html(|| view! { <RequestFacts request=asked given_up=gave_up moment=moment() /> });
     assert!(asked.contains(&format!("<dd>{expected}</dd>")), "{asked}");
 }

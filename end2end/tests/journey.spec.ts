@@ -117,11 +117,11 @@ test("an action is requested, approved by two people, run once and audited", { t
     const again = await claim(request.payload.digest);
     expect(again.status).toBe(409);
     await visit(rosa, address);
-    await expect(main(rosa)).toContainText("Rosa started this and hasn't reported a result yet.");
+    await expect(main(rosa)).toContainText("Rosa started this and hasn't reported a result yet · just now");
     const body = { claimId: claimed.body.claimId, status: "succeeded", detail: "Rolled out to 12 pods." };
     expect((await pipeline.call("POST", `/requests/${request.id}/result`, body)).status).toBe(200);
     await visit(rosa, address);
-    await expect(main(rosa)).toContainText("Rosa ran this.");
+    await expect(main(rosa)).toContainText("Rosa ran this · just now");
     await expect(main(rosa)).toContainText("Rolled out to 12 pods.");
   });
 

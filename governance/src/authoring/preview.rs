@@ -251,8 +251,15 @@ fn group_approvers(eligible: &[(&Member, EligibilityReason)], roster: &Roster) -
 }
 
 fn describe_smallest_supply(policy: &Policy, pools: &BindingPools) -> String {
-    let fewest = pools.pools().map(|pool| pool.eligible(policy).count()).min();
-    t!(grants.supply, count = fewest.unwrap_or_default())
+    let mut places_by_count = BTreeMap::<usize, BTreeSet<&String>>::new();
+    for group in &pools.groups {
+        places_by_count.entry(group.pool.eligible(policy).count()).or_default().extend(&group.places);
+    }
+    let (count, places) = places_by_count.pop_first().unwrap_or_default();
+    if places_by_count.is_empty() {
+        return t!(grants.same_supply, count);
+    }
+    t!(grants.supply, count, places = abridge(places.into_iter().cloned()))
 }
 
 /// Groups the people who approve in the same places, so that each is listed once.

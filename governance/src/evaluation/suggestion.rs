@@ -196,6 +196,9 @@ impl SlotBuilder<'_> {
             }
             (_, Some(NeedKind::Team(team))) => t!(evaluation.one_of_team, team = self.roster.team_name(team)),
             (_, Some(NeedKind::Role(role))) => t!(evaluation.one_with_role, role = self.roster.role_name(role)),
+            ([one, two, rest @ ..], _) if count == 1 => {
+                t!(evaluation.one_of_many, first = name(one), second = name(two), count = rest.len())
+            }
             (all, _) => {
                 let different = if different_teams { t!(evaluation.from_different_teams) } else { "" };
                 let names = match all {

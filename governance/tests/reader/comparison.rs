@@ -41,7 +41,7 @@ fn shown_lines(comparison: &Comparison) -> Vec<String> {
 fn new_image_is_the_gist_and_an_old_danger_is_only_counted() {
     let found = compare(&release("registry.example/shop/queue:1.0"), &release("registry.example/shop/queue:1.1"));
     assert_eq!(found.gist(), "image queue:1.0 → queue:1.1");
-    assert_eq!(found.heading(false), "Since #42, the last deployment (1 danger is unchanged):");
+    assert_eq!(found.heading(false), "Since #42, the last deployment (1 of its dangers remains):");
     assert!(found.shown_summary().dangers.is_empty() && found.summary.doubt.is_none(), "{found:#?}");
     assert_eq!(found.unchanged_dangers[0].dangers.words(), ["exposure"]);
 }

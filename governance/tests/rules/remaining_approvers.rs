@@ -93,14 +93,14 @@ fn whole_teams_and_roles_are_described_by_their_name() {
 #[test]
 fn description_separates_a_required_team_from_approvals_anyone_can_give() {
     let quorum = Quorum { min_approvals: 2, ..quorum_with_teams(&[SRE]) };
-    assert_eq!(describe_for_large_roster(quorum), "one of SRE, and any of Bo, Cy and 21 others (2 different people)");
+    assert_eq!(describe_for_large_roster(quorum), "2 different people: one of SRE, and one of Bo, Cy or 21 others");
 }
 
 #[test]
 fn description_says_that_no_one_fills_two_slots() {
     let mut gate = policy_with_quorum(Quorum { min_approvals: 2, ..quorum_with_teams(&[SRE]) });
     gate.template.approvers = only_approvers(&[ANA, BO, DI]);
-    assert_eq!(describe_remaining(&[&gate], &[]), "Ana or Bo, and Bo or Di (2 different people)");
+    assert_eq!(describe_remaining(&[&gate], &[]), "2 different people: Ana or Bo, and Bo or Di");
 }
 
 #[test]

@@ -294,7 +294,7 @@ async fn holder_finds_a_waiting_request_and_adds_a_second_one_to_the_session() {
     owner.open(&session).await;
     owner.card("Waiting requests").assert_shows(&format!("#{}", rollback["number"]));
     owner.open(&format!("/approvals/{}", release["id"].as_str().unwrap())).await;
-    owner.main().assert_shows(&format!("A rollback waits here, too #{}", rollback["number"]));
+    owner.main().assert_shows(&format!("A rollback is also waiting #{}", rollback["number"]));
 
     let everywhere = merged(one_approval(), json!({ "name": "Everywhere", "scope": "organization" }));
     acme.bind(everywhere, json!({ "organization": true })).await;

@@ -57,7 +57,7 @@ async fn freeze_waits_for_approval_then_takes_effect_and_blocks_deployments() {
 
     bo.open(&pending_change(&owner)).await;
     approve(&bo).await;
-    bo.main().assert_contains("Countersign ran this.");
+    bo.main().assert_contains("Countersign ran this · ");
     owner.open(&settings).await;
     owner.main().assert_contains("Quarter-end close");
     owner.save_for_axe();

@@ -69,7 +69,7 @@ async fn shows_what_ran_in_production_in_the_last_24_hours() {
     let bo = acme.join("Bo").await;
     let card = bo.card("Last 24 hours in production");
     bo.open("/").await;
-    card.assert_shows("Nothing ran");
+    card.assert_shows("No changes to show.");
 
     deploy(&acme, &bo, release("1.0")).await;
     let request = deploy(&acme, &bo, release("1.1")).await;

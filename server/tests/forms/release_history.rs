@@ -63,7 +63,7 @@ async fn slow_build_links_to_the_empty_plan_that_supersedes_it() {
     bo.main().assert_shows(&format!("Superseded by request {number}, which is from a later run."));
     bo.find("#checks").follow(&number).await;
     bo.main().assert_shows("The plan has no changes, so there is nothing to run");
-    bo.main().assert_shows("Cancelled by Countersign.");
+    bo.main().assert_shows("Cancelled by Countersign · just now");
     bo.find("#checks").assert_shows("An empty plan needs no approval.");
 }
 
@@ -96,7 +96,7 @@ async fn rollback_by_a_rerun_says_so_and_the_next_release_names_it() {
     bo.main().assert_lacks("Superseded");
     bo.save_for_axe();
     bo.open(&next.page).await;
-    bo.find("#checks").assert_shows("A rollback waits here, too");
+    bo.find("#checks").assert_shows("A rollback is also waiting");
 }
 
 #[tokio::test]

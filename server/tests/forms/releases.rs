@@ -57,9 +57,11 @@ async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
     summary.assert_shows("1.0 → 1.1. Nothing else changed.");
     summary.assert_lacks("image 1.0 → 1.1");
     bo.find(".reader").shown().assert_absent();
-    summary.assert_shows("1 unchanged danger");
+    summary.assert_lacks("danger");
     assert_eq!(summary.link(&format!("#{}", base.number)).attribute("href"), base.page);
     bo.save_for_axe();
+    bo.expand("What will change");
+    bo.find("#payload").assert_shows("1 danger remains from the last deployment");
 
     let shown = acme.rest.get(&format!("/requests/{}", next.id)).await;
     assert_eq!(shown["comparison"]["image"], json!({ "from": "queue:1.0", "to": "queue:1.1", "count": 1 }));

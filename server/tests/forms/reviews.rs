@@ -20,7 +20,7 @@ async fn one_rejection_closes_the_request_which_can_be_resubmitted() {
     bo.open(&page).await;
     reject(&bo, "Not on a Friday.").await;
     bo.assert_notice(&format!("You rejected #{number}. It is closed."));
-    bo.main().assert_contains("Rejected by Bo.");
+    bo.main().assert_contains("Rejected by Bo · just now");
     bo.main().assert_contains("Not on a Friday.");
 
     let owner = acme.owner().await;

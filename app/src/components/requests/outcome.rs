@@ -122,8 +122,9 @@ pub fn OutcomeCard(
     let approvers = approvers_line(&request, &approvers, approved_at, moment);
     // Until the request runs, the line of approvers says it all.
     let is_repeated = approvers.is_some() && state == StateName::Approved && executor_status.is_none();
+    let summary = summary.trim_end_matches('.').to_owned();
     let status = (!is_repeated)
-        .then(|| view! { <p>{summary} " " <span class="text-muted">{moment.ago(request.since)}</span></p> });
+        .then(|| view! { <p>{summary} " · " <span class="text-muted">{moment.ago(request.since)}</span></p> });
     let held = held_line(&request, moment);
     let class = format!("outcome {}", state_appearance(state).0.class());
     view! {

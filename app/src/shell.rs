@@ -44,7 +44,7 @@ pub fn shell(options: LeptosOptions, wasm: Option<WasmFiles>) -> impl IntoView {
                 {wasm.map(wasm_links)}
                 <MetaTags/>
             </head>
-            <body>
+            <body data-too-old=t!(frame.browser_too_old)>
                 <Title formatter=format_title/>
                 <Site/>
             </body>

@@ -20,6 +20,11 @@ find_missing() {
     npm_packages end2end ci
     find_chromium || lacks Chromium "$INSTALL_CHROMIUM"
   fi
+  if [[ "$parts" =~ browsers ]]; then
+    npm_packages end2end ci
+    find_firefox || lacks Firefox "sudo apt-get install firefox-esr && cargo install geckodriver"
+    find_webkit || lacks WebKit "sudo apt-get install webkit2gtk-driver xvfb"
+  fi
 }
 
 # lacks NAME LINE: says that a program is missing, and which line installs it.

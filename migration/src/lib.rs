@@ -103,6 +103,7 @@ mod m0083_order_of_tags;
 mod m0084_rollbacks_by_rerun;
 mod m0085_rejections_by_branch;
 mod m0086_rate_limits;
+mod m0087_release_contents;
 mod postgres_faults;
 mod postgres_options;
 
@@ -201,6 +202,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0084_rollbacks_by_rerun::Migration),
             Box::new(m0085_rejections_by_branch::Migration),
             Box::new(m0086_rate_limits::Migration),
+            Box::new(m0087_release_contents::Migration),
         ]
     }
 }

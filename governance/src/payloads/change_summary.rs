@@ -3,10 +3,12 @@
 
 pub(crate) mod advice;
 mod heading;
+pub(crate) mod images;
 pub(crate) mod outline;
 
 pub use advice::without_advice;
 pub use heading::Heading;
+pub use images::ReleaseImages;
 pub use outline::{LEG_HEADER, MAX_LEG_BYTES, ReleaseOutline};
 
 use crate::danger::{Assessment, Danger, Dangers, Doubt};

@@ -113,8 +113,8 @@ impl Comparison {
     /// Rewords a headline which says that nothing else changes, because the target has changed since the base.
     pub fn drop_promise(&mut self) {
         let is_only_version = self.change_count == Some(1) && self.summary.dangers.is_empty();
-        if let (Some(VersionChange { from, to }), true) = (&self.version, is_only_version) {
-            self.summary.headline = t!(comparison.version_and_maybe_more, from, to);
+        if is_only_version && let Some(version) = self.summary.version_text() {
+            self.summary.headline = t!(comparison.version_and_maybe_more, version);
         } else if self.summary.lines.is_empty() {
             self.summary.headline = t!(comparison.no_known_changes).to_owned();
         }

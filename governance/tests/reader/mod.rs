@@ -6,6 +6,7 @@ mod diffs;
 mod documents;
 mod doubts;
 mod headings;
+mod images;
 mod limits;
 mod losses;
 mod messages;

@@ -28,7 +28,7 @@ async fn says_what_runs_and_what_is_on_its_way_and_leads_to_both() {
     bo.save_for_axe();
     bo.find("#board").follow("production 1.1").await;
     let rows = bo.card("Releases").find("li");
-    assert_eq!(rows.find("a").texts(), ["1.2 needs you", "1.1 succeeded", "#2 succeeded"]);
+    assert_eq!(rows.find("a").texts(), ["1.2 needs you", "1.1 succeeded", "1.0 succeeded"]);
     assert_eq!(rows.containing("Latest").find("a").attribute("href"), current.page);
     bo.card("What needs approval").find("tr").containing("Deployments, promotions, rollbacks").assert_shown();
     bo.save_for_axe();

@@ -29,6 +29,10 @@ pub struct Model {
     pub known_success_id: Option<Uuid>,
     /// The last time that the release got a new base late, because it was overtaken.
     pub caught_up_at: Option<DateTimeUtc>,
+    /// The payload's images, as JSON. `None` until they're first needed, unless a release was opened in 0.8.0 or later.
+    pub images: Option<String>,
+    /// A deployment's commits since its base, as JSON.
+    pub commits: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

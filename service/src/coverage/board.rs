@@ -99,7 +99,7 @@ pub async fn board(system: &System, caller: &Caller, query: &TableQuery) -> Resu
         open.truncate(room);
     }
     let shown = Vec::from_iter(unfinished.values().flatten().copied());
-    let mut found = describe(&tx, caller, &shown, &endings, facts.clone(), now).await?;
+    let mut found = describe(system, tx, caller, &shown, &endings, facts.clone(), now).await?;
     let ended = endings.iter().map(|ending| (ending.environment, ending.request));
     let open = unfinished.iter().flat_map(|(environment, ids)| ids.iter().map(|id| (*environment, *id)));
     for (environment, id) in ended.chain(open) {

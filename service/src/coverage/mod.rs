@@ -4,6 +4,7 @@
 mod board;
 mod cache;
 mod history;
+mod images;
 mod list;
 mod options;
 mod production_gaps;

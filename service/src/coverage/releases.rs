@@ -1,6 +1,6 @@
 //! Describes the releases that the board and an environment's page show.
 
-use super::begin_read;
+use super::{begin_read, images};
 use crate::requests::reading::context::review_progress;
 use crate::store::Tx;
 use crate::store::requests::releases::{self, Ending, Label};
@@ -16,8 +16,6 @@ const MAX_UNFINISHED: usize = 10;
 const MAX_ENDED: usize = 8;
 /// The last success of each leg is looked for among this many.
 const MAX_SEARCHED: u64 = 50;
-/// Git abbreviates a commit to this length.
-const SHORT_HASH_DIGITS: usize = 7;
 
 /// A deployment, a promotion or a rollback.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,7 +25,7 @@ pub struct Release {
     pub number: u64,
     pub is_rollback: bool,
     pub reason: String,
-    /// The version that the request's heading names, or else its artifact in short.
+    /// See [`ReleaseImages::version`](governance::change_summary::ReleaseImages::version).
     pub version: Option<String>,
     pub leg: Option<String>,
     pub state: StateName,
@@ -50,7 +48,7 @@ pub async fn releases(system: &System, caller: &Caller, id: EnvironmentId) -> Re
     let mut unfinished = releases::unfinished(&tx, caller.reader(), &[id], now).await?.remove(&id).unwrap_or_default();
     unfinished.truncate(MAX_UNFINISHED);
     let endings = releases::recent_endings(&tx, caller.reader(), id, MAX_SEARCHED, now).await?;
-    let mut found = describe(&tx, caller, &unfinished, &endings, facts, now).await?;
+    let mut found = describe(system, tx, caller, &unfinished, &endings, facts, now).await?;
 
     let mut listed = Vec::from_iter(unfinished.iter().filter_map(|id| found.remove(id)));
     let mut legs = BTreeSet::new();
@@ -69,26 +67,30 @@ pub async fn releases(system: &System, caller: &Caller, id: EnvironmentId) -> Re
 
 /// Loads the releases with a fixed number of statements. The caller must be able to read those that have ended.
 pub(super) async fn describe(
-    tx: &Tx,
+    system: &System,
+    tx: Tx,
     caller: &Caller,
     unfinished: &[RequestId],
     endings: &[Ending],
     facts: Facts,
     now: Timestamp,
 ) -> Result<BTreeMap<RequestId, Release>, Error> {
-    let open = read_many(tx, caller.reader(), unfinished.iter().map(|id| id.0).collect(), now).await?;
-    let facts = narrowed_doubts::add_to_facts(tx, &open, facts).await?;
+    let open = read_many(&tx, caller.reader(), unfinished.iter().map(|id| id.0).collect(), now).await?;
+    let facts = narrowed_doubts::add_to_facts(&tx, &open, facts).await?;
     let ids = Vec::from_iter(open.iter().map(|request| request.id).chain(endings.iter().map(|ending| ending.request)));
-    let mut labels = releases::labels(tx, &ids).await?;
+    let mut labels = releases::labels(&tx, &ids).await?;
+    drop(tx);
+    images::add_missing(system, &mut labels).await;
+
     let mut found = BTreeMap::new();
     for request in &open {
         let Some(label) = labels.remove(&request.id) else { continue };
-        let release = Release::new(request.id, label, request.state_at(now), request.state_since(now));
+        let release = Release::new(request.id, label, request.state_at(now), request.state_since(now), &facts);
         found.insert(request.id, Release { progress: progress(request, caller, &facts), ..release });
     }
     for ending in endings {
         let Some(label) = labels.remove(&ending.request) else { continue };
-        found.insert(ending.request, Release::new(ending.request, label, ending.state, ending.at));
+        found.insert(ending.request, Release::new(ending.request, label, ending.state, ending.at, &facts));
     }
     Ok(found)
 }
@@ -101,44 +103,10 @@ fn progress(request: &Request, caller: &Caller, facts: &Facts) -> Option<Request
 }
 
 impl Release {
-    fn new(id: RequestId, label: Label, state: StateName, since: Timestamp) -> Self {
-        let Label { number, is_rollback, reason, version, artifact, leg } = label;
-        let version = version.or(artifact).map(|text| shorten(&text).to_owned());
+    fn new(id: RequestId, label: Label, state: StateName, since: Timestamp, facts: &Facts) -> Self {
+        let Label { number, is_rollback, reason, project, images, artifact, leg } = label;
+        let project = project.and_then(|id| facts.directory.project(id)).map(|project| project.slug.as_str());
+        let version = images.unwrap_or_default().version(artifact.as_deref(), project);
         Self { id, number, is_rollback, reason, version, leg, state, since, progress: None, is_latest: false }
-    }
-}
-
-/// Returns an image's tag, or the start of a commit or a digest.
-fn shorten(artifact: &str) -> &str {
-    let name = artifact.split_once('@').map(|(name, _)| name);
-    let end = tag(name.unwrap_or_default()).or_else(|| tag(artifact)).unwrap_or(artifact);
-    // A heading cuts a digest to 12 digits.
-    let digits = end.trim_end_matches('…');
-    let is_hash = matches!(digits.len(), 12 | 40 | 64) && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
-    if is_hash && digits.parse::<u64>().is_err() { &digits[..SHORT_HASH_DIGITS] } else { end }
-}
-
-fn tag(image: &str) -> Option<&str> {
-    image.rsplit_once(':').map(|(_, tag)| tag).filter(|tag| !tag.is_empty() && !tag.contains('/'))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_artifact_is_shortened_to_its_tag_or_the_start_of_its_hash() {
-        let digest = format!("sha256:{}", "ab12".repeat(16));
-        for (artifact, expected) in [
-            ("1.4.1", "1.4.1"),
-            ("202701041200", "202701041200"),
-            ("registry.example:5000/api:1.4.1", "1.4.1"),
-            ("registry.example:5000/api", "registry.example:5000/api"),
-            ("4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e", "4f2a91c"),
-            (&format!("api@{digest}"), "ab12ab1"),
-            (&format!("api:2.0@{digest}"), "2.0"),
-        ] {
-            assert_eq!(shorten(artifact), expected);
-        }
     }
 }

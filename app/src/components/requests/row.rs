@@ -165,8 +165,8 @@ fn describe_payload(request: &RequestView) -> Option<String> {
 
 /// Leaves out "Nothing else changed". Only the request's page looks for other changes since the last deployment.
 fn short_heading(summary: &ChangeSummary) -> String {
-    match summary.version() {
-        Some((from, to)) if summary.truncated(1).more == 0 => format!("{from} → {to}"),
+    match summary.version_text() {
+        Some(text) if summary.truncated(1).more == 0 => text.to_owned(),
         _ => summary.heading().text,
     }
 }

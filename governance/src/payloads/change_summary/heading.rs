@@ -30,9 +30,15 @@ enum Part<'a> {
 impl ChangeSummary {
     /// Returns the old and the new version, if the headline starts with them.
     pub fn version(&self) -> Option<(&str, &str)> {
-        let (from, rest) = self.headline.split_once(" → ")?;
-        let end = [", ", ". "].iter().filter_map(|separator| rest.find(separator)).min();
-        Some((from, &rest[..end.unwrap_or(rest.len())]))
+        let (from, to) = self.version_text()?.split_once(" → ")?;
+        Some((from.rsplit(' ').next()?, to))
+    }
+
+    /// Returns the start of such a headline: "1.0 → 1.1", or "redis 7.2 → 7.4" if the payload has several images.
+    pub fn version_text(&self) -> Option<&str> {
+        let arrow = self.headline.find(" → ")?;
+        let end = [", ", ". "].iter().filter_map(|separator| self.headline[arrow..].find(separator)).min();
+        Some(end.map_or(&self.headline, |end| &self.headline[..arrow + end]))
     }
 
     /// Names up to two changes, and counts the rest. Keeps the headline's counts if there are dangers, which need their
@@ -63,8 +69,8 @@ impl ChangeSummary {
 
     /// Returns `None` if the line isn't one short change.
     fn part<'a>(&self, line: &'a SummaryLine, is_first: bool) -> Option<Part<'a>> {
-        if is_first && let Some((from, to)) = self.version() {
-            return Some(Part::Version(format!("{from} → {to}")));
+        if is_first && let Some(text) = self.version_text() {
+            return Some(Part::Version(text.to_owned()));
         }
         let verbs =
             [(t!(reader.create, name = ""), t!(heading.adds)), (t!(reader.apply, name = ""), t!(heading.applies))];

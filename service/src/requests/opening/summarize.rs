@@ -2,7 +2,7 @@
 
 use crate::memory::Reservation;
 use crate::{Error, System};
-use governance::change_summary::{ChangeSummary, ReleaseOutline};
+use governance::change_summary::{ChangeSummary, ReleaseImages, ReleaseOutline};
 use governance::danger::Dangers;
 use governance::difference::read_changes;
 use governance::payload::ExactJson;
@@ -20,6 +20,7 @@ pub(crate) struct PayloadReading {
     /// The dangers that the summary's doubt can't concern.
     pub ruled_out: Dangers,
     pub outline: ReleaseOutline,
+    pub images: ReleaseImages,
 }
 
 /// Returns the reading, and the memory for further work on the payload. The reading is `None` if the payload is missing
@@ -42,6 +43,7 @@ pub(crate) async fn summarize(
             summary: changes.summary(),
             ruled_out: changes.ruled_out(),
             outline: changes.outline().clone(),
+            images: changes.images().clone(),
         })
     };
     Ok((if size <= MAX_INLINE_BYTES { read() } else { memory.run(read).await? }, memory))

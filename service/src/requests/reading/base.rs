@@ -6,7 +6,7 @@ use crate::store::requests::{self, payloads};
 use crate::{Error, System};
 use governance::change_summary::ReleaseOutline;
 use governance::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease};
-use governance::difference::read_changes;
+use governance::difference::{PayloadChanges, read_changes};
 use governance::ids::{EnvironmentId, RequestId};
 
 /// Most releases find their base among this many successes.
@@ -93,9 +93,19 @@ pub(super) async fn read_outline(
     id: RequestId,
     memory: &mut Reservation,
 ) -> Result<Option<ReleaseOutline>, Error> {
+    read_stored(system, id, memory, |changes| changes.outline().clone()).await
+}
+
+/// Reads a stored payload, and returns a part of the result. Returns `None` if the payload is gone.
+pub(crate) async fn read_stored<T: Send + 'static>(
+    system: &System,
+    id: RequestId,
+    memory: &mut Reservation,
+    part: fn(&PayloadChanges) -> T,
+) -> Result<Option<T>, Error> {
     reserve(system, vec![id], 0, memory).await?;
     let Some(payload) = requests::payload(&system.store.read().await?, id).await? else { return Ok(None) };
-    memory.run(move || Some(read_changes(&payload).outline().clone())).await
+    memory.run(move || Some(part(&read_changes(&payload)))).await
 }
 
 /// Exchanges `memory` for room for the payloads of these requests, and `extra_bytes` more.

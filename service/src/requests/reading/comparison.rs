@@ -109,7 +109,7 @@ pub(in crate::requests) async fn store_new(
         }
         (Some(newest), _) => ComparisonState::Due(now, newest),
     };
-    store::save_new(tx, loaded, &reading.outline, state, newest).await?;
+    store::save_new(tx, loaded, &reading.outline, &reading.images, state, newest).await?;
     Ok(match state {
         ComparisonState::Done(Ok(comparison)) => Some(comparison.clone()),
         _ => None,

@@ -1,7 +1,7 @@
 //! Reads one request for a page, a REST call or a message, and compares a release with its last deployment.
 
 pub(super) mod approvers;
-mod base;
+pub(crate) mod base;
 pub(super) mod bound_inputs;
 pub(super) mod brief;
 pub(super) mod bypass;

@@ -11,7 +11,7 @@ use crate::store::database::json;
 use crate::store::entities::change_summaries::{Column as C, Entity};
 use crate::store::entities::requests;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
-use governance::change_summary::ReleaseOutline;
+use governance::change_summary::{ReleaseImages, ReleaseOutline};
 use governance::comparison::{BaseDoubt, Comparison, LegsInReasons};
 use governance::ids::{EnvironmentId, OrganizationId, RequestId};
 use governance::pipelines::Origin;
@@ -198,11 +198,12 @@ pub(crate) async fn caught_up_at(tx: &Tx, id: RequestId) -> Result<Option<Timest
     Ok(query.into_tuple::<Option<Timestamp>>().one(&**tx).await?.flatten())
 }
 
-/// Stores the outline and the comparison of a release that was just inserted. `newest` is its environment's last success.
+/// Stores the outline, the images and the comparison of a release that was just inserted. `newest` is its environment's last success.
 pub(crate) async fn save_new(
     tx: &Tx,
     loaded: &mut LoadedRequest,
     outline: &ReleaseOutline,
+    images: &ReleaseImages,
     state: ComparisonState<'_>,
     newest: Option<RequestId>,
 ) -> Result<(), Error> {
@@ -211,6 +212,7 @@ pub(crate) async fn save_new(
         loaded.hints.base_doubt = Some(*doubt);
     }
     let mut update = update(state)?.col_expr(C::Outline, Expr::value(loaded.hints.outline.clone()));
+    update = update.col_expr(C::Images, Expr::value(json::serialize(images)?));
     // A comparison that is due has set this column.
     if !matches!(state, ComparisonState::Due(..)) {
         update = update.col_expr(C::KnownSuccessId, Expr::value(newest.map(|id| id.0)));

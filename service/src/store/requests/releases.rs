@@ -6,15 +6,14 @@ use super::deployments::{LATEST_EVENT_SQL, MAX_IDS_PER_QUERY};
 use crate::Error;
 use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
 use crate::store::database::json;
-use crate::store::entities::{change_summaries, environments, events, requests};
+use crate::store::entities::{change_summaries, environments, events, payloads, requests};
 use crate::store::{Reader, Tx};
-use governance::change_summary::ChangeSummary;
-use governance::comparison::Comparison;
+use governance::change_summary::ReleaseImages;
 use governance::event::EventKind;
-use governance::ids::{EnvironmentId, RequestId};
+use governance::ids::{EnvironmentId, ProjectId, RequestId};
 use governance::request::RELEASE_ACTIONS;
 use governance::{Action, StateName, Timestamp};
-use sea_orm::sea_query::Expr;
+use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
     ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
     Select,
@@ -49,8 +48,9 @@ pub(crate) struct Label {
     pub number: u64,
     pub is_rollback: bool,
     pub reason: String,
-    /// The version that the request's heading names.
-    pub version: Option<String>,
+    pub project: Option<ProjectId>,
+    /// `None` if the request has a payload whose images aren't stored yet.
+    pub images: Option<ReleaseImages>,
     pub artifact: Option<String>,
     pub leg: Option<String>,
 }
@@ -63,8 +63,9 @@ struct LabelRow {
     reason: String,
     artifact: Option<String>,
     leg: Option<String>,
-    summary: Option<String>,
-    comparison: Option<String>,
+    project_id: Option<Uuid>,
+    has_payload: bool,
+    images: Option<String>,
     outline: Option<String>,
 }
 
@@ -161,13 +162,17 @@ pub(crate) async fn unfinished(
 pub(crate) async fn labels(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<RequestId, Label>, Error> {
     use change_summaries::Column as S;
     use requests::Column as R;
+    let is_own = payloads::Column::RequestId.into_expr().equals((requests::Entity, R::Id));
+    let payload =
+        payloads::Entity::find().select_only().column(payloads::Column::RequestId).filter(is_own).into_query();
     let mut found = BTreeMap::new();
     for ids in ids.chunks(MAX_IDS_PER_QUERY) {
         let query = requests::Entity::find()
             .select_only()
-            .columns([R::Id, R::Number, R::Reason, R::Artifact, R::Leg])
+            .columns([R::Id, R::Number, R::Reason, R::Artifact, R::Leg, R::ProjectId])
             .expr_as(Expr::cust(COUNTS_AS), "action")
-            .columns([S::Summary, S::Comparison, S::Outline])
+            .expr_as(Expr::exists(payload.clone()), "has_payload")
+            .columns([S::Images, S::Outline])
             .join(JoinType::LeftJoin, summary_of_request())
             .filter(R::Id.is_in(ids.iter().map(|id| id.0)));
         for row in query.into_model::<LabelRow>().all(&**tx).await? {
@@ -178,22 +183,27 @@ pub(crate) async fn labels(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reques
 }
 
 fn parse_label(row: LabelRow) -> Result<Label, Error> {
-    let new_version = |summary: &ChangeSummary| summary.version().map(|(_, new)| new.to_owned());
-    let version = match (&row.comparison, &row.summary) {
-        (Some(stored), _) => {
-            let comparison: Comparison = json::deserialize(stored)?;
-            comparison.version.map(|version| version.to).or_else(|| new_version(&comparison.summary))
-        }
-        (None, Some(stored)) => new_version(&json::deserialize(stored)?),
-        (None, None) => None,
+    let images = match &row.images {
+        Some(stored) => Some(json::deserialize(stored)?),
+        None if row.has_payload => None,
+        None => Some(ReleaseImages::default()),
     };
     let named_leg = parse_outline(row.outline)?.and_then(|outline| outline.leg().map(str::to_owned));
     Ok(Label {
         number: row.number.unsigned_abs(),
         is_rollback: [Action::RollbackExecute, Action::ClusterRollback].iter().any(|action| action.key() == row.action),
         reason: row.reason,
-        version,
+        project: row.project_id.map(ProjectId),
+        images,
         artifact: row.artifact,
         leg: row.leg.or(named_leg),
     })
+}
+
+/// Does nothing for a request without a stored summary.
+pub(crate) async fn save_images(tx: &Tx, id: RequestId, images: &ReleaseImages) -> Result<(), Error> {
+    use change_summaries::Column as S;
+    let update = change_summaries::Entity::update_many().col_expr(S::Images, Expr::value(json::serialize(images)?));
+    update.filter(S::RequestId.eq(id.0)).exec(&**tx).await?;
+    Ok(())
 }

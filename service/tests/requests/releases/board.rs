@@ -33,7 +33,7 @@ async fn a_cell_has_the_last_success_and_what_waits_runs_or_has_failed_since() {
     let scene = Releases::new().await;
     let ana = &scene.cast.ana;
     scene.deploy("1.0").await;
-    assert_eq!(scene.production_cell(ana).await.deployed.unwrap().version, None, "a first release names no version");
+    assert_eq!(version(&scene.production_cell(ana).await.deployed.unwrap()), "1.0");
     scene.deploy("1.1").await;
     scene.approve_and_run(&scene.open("1.2").await, "failed").await;
     scene.open("1.3").await;
@@ -128,4 +128,29 @@ async fn the_last_day_has_production_alone_and_keeps_a_failure_among_many_runs()
         ran.insert(0, scene.deploy(&format!("1.{minor}")).await.id);
     }
     assert_eq!(scene.last_day().await, [&ran[..7], &[failed.id]].concat());
+}
+
+#[tokio::test]
+async fn the_version_is_what_a_release_contains_also_if_it_was_stored_without_its_images() {
+    use sea_orm::{EntityTrait, sea_query::Expr};
+    use service::store::entities::change_summaries::{Column, Entity};
+
+    let scene = Releases::new().await;
+    for redis in ["7.2.4", "7.4.1"] {
+        let text = format!("services:\n  api: {{ image: 'api:3.2.0' }}\n  cache: {{ image: 'redis:{redis}' }}\n");
+        let release = scene
+            .open_as("release.deploy", "production", json!({ "mediaType": "application/yaml", "text": text }))
+            .await;
+        scene.approve_and_run(&release, "succeeded").await;
+    }
+    let deployed = async || scene.production_cell(&scene.cast.ana).await.deployed.unwrap();
+    assert_eq!(version(&deployed().await), "3.2.0");
+
+    let tx = scene.system().store.write().await.unwrap();
+    Entity::update_many().col_expr(Column::Images, Expr::value(None::<String>)).exec(&*tx).await.unwrap();
+    tx.commit().await.unwrap();
+    let release = deployed().await;
+    assert_eq!(version(&release), "3.2.0");
+    let stored = Entity::find_by_id(release.id.0).one(&*scene.system().store.read().await.unwrap()).await.unwrap();
+    assert!(stored.unwrap().images.is_some(), "the payload is read only once");
 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::dangers::ObjectKind;
 use super::fields::{Certainty, Subject, compare_fields, pair_in_order, pair_unequal};
 use super::hooks::{is_test_hook, pair_renamed_jobs, renamable_hooks};
+use super::images::images;
 use super::model::{ChangeAction, ObjectChange, PayloadChanges, PayloadLine};
 use super::outline::outline;
 use super::recreation::{self, SYNC_COMMENT};
@@ -51,6 +52,7 @@ pub(super) fn read(text: &str, before: Option<&str>, goal: Goal, changes: &mut P
         let has_manifest = old.iter().chain([&new]).flat_map(|documents| &documents.complete).any(is_manifest);
         changes.format = if has_manifest { PayloadFormat::Kubernetes } else { PayloadFormat::Values };
         changes.outline = outline(text, &new);
+        changes.images = images(&new);
         let is_synced = text.contains(SYNC_COMMENT);
         let subject = Subject { is_synced, hook_keys: renamable_hooks(goal, before), ..Subject::default() };
         compare_with_before(old.as_ref(), &new, subject, changes);
@@ -120,6 +122,7 @@ pub(super) fn read_variables(text: &str, before: Option<&str>, changes: &mut Pay
     let old = before.and_then(parse_variables);
     changes.format = PayloadFormat::Values;
     changes.outline = outline(text, &new);
+    changes.images = images(&new);
     compare_with_before(old.as_ref(), &new, Subject::default(), changes);
     secrets::collect(&new.complete[0], text, &mut changes.secrets);
     true

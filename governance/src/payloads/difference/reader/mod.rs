@@ -8,6 +8,7 @@
 //! | describe the result with [`harmless`] values only | [`summary`], with [`describe`] for a field and [`version`] for a release |
 //! | add the values that only the request's page can show | [`page`] |
 //! | find the workloads that identify a release's base | [`outline`] |
+//! | find the images that name a release's version | [`images`] |
 //! | tell new dangers from those that the last deployment had, too | [`states`] |
 //!
 //! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
@@ -22,6 +23,7 @@ mod documents;
 mod fields;
 mod harmless;
 mod hooks;
+mod images;
 mod known;
 mod label;
 mod model;

@@ -1,5 +1,6 @@
 //! The result of reading a payload.
 
+use crate::change_summary::ReleaseImages;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
@@ -41,6 +42,7 @@ pub struct PayloadChanges {
     /// The first lines of the Secrets that can't be compared with `before`, because Argo CD has hidden their values.
     pub(super) hidden_secrets: BTreeSet<usize>,
     pub(super) outline: ReleaseOutline,
+    pub(super) images: ReleaseImages,
     /// Whether the `notes` are about something that wasn't read, and not only about an unknown effect.
     pub(super) is_partly_read: bool,
     /// The lines that differ from `before`, if both texts have as many, and few of them differ.
@@ -258,6 +260,10 @@ impl PayloadChanges {
         self.is_partly_read = true;
         self.in_doubt = Dangers::ALL;
         self.notes.insert(0, note.to_owned());
+    }
+
+    pub const fn images(&self) -> &ReleaseImages {
+        &self.images
     }
 
     /// Returns the outline of a payload that describes a state, without a leg. It's empty for other formats.

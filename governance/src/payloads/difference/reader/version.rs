@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::is_image_key;
 use super::model::{ChangeAction, EditedLine, FieldChange, FieldValue, ObjectChange, PayloadChanges};
+use crate::change_summary::images::{Image, ImageReference};
 use crate::change_summary::{SummaryLine, VersionChange};
 use crate::danger::Dangers;
 use crate::people::summarize_names;
@@ -100,7 +101,10 @@ impl Version {
 
     /// Returns the headline of a release with this version and `others` further changes.
     pub fn headline(&self, changes: &PayloadChanges, others: usize) -> String {
-        let version = self.describe();
+        let version = match self.changed_images(changes) {
+            Some(names) => format!("{names} {}", self.describe()),
+            None => self.describe(),
+        };
         let headline = if others == 0 { version } else { t!(reader.version_and_others, version, count = others) };
         match others {
             _ if changes.is_partly_read => t!(reader.partly_read, counts = headline),
@@ -112,6 +116,23 @@ impl Version {
             0 => t!(reader.no_other_value, version = headline),
             _ => headline,
         }
+    }
+
+    /// Names the images that get this version, if the payload also has others.
+    fn changed_images(&self, changes: &PayloadChanges) -> Option<String> {
+        let all = &changes.images.0;
+        let holders = updated_fields(changes).filter(|(_, field)| is_image(field) && self.is_in(field));
+        let mut changed =
+            BTreeSet::from_iter(holders.filter_map(|(_, field)| Some(Image::parse(old_and_new(field)?.1).name)));
+        if changed.is_empty() {
+            // Helm's values have the tag in a field of its own.
+            let with_tag = all.iter().filter(|image| image.version.as_ref() == Some(&self.0.to));
+            changed.extend(with_tag.map(|image| image.name.clone()));
+        }
+
+        let has_others = all.iter().any(|image| !changed.contains(&image.name));
+        let has_names = !changed.is_empty() && !changed.contains("");
+        (has_others && has_names).then(|| summarize_names(changed.iter().map(String::as_str), changed.len() as u64))
     }
 
     fn describe(&self) -> String {
@@ -198,20 +219,4 @@ fn image_versions(old: &str, new: &str) -> Option<(String, String)> {
     }
     let shorten = |digest: &str| Some(format!("sha256:{}…", digest.get(..DIGEST_DIGITS)?));
     shorten(old.digest?).zip(shorten(new.digest?))
-}
-
-struct ImageReference<'t> {
-    repository: &'t str,
-    tag: Option<&'t str>,
-    digest: Option<&'t str>,
-}
-
-impl<'t> ImageReference<'t> {
-    fn parse(text: &'t str) -> Self {
-        let (name, digest) = text.split_once("@sha256:").map_or((text, None), |(name, digest)| (name, Some(digest)));
-        match name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')) {
-            Some((repository, tag)) => Self { repository, tag: Some(tag), digest },
-            None => Self { repository: name, tag: None, digest },
-        }
-    }
 }

@@ -113,6 +113,9 @@ fn render_cell(cell: &BoardCell, column: &str, next: &[&BoardCell], is_private: 
             if let Some(leg) = &release.leg {
                 details = t!(board.age_and_leg, age = details, leg = reveal_hidden(leg).0);
             }
+            if release.is_rollback {
+                details = t!(board.age_of_rollback, age = details);
+            }
             let class = if is_passed_on { "board-version board-same" } else { "board-version" };
             view! { <bdi class=class>{version_name(release)}</bdi> " " <span class="board-note">{details}</span> }
                 .into_any()

@@ -90,8 +90,8 @@ pub struct RequestContext {
     /// Why a release has no `comparison`, although its target has had deployments. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_compared: Option<String>,
-    /// The releases on the target since the base of an open request's `comparison`, and the other requests that a
-    /// cluster's gate has passed there, newest first.
+    /// The releases on the target since the base of an open request's `comparison`, Cluster Rollbacks, and the other
+    /// requests that a cluster's gate has passed there, newest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub later_runs: Vec<RunView>,
     /// The artifact's last run in each other environment of the project. Left out in lists and long polls.
@@ -236,7 +236,8 @@ impl RunView {
 
     /// Like [`Self::new`], for one of [`RequestContext::later_runs`].
     pub fn later(run: &Request, environment: &str, now: Timestamp) -> Self {
-        Self { at_gate: !run.is_release(), ..Self::new(run, environment, now) }
+        let at_gate = !run.is_release() && (run.action != Action::ClusterRollback || run.admission.is_some());
+        Self { at_gate, ..Self::new(run, environment, now) }
     }
 
     /// Describes a run that came after the base of a comparison: "#36 is still running."
@@ -244,6 +245,8 @@ impl RunView {
         let number = self.number;
         match self.state {
             _ if self.at_gate => t!(comparison.later_at_gate, number),
+            StateName::Failed if self.action == Action::ClusterRollback => t!(comparison.later_rollback_failed, number),
+            _ if self.action == Action::ClusterRollback => t!(comparison.later_rollback, number),
             StateName::Executing => t!(comparison.later_running, number),
             StateName::Failed => t!(comparison.later_failed, number),
             _ => t!(comparison.later_succeeded, number),

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 /// Runs can end in another order than their requests were opened in, so the log decides. SQLite uses the partial index
 /// `events_succeeded` only if the query repeats its condition without parameters.
-pub(super) const LATEST_EVENT_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
+const LATEST_EVENT_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
      WHERE latest.environment_id = environments.id AND latest.kind = 'request.succeeded' \
      AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') ORDER BY latest.sequence DESC LIMIT 1)";
 

@@ -3,7 +3,7 @@
 use super::comparisons::{self, ComparisonState, parse_outline, summary_of_request};
 use super::{LoadedRequest, read_many};
 use crate::Error;
-use crate::store::cluster_gates::passes;
+use crate::store::cluster_gates::passes::{self, HAS_PASSED_SINCE_BASE};
 use crate::store::entities::change_summaries;
 use crate::store::entities::events::{self, Column as E};
 use crate::store::entities::requests::{Column as C, Entity};
@@ -12,7 +12,7 @@ use governance::change_summary::ReleaseOutline;
 use governance::comparison::Comparison;
 use governance::event::EventKind;
 use governance::ids::{EnvironmentId, OrganizationId};
-use governance::{Directory, Request, StateName, Timestamp};
+use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, SubQueryStatement, UnionType};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
@@ -22,11 +22,32 @@ use uuid::Uuid;
 /// Limits the results since the base that are looked at.
 const MAX_LATER_RESULTS: u64 = 20;
 
+/// Whether a Cluster Rollback or a change at a gate has followed the base of a release, for its rows of `requests` and
+/// `change_summaries`. `neighbours` explains the form of such probes.
+pub(super) fn has_changed_since_base() -> String {
+    format!(
+        "({HAS_PASSED_SINCE_BASE} OR (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
+         AND ended.environment_id = requests.environment_id AND ended.kind || '' IN ('request.succeeded', 'request.failed') \
+         AND ended.sequence > (SELECT base.sequence FROM events AS base \
+             WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
+         AND {} ORDER BY ended.sequence LIMIT 1) IS NOT NULL)",
+        is_cluster_rollback("ended")
+    )
+}
+
+/// Whether a row in this table of events belongs to a Cluster Rollback. Timed access has a definition of its own.
+fn is_cluster_rollback(events: &str) -> String {
+    format!(
+        "(SELECT other.action = 'cluster.rollback' AND other.action_definition IS NULL \
+         FROM requests AS other WHERE other.id = {events}.request_id)"
+    )
+}
+
 /// Returns the releases on the request's target that are running, or have ended since the comparison's base succeeded.
 /// Leaves out those of other legs and parts, and successes with the same payload.
 ///
-/// Also returns the other requests that a gate has passed there. The comparison then loses its promise that nothing else
-/// changes, even if the reader can't read them.
+/// Also returns Cluster Rollbacks, and the other requests that a gate has passed there. The comparison then loses its
+/// promise that no other setting changes, even if the reader can't read them.
 pub(crate) async fn runs_since(
     tx: &Tx,
     reader: Reader,
@@ -59,16 +80,10 @@ pub(crate) async fn runs_since(
 }
 
 /// Stores the headline that a release had when it stopped being open, because no later runs are read from then on.
-pub(super) async fn keep_doubt(tx: &Tx, release: &LoadedRequest, directory: &Directory) -> Result<(), Error> {
-    if directory.clusters().all(|cluster| directory.gate(cluster.id).is_none()) {
-        return Ok(());
-    }
-    let Some((mut comparison, environment)) = release.hints.comparison()?.zip(release.request.target.environment)
-    else {
-        return Ok(());
-    };
-    let passed = passes::select_since(environment, success_of_base(&comparison));
-    if passed.into_tuple::<Uuid>().one(&**tx).await?.is_some() {
+pub(super) async fn keep_doubt(tx: &Tx, release: &LoadedRequest) -> Result<(), Error> {
+    let Some(mut comparison) = release.hints.comparison()? else { return Ok(()) };
+    let query = Entity::find_by_id(release.request.id.0).select_only().expr(Expr::cust(has_changed_since_base()));
+    if query.join(JoinType::InnerJoin, summary_of_request()).into_tuple().one(&**tx).await? == Some(true) {
         comparison.drop_promise();
         comparisons::save(tx, release.request.id, ComparisonState::Done(&Ok(comparison))).await?;
     }
@@ -78,6 +93,7 @@ pub(super) async fn keep_doubt(tx: &Tx, release: &LoadedRequest, directory: &Dir
 struct Candidates {
     /// The requests that are running or have ended, each with its outline.
     runs: Vec<(Uuid, Option<String>)>,
+    /// The Cluster Rollbacks that have ended, and the requests that a gate has passed.
     passed: Vec<Uuid>,
 }
 
@@ -94,6 +110,7 @@ async fn find_candidates(
         .select_only()
         .column(E::RequestId)
         .column(change_summaries::Column::Outline)
+        .expr(Expr::cust(is_cluster_rollback("events")))
         .join(JoinType::LeftJoin, summary.into())
         .filter(E::OrganizationId.eq(organization.0))
         .filter(E::EnvironmentId.eq(environment.0))
@@ -102,7 +119,14 @@ async fn find_candidates(
         .filter(Expr::cust("kind || ''").is_in(results))
         .order_by_desc(E::Sequence)
         .limit(MAX_LATER_RESULTS);
-    let mut found = Candidates { runs: ended.into_tuple().all(&**tx).await?, passed: Vec::new() };
+    let mut found = Candidates { runs: Vec::new(), passed: Vec::new() };
+    for (id, outline, is_rollback) in ended.into_tuple::<(Uuid, Option<String>, bool)>().all(&**tx).await? {
+        if is_rollback {
+            found.passed.push(id);
+        } else {
+            found.runs.push((id, outline));
+        }
+    }
 
     let select = |has_passed: bool| {
         Entity::find()
@@ -116,8 +140,8 @@ async fn find_candidates(
         select(false).filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(StateName::Executing.word()));
     let passed_ids = passes::select_since(environment, success_of_base(comparison));
     let passed = select(true).filter(C::Id.in_subquery(passed_ids.into_query()));
-    let both = running.into_query().union(UnionType::All, passed.into_query()).take();
-    for row in tx.query_all(&both).await? {
+    let all = running.into_query().union(UnionType::All, passed.into_query()).take();
+    for row in tx.query_all(&all).await? {
         let (id, place, outline, has_passed): (Uuid, Option<Uuid>, Option<String>, bool) =
             row.try_get_many_by_index()?;
         if has_passed {

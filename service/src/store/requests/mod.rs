@@ -519,7 +519,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
         }
     }
     if loaded.request.state.name().is_open() && !request.state.name().is_open() {
-        later_runs::keep_doubt(tx, loaded, &facts.directory).await?;
+        later_runs::keep_doubt(tx, loaded).await?;
     }
     if request.state.name() == StateName::Approved {
         comparisons::catch_up(tx, loaded, now).await?;

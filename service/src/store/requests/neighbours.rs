@@ -27,7 +27,7 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
         AND ended.sequence > (SELECT base.sequence FROM events AS base \
             WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
         AND (SELECT other.action FROM requests AS other WHERE other.id = ended.request_id) \
-            IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
+            IN ('release.deploy', 'promotion.execute', 'rollback.execute', 'cluster.rollback') \
         ORDER BY ended.sequence LIMIT 1) IS NOT NULL";
 
 /// For `other_requests::find_rejected`.

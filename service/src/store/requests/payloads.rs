@@ -2,7 +2,6 @@
 
 use crate::Error;
 use crate::store::Tx;
-use crate::store::cluster_gates::passes::HAS_PASSED_SINCE_BASE;
 use crate::store::database::json;
 use crate::store::entities::{change_summaries, payloads, requests};
 use governance::change_summary::{ChangeSummary, ReleaseOutline};
@@ -53,7 +52,8 @@ pub(crate) async fn changes(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reque
     }
     let request = change_summaries::Entity::belongs_to(requests::Entity);
     let request = request.from(change_summaries::Column::RequestId).to(requests::Column::Id);
-    let can_undo = format!("requests.state IN ('pending', 'approved') AND {HAS_PASSED_SINCE_BASE}");
+    let can_undo =
+        format!("requests.state IN ('pending', 'approved') AND {}", super::later_runs::has_changed_since_base());
     let query = change_summaries::Entity::find()
         .column_as(Expr::cust(can_undo), "can_undo")
         .join(JoinType::LeftJoin, request.into())

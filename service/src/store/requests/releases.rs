@@ -2,7 +2,7 @@
 
 use super::comparisons::{parse_outline, summary_of_request};
 use super::contenders::COUNTS_AS;
-use super::deployments::{LATEST_EVENT_SQL, MAX_IDS_PER_QUERY};
+use super::deployments::MAX_IDS_PER_QUERY;
 use crate::Error;
 use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
 use crate::store::database::json;
@@ -11,7 +11,6 @@ use crate::store::{Reader, Tx};
 use governance::change_summary::ReleaseImages;
 use governance::event::EventKind;
 use governance::ids::{EnvironmentId, ProjectId, RequestId};
-use governance::request::RELEASE_ACTIONS;
 use governance::{Action, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
@@ -21,18 +20,42 @@ use sea_orm::{
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Like [`LATEST_EVENT_SQL`], for the last failure that no success in its leg has followed. It looks among the
+/// Selects the ID of an environment's last success. See `deployments::LATEST_EVENT_SQL`.
+fn last_success_sql() -> String {
+    format!(
+        "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
+         WHERE latest.environment_id = environments.id AND latest.kind = 'request.succeeded' AND {} \
+         ORDER BY latest.sequence DESC LIMIT 1)",
+        changes_version("run")
+    )
+}
+
+/// Like [`last_success_sql`], for the last failure that no success in its leg has followed. It looks among the
 /// environment's last 20 failures, with the partial index `events_failed`.
-const LATEST_FAILURE_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
-     WHERE latest.environment_id = environments.id AND latest.kind = 'request.failed' \
-     AND latest.sequence > COALESCE((SELECT old.sequence FROM events AS old WHERE old.environment_id = environments.id \
-       AND old.kind = 'request.failed' ORDER BY old.sequence DESC LIMIT 1 OFFSET 20), 0) \
-     AND run.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
-     AND (SELECT 1 FROM events AS later JOIN requests AS mend ON mend.id = later.request_id \
-       WHERE later.environment_id = environments.id AND later.kind = 'request.succeeded' AND later.sequence > latest.sequence \
-       AND mend.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
-       AND (mend.leg IS NULL OR run.leg IS NULL OR mend.leg = run.leg) ORDER BY later.sequence LIMIT 1) IS NULL \
-     ORDER BY latest.sequence DESC LIMIT 1)";
+fn last_failure_sql() -> String {
+    format!(
+        "(SELECT latest.id FROM events AS latest JOIN requests AS run ON run.id = latest.request_id \
+         WHERE latest.environment_id = environments.id AND latest.kind = 'request.failed' \
+         AND latest.sequence > COALESCE((SELECT old.sequence FROM events AS old WHERE old.environment_id = environments.id \
+           AND old.kind = 'request.failed' ORDER BY old.sequence DESC LIMIT 1 OFFSET 20), 0) \
+         AND {} \
+         AND (SELECT 1 FROM events AS later JOIN requests AS mend ON mend.id = later.request_id \
+           WHERE later.environment_id = environments.id AND later.kind = 'request.succeeded' AND later.sequence > latest.sequence \
+           AND {} \
+           AND (mend.leg IS NULL OR run.leg IS NULL OR mend.leg = run.leg) ORDER BY later.sequence LIMIT 1) IS NULL \
+         ORDER BY latest.sequence DESC LIMIT 1)",
+        changes_version("run"),
+        changes_version("mend")
+    )
+}
+
+/// Matches releases and Cluster Rollbacks in this table of requests. Timed access has a definition of its own.
+fn changes_version(table: &str) -> String {
+    format!(
+        "({table}.action IN ('release.deploy', 'promotion.execute', 'rollback.execute') \
+         OR ({table}.action = 'cluster.rollback' AND {table}.action_definition IS NULL))"
+    )
+}
 
 /// The end of a release's run.
 pub(crate) struct Ending {
@@ -78,12 +101,12 @@ pub(crate) async fn last_endings(
 ) -> Result<Vec<Ending>, Error> {
     let mut found = Vec::new();
     for ids in ids.chunks(MAX_IDS_PER_QUERY) {
-        let is_latest = |sql: &'static str| {
+        let is_latest = |sql: String| {
             let latest = environments::Entity::find().select_only().expr(Expr::cust(sql));
             let latest = latest.filter(environments::Column::Id.is_in(ids.iter().map(|id| id.0)));
             events::Column::Id.in_subquery(latest.into_query())
         };
-        let latest = Condition::any().add(is_latest(LATEST_EVENT_SQL)).add(is_latest(LATEST_FAILURE_SQL));
+        let latest = Condition::any().add(is_latest(last_success_sql())).add(is_latest(last_failure_sql()));
         found.extend(fetch(tx, select_endings().filter(latest)).await?);
     }
     reader.retain(tx, &mut found, |ending| Some(ending.request), now).await?;
@@ -101,7 +124,7 @@ pub(crate) async fn recent_endings(
     let mut found = Vec::new();
     // SQLite uses a partial index only if the query repeats its condition without parameters.
     for kind in ["events.kind = 'request.succeeded'", "events.kind = 'request.failed'"] {
-        let is_release = requests::Column::Action.is_in(RELEASE_ACTIONS.iter().map(Action::key));
+        let is_release = Expr::cust(changes_version("requests"));
         let query = select_endings()
             .filter(events::Column::EnvironmentId.eq(id.0))
             .filter(Expr::cust(kind))

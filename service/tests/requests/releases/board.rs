@@ -154,3 +154,34 @@ async fn the_version_is_what_a_release_contains_also_if_it_was_stored_without_it
     let stored = Entity::find_by_id(release.id.0).one(&*scene.system().store.read().await.unwrap()).await.unwrap();
     assert!(stored.unwrap().images.is_some(), "the payload is read only once");
 }
+
+#[tokio::test]
+async fn a_cluster_rollback_stays_on_the_board_until_the_next_release_whose_page_names_it() {
+    let scene = Releases::new().await;
+    let (system, el) = (scene.system(), &scene.cast.el);
+    scene.deploy("6.0.10").await;
+    let rollback = scene.open_as("cluster.rollback", "production", manifests("6.0.9")).await;
+    if rollback.state == Pending {
+        approve(system, &scene.cast.ana, rollback.id).await.unwrap();
+    }
+    run(system, el, rollback.id, "succeeded").await;
+
+    let deployed = scene.production_cell(el).await.deployed.unwrap();
+    assert_eq!((deployed.id, version(&deployed), deployed.is_rollback), (rollback.id, "6.0.9", true));
+    let listed = coverage::releases(system, el, scene.cast.production).await.unwrap();
+    assert_eq!(
+        Vec::from_iter(listed.iter().map(|one| (version(one), one.is_latest))),
+        [("6.0.9", true), ("6.0.10", false)]
+    );
+
+    let next = scene.open("6.0.11").await;
+    let expected = format!("#{} has rolled back the last deployment. This release could undo that.", rollback.number);
+    let context = scene.context(&next).await;
+    assert_eq!(Vec::from_iter(context.later_runs.iter().map(|run| run.describe_as_later())), [expected]);
+    assert_eq!(context.comparison.unwrap().summary.headline, "6.0.10 → 6.0.11, and maybe more");
+
+    scene.approve_and_run(&next, "succeeded").await;
+    assert_eq!(scene.context(&next).await.comparison.unwrap().summary.headline, "6.0.10 → 6.0.11, and maybe more");
+    assert_eq!(scene.production_cell(el).await.deployed.unwrap().id, next.id);
+    assert_eq!(scene.context(&scene.open("6.0.12").await).await.later_runs, []);
+}

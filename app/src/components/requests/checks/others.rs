@@ -99,7 +99,8 @@ fn open_requests(request: &RequestWithContext) -> Option<Check> {
 }
 
 fn later_run(run: &RunView) -> Check {
-    let state = if run.state == StateName::Succeeded && !run.at_gate { CheckState::Note } else { CheckState::Warning };
+    let is_routine = run.state == StateName::Succeeded && !run.at_gate && run.action != Action::ClusterRollback;
+    let state = if is_routine { CheckState::Note } else { CheckState::Warning };
     Check::new(format!("later-{}", run.number), state, request_link(run.id, run.describe_as_later()))
 }
 

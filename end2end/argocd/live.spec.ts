@@ -56,7 +56,7 @@ for (const isOnServer of [false, true]) {
     await judgeLiveChanges(site, shop);
 
     const harmless = await release(site, shop, shop.commit("Faster checkout", checkout("1.1.0")));
-    expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+    expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. No other setting changed.");
     expect(harmless.policies).not.toContainEqual(DANGERS);
 
     await restrictByHand(shop);
@@ -76,7 +76,7 @@ for (const isOnServer of [false, true]) {
     await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), "api/route.json": JSON.stringify(route) });
     await judgeLiveChanges(site, shop);
     expect(await shop.read("httproute/web", ".spec.parentRefs[0].kind")).toBe("Gateway");
-    expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+    expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. No other setting changed.");
 
     // As after a webhook, the field is neither in the commit nor another manager's.
     const restriction = JSON.stringify([{ op: "add", path: "/spec/parentRefs/0/sectionName", value: "internal" }]);
@@ -95,7 +95,7 @@ test("with LIVE, a hook's binding is a danger only if the sync changes or restor
   await shop.setUp("gitlab", { "api/checkout.json": deployment("1.0.0"), ...binding("kept", "before-hook-creation"), ...binding("deleted", "hook-succeeded") });
   await judgeLiveChanges(site, shop);
   const harmless = await releaseVersion(site, shop, "1.1.0");
-  expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+  expect(harmless.payload.summary.headline, JSON.stringify(harmless.payload.summary)).toBe("1.0.0 → 1.1.0. No other setting changed.");
   expect(harmless.policies).not.toContainEqual(DANGERS);
 
   for (const [index, revoke] of [`patch --patch '{"subjects":null}'`, "delete"].entries()) {
@@ -167,7 +167,7 @@ test("with LIVE, sync options decide what counts as a change", async ({ site, sh
   await succeeds(`kubectl patch application ${shop.name} --namespace argocd --type merge --patch '${JSON.stringify({ spec })}'`);
   await succeeds(`kubectl scale deployment checkout --namespace ${shop.name} --replicas 9`);
   await release(site, shop, shop.commit("Hand over the volume", { "api/kept.json": null }));
-  expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. Nothing else changed.");
+  expect((await releaseVersion(site, shop, "1.1.0")).payload.summary.headline).toBe("1.0.0 → 1.1.0. No other setting changed.");
   expect(await shop.read("deployment/checkout", ".spec.replicas")).toBe("9");
   expect(await shop.read("pvc/kept", ".metadata.name")).toBe("kept");
 

@@ -79,7 +79,7 @@ test("a matrix compares and syncs each Application by itself", async ({ site, sh
     return headlines.sort();
   };
   await releaseBoth(first);
-  expect(await releaseBoth(shop.commit("Faster checkout", files("1.1.0", "7.1.0")))).toEqual(["1.0.0 → 1.1.0. Nothing else changed.", "7.0.0 → 7.1.0. Nothing else changed."]);
+  expect(await releaseBoth(shop.commit("Faster checkout", files("1.1.0", "7.1.0")))).toEqual(["1.0.0 → 1.1.0. No other setting changed.", "7.0.0 → 7.1.0. No other setting changed."]);
   expect(await shop.read("deployments", "..image")).toBe("shop:1.1.0 shop:7.1.0");
 });
 

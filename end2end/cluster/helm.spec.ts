@@ -115,8 +115,8 @@ test("the manual's recipe shows only what differs from the deployed release", as
   const upgrade = "helm upgrade --install api chart -f values.yaml";
   const earlier = `${recipe}; (head -n 1 current.yaml; helm get manifest api --revision 1; helm get hooks api --revision 1) >release.yaml`;
   for (const [render, deploy, line] of [
-    [withValues("{ url: a, image: { tag: 1.4.2 } }"), upgrade, "1.4.1 → 1.4.2. Nothing else changed."],
-    [earlier, "helm rollback api 1", "1.4.2 → 1.4.1. Nothing else changed."],
+    [withValues("{ url: a, image: { tag: 1.4.2 } }"), upgrade, "1.4.1 → 1.4.2. No other setting changed."],
+    [earlier, "helm rollback api 1", "1.4.2 → 1.4.1. No other setting changed."],
     [withValues("{ url: b, image: { tag: 1.4.1 } }"), upgrade, "[secret] Secret migrate: stringData.url changed"],
   ] as const) {
     await gate.passes(render);

@@ -259,6 +259,6 @@ test("an open release and the board follow when an earlier release succeeds", as
   await expect(board.locator(".board-version")).toHaveCount(0);
   const { claimId } = await rest.post(`/requests/${earlier.id}/claim`, { payloadDigest: earlier.payload.digest });
   await rest.post(`/requests/${earlier.id}/result`, { claimId, status: "succeeded" });
-  await expect(ana.locator("#summary")).toContainText("1.0 → 1.1. Nothing else changed.");
-  await expect(board.locator(".board-version")).toHaveText(`#${earlier.number}`);
+  await expect(ana.locator("#summary")).toContainText("1.0 → 1.1. No other setting changed.");
+  await expect(board.locator(".board-version")).toHaveText("1.0");
 });

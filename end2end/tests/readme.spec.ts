@@ -23,7 +23,7 @@ test("the README's example runs from start to end", async ({ server, page, visit
     expect(running.output()).not.toContain("kind: Deployment");
     await signIn(page, { email, password: "northwind-demo" });
     await visit(page, path);
-    await expect(main(page)).toContainText(/1\.4\.1 → 1\.4\.2\. Nothing else changed\.Since #\d+, deployed/);
+    await expect(main(page)).toContainText(/1\.4\.1 → 1\.4\.2\. No other setting changed\.Since #\d+, deployed/);
     await page.getByRole("button", { name: /^Approve #/ }).click();
     await expectNotice(page, "You approved #");
     // A live update with this person's cookie must not overlap the next login.

@@ -76,6 +76,7 @@ pub struct ChangeCounts {
 pub struct ChangeSummary {
     pub format: PayloadFormat,
     /// The counts in words, such as "Destroys 2, adds 1, changes 30".
+    #[serde(deserialize_with = "heading::deserialize_headline")]
     pub headline: String,
     pub counts: ChangeCounts,
     /// All dangers that were found, including those of omitted lines.

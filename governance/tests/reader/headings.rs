@@ -27,7 +27,7 @@ fn names_up_to_two_changes_and_counts_the_rest() {
     let before = api("1.0.0", 6);
     assert_eq!(heading(Some(&before), &api("1.0.0", 8)), ("replicas 6 → 8".to_owned(), object.clone()));
     assert_eq!(heading(Some(&before), &api("1.1.0", 8)), ("1.0.0 → 1.1.0, replicas 6 → 8".to_owned(), object));
-    assert_eq!(heading(Some(&before), &api("1.1.0", 6)), ("1.0.0 → 1.1.0. Nothing else changed.".to_owned(), None));
+    assert_eq!(heading(Some(&before), &api("1.1.0", 6)), ("1.0.0 → 1.1.0. No other setting changed.".to_owned(), None));
 
     let all = |more| {
         String::from_iter([("a", 1_u32), ("b", 3), ("c", 5)].map(|(name, count)| deployment(name, "1", count + more)))
@@ -67,4 +67,12 @@ fn the_version_is_read_from_each_kind_of_headline() {
         );
     }
     assert_eq!(summary(YAML, Some(&before), &deployment("api", "1.0.0", 8)).version(), None);
+}
+
+#[test]
+fn a_stored_headline_no_longer_promises_that_nothing_else_changed() {
+    let stored = r#"{"format": "values", "headline": "1.0 → 1.1. Nothing else changed.", "dangers": [], "notes": [], "lines": [], "more": 0,
+        "counts": {"destroy": 0, "add": 0, "change": 1, "apply": 0, "import": 0, "move": 0, "moves": 0, "forget": 0}}"#;
+    let summary: governance::change_summary::ChangeSummary = serde_json::from_str(stored).unwrap();
+    assert_eq!(summary.headline, "1.0 → 1.1. No other setting changed.");
 }

@@ -1,4 +1,4 @@
-//! A release's version counts once, and "Nothing else changed" is a promise.
+//! A release's version counts once, and "No other setting changed" is a promise.
 
 use super::{YAML, payload, summary};
 use governance::Request;
@@ -8,7 +8,7 @@ use governance::difference::read_changes;
 use governance::samples::{facts, noon, request_input};
 use proptest::prelude::*;
 
-const PROMISE: &str = "Nothing else changed";
+const PROMISE: &str = "No other setting changed";
 
 fn chart(version: &str) -> String {
     format!(
@@ -64,7 +64,7 @@ fn headline(from: &str, to: &str) -> String {
 #[test]
 fn a_version_counts_once_and_its_labels_stay_on_the_page() {
     let found = compare(&chart("1.0.0"), &chart("1.1.0"));
-    assert_eq!(found.summary.headline, "1.0.0 → 1.1.0. Nothing else changed.");
+    assert_eq!(found.summary.headline, "1.0.0 → 1.1.0. No other setting changed.");
     assert_eq!((found.gist().as_str(), found.change_count), ("image shop:1.0.0 → shop:1.1.0", Some(1)));
 
     let payload = payload(YAML, Some(&chart("1.0.0")), &chart("1.1.0"));
@@ -117,7 +117,7 @@ fn a_comment_is_no_value_but_withholds_the_promise() {
 fn empty_lines_keep_the_promise_only_between_documents() {
     let padded = |version| chart(version).replace("---\n", "\n\n---\n");
     for (before, text) in [(padded("1.0.0"), chart("1.1.0")), (chart("1.0.0"), padded("1.1.0"))] {
-        assert_eq!(summary(YAML, Some(&before), &text).headline, "1.0.0 → 1.1.0. Nothing else changed.");
+        assert_eq!(summary(YAML, Some(&before), &text).headline, "1.0.0 → 1.1.0. No other setting changed.");
     }
     assert_eq!(headline("  replicas", "\n  replicas"), "1.0.0 → 1.1.0. No other value changed.");
     let before = "image: shop:1\nbanner: |+\n  Hello\n---\na: b\n";

@@ -54,7 +54,7 @@ async fn row_page_and_rest_name_the_new_image_and_fold_the_old_danger() {
     bo.open(&next.page).await;
     let summary = bo.find("#summary");
     summary.assert_shows(&format!("Since #{}, deployed just now", base.number));
-    summary.assert_shows("1.0 → 1.1. Nothing else changed.");
+    summary.assert_shows("1.0 → 1.1. No other setting changed.");
     summary.assert_lacks("image 1.0 → 1.1");
     bo.find(".reader").shown().assert_absent();
     summary.assert_lacks("danger");

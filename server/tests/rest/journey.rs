@@ -73,7 +73,7 @@ async fn deployment_is_opened_approved_twice_claimed_once_and_reported() {
             },
             "dangers": [],
             "format": "values",
-            "headline": "1.4.1 → 1.4.2. Nothing else changed.",
+            "headline": "1.4.1 → 1.4.2. No other setting changed.",
             "lines": [
               {
                 "count": 1,

@@ -12,7 +12,7 @@ use service::page::PageRequest;
 use service::requests::{self, RequestListFilter};
 
 const HOTFIX: &str = "patch.try1-denied";
-const PROMISE: &str = "1.2.1 → 1.2.2. Nothing else changed.";
+const PROMISE: &str = "1.2.1 → 1.2.2. No other setting changed.";
 const DOUBT: &str = "1.2.1 → 1.2.2, and maybe more";
 
 async fn open_release(gate: &GateFixture, version: &str) -> RequestId {
@@ -56,7 +56,7 @@ async fn hotfix_ends_the_promise_until_the_next_deployment() {
 
     run(gate.system(), &gate.cast.el, release, "succeeded").await;
     assert_shows(&gate, release, DOUBT, &[]).await;
-    assert_shows(&gate, open_release(&gate, "1.2.3").await, "1.2.2 → 1.2.3. Nothing else changed.", &[]).await;
+    assert_shows(&gate, open_release(&gate, "1.2.3").await, "1.2.2 → 1.2.3. No other setting changed.", &[]).await;
 }
 
 #[tokio::test]

@@ -163,7 +163,7 @@ fn describe_payload(request: &RequestView) -> Option<String> {
     Some(if count == 0 { first.text.clone() } else { t!(release.row_and_more, first = first.text, count) })
 }
 
-/// Leaves out "Nothing else changed". Only the request's page looks for other changes since the last deployment.
+/// Leaves out "No other setting changed". Only the request's page looks for other changes since the last deployment.
 fn short_heading(summary: &ChangeSummary) -> String {
     match summary.version_text() {
         Some(text) if summary.truncated(1).more == 0 => text.to_owned(),

@@ -1,4 +1,4 @@
-//! The summary of a release's changes since the last deployment: "1.0.0 → 1.1.0. Nothing else changed."
+//! The summary of a release's changes since the last deployment: "1.0.0 → 1.1.0. No other setting changed."
 
 use governance::comparison::Comparison;
 use leptos::prelude::*;

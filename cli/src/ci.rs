@@ -1,7 +1,9 @@
 //! Reads the environment variables that GitHub Actions, GitLab and Jenkins set for their jobs.
 
+mod commits;
 mod job;
 
+pub(crate) use commits::CommitObjects;
 pub(crate) use job::CiJob;
 
 /// The endpoint that issues ID tokens to a GitHub Actions job. Only available with the permission `id-token: write`.

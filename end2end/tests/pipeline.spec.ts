@@ -163,7 +163,7 @@ test("every CI recipe deploys an approved request once", async ({ pipeline, ana,
   expect(await pipeline.readRunLog()).toBe([2, 3, 4, 5, 6, 7, 8].map((number) => `ran ${number}\n`).join(""));
 });
 
-test("every CI recipe keeps its request when its job is killed and retried", async ({ pipeline, rest }) => {
+test("every CI recipe keeps its request when its job is killed and retried, and doesn't deploy it once it's rejected", async ({ pipeline, ana, rest }) => {
   for (const [name, script, env] of await loadRecipes()) {
     const paths: string[] = [];
     for (const _attempt of [1, 2]) {
@@ -175,7 +175,12 @@ test("every CI recipe keeps its request when its job is killed and retried", asy
     }
     expect(paths[1], name).toBe(paths[0]);
     expect((await rest.get(`/requests/${paths[0]!.split("/").pop()}`)).state, name).toBe("pending");
+
+    const running = pipeline.start(script, env);
+    await decide(ana, await waitForRequestPath(running), "reject", "No.");
+    await expectExit(running, 10, "");
   }
+  expect(await pipeline.readRunLog()).toBe("");
 });
 
 test("--ci waits while another run deploys to the environment", async ({ pipeline, ana }) => {
@@ -239,15 +244,4 @@ test.describe("on a phone", () => {
     await owner.goto("/audit?prominent=true");
     await expect(main(owner)).toContainText(/let Ana's request through, and skipped .*the schedule Weekend freeze/);
   });
-});
-
-test("no CI recipe deploys a rejected request", async ({ pipeline, ana }) => {
-  for (const [name, script, env] of await loadRecipes()) {
-    await test.step(name, async () => {
-      const running = pipeline.start(script, env);
-      await decide(ana, await waitForRequestPath(running), "reject", "No.");
-      await expectExit(running, 10, "");
-    });
-  }
-  expect(await pipeline.readRunLog()).toBe("");
 });

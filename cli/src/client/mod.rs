@@ -20,6 +20,7 @@ pub use server::{ConnectionArgs, ServerArgs};
 use clock::ServerClock;
 use governance::Timestamp;
 use governance::wire::Page;
+use governance::wire::requests::SubmissionBody;
 use response::{check_status, parse_response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -27,7 +28,8 @@ use server::Credential;
 use std::io::Read;
 use std::path::Path;
 use std::time::Duration;
-use ureq::http::Uri;
+use ureq::http::{StatusCode, Uri};
+use ureq::typestate::WithBody;
 use ureq::{Agent, RequestBuilder};
 
 const KEY_HEADER: &str = "idempotency-key";
@@ -97,6 +99,10 @@ impl Client {
         matches!(self.credential, Credential::Token(_))
     }
 
+    pub fn has_id_token(&self) -> bool {
+        matches!(self.credential, Credential::Job(_))
+    }
+
     /// Returns the base URL, without a trailing slash.
     pub fn url(&self) -> &str {
         &self.url
@@ -162,20 +168,41 @@ impl Client {
         self.retrier.run_idempotent(|| self.send_post(path, [(KEY_HEADER, Some(key))], body))
     }
 
-    /// Opens a request, or finds the one that an earlier call with this key opened.
+    /// Opens a request, or finds the one that an earlier call with this key opened. Leaves out the commits if a proxy
+    /// or an older server refuses them.
     pub fn open_request<T: DeserializeOwned>(
         &self,
         key: &str,
         leg: Option<&str>,
         commit_author: Option<&str>,
-        body: &impl Serialize,
+        mut body: SubmissionBody,
     ) -> Result<T, CliFailure> {
         let headers = [
             (KEY_HEADER, Some(key)),
             (governance::change_summary::LEG_HEADER, leg),
             (governance::pipelines::COMMIT_AUTHOR_HEADER, commit_author),
         ];
-        self.retrier.run_idempotent(|| self.send_post("/requests", headers, body))
+        if body.commits.is_some() {
+            let opened = self.retrier.run_idempotent(|| {
+                let response = self.start_post("/requests", headers)?.send_json(&body);
+                if response.as_ref().is_ok_and(|response| response.status() == StatusCode::PAYLOAD_TOO_LARGE) {
+                    return Ok(None);
+                }
+                match parse_response(response, &self.clock) {
+                    Err(CliFailure::Refused(problem))
+                        if problem.errors.iter().any(|error| error.field == "commits") =>
+                    {
+                        Ok(None)
+                    }
+                    other => other.map(Some),
+                }
+            })?;
+            if let Some(opened) = opened {
+                return Ok(opened);
+            }
+            body.commits = None;
+        }
+        self.retrier.run_idempotent(|| self.send_post("/requests", headers, &body))
     }
 
     /// Sends a POST request, and also retries if the server rolled it back because of a conflict. The request must be
@@ -197,13 +224,21 @@ impl Client {
         headers: [(&str, Option<&str>); N],
         body: &impl Serialize,
     ) -> Result<T, CliFailure> {
+        parse_response(self.start_post(path, headers)?.send_json(body), &self.clock)
+    }
+
+    fn start_post<const N: usize>(
+        &self,
+        path: &str,
+        headers: [(&str, Option<&str>); N],
+    ) -> Result<RequestBuilder<WithBody>, CliFailure> {
         let mut request = self.authenticate(self.agent.post(self.api_url(path)))?;
         for (name, value) in headers {
             if let Some(value) = value {
                 request = request.header(name, value);
             }
         }
-        parse_response(request.send_json(body), &self.clock)
+        Ok(request)
     }
 
     /// Posts a login, and returns the response with the session cookie that it sets.

@@ -4,6 +4,7 @@ use crate::output::{RED, YELLOW, format_detail, format_duration, join_names, san
 use governance::comparison::Comparison;
 use governance::execution::ExecutionState;
 use governance::gate::Gate;
+use governance::pipelines::CommitRange;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutionView;
 use governance::wire::requests::{CancellationView, PolicyProgress, RequestView, RequestWithContext, ReviewView};
@@ -88,7 +89,8 @@ pub fn change_lines(request: &RequestWithContext) -> Vec<String> {
     let highlight = |line: String| if line.starts_with('[') { format!("{RED}{line}{RED:#}") } else { line };
     let later_runs =
         request.context.later_runs.iter().map(|run| format!("{YELLOW}{}{YELLOW:#}", run.describe_as_later()));
-    lines.map(|line| highlight(sanitize(&line))).chain(later_runs).collect()
+    let commits = request.context.commits.iter().flat_map(CommitRange::to_text).map(|line| sanitize(&line));
+    lines.map(|line| highlight(sanitize(&line))).chain(commits).chain(later_runs).collect()
 }
 
 /// Says why a policy applies, if the changes since the last deployment don't show it.

@@ -140,8 +140,7 @@ fn print_source(request: &RequestWithContext, out: &mut dyn Write) -> io::Result
             .chain(&context.role)
             .map(|issued| format!("{}: {}", issued.describe(), issued.subject)),
     );
-    let compare_url = context.comparison.as_ref().and_then(|comparison| comparison.compare_url.as_ref());
-    lines.extend(compare_url.map(|url| t!(requests.compare, url)));
+    lines.extend(context.compare_url().map(|url| t!(requests.compare, url)));
     for run in &context.runs_elsewhere {
         lines.push(t!(
             requests.ran_elsewhere,

@@ -77,6 +77,9 @@ pub struct RequestArgs {
     pub(crate) leg: Option<String>,
     #[arg(skip)]
     pub(crate) commit_author: Option<String>,
+    /// The commit of the job, if it deploys.
+    #[arg(skip)]
+    pub(crate) deployed_commit: Option<String>,
     /// The audiences of `run --credential`, which are part of the payload of access.
     #[arg(skip)]
     pub(crate) audiences: Vec<String>,
@@ -98,6 +101,9 @@ impl RequestArgs {
         self.merge_queue_author = job.merge_queue_author();
         self.leg = job.leg_header();
         self.commit_author = job.author_header();
+        if self.action == Action::ReleaseDeploy {
+            self.deployed_commit = Some(job.commit.clone());
+        }
     }
 
     /// Returns whether the caller or Countersign runs the action after approval.

@@ -2,6 +2,7 @@
 
 use super::RunContext;
 use super::interrupts::WaitResult;
+use crate::ci::CommitObjects;
 use crate::client::CliFailure;
 use crate::exit;
 use crate::output::{BOLD, RED, YELLOW, sanitize};
@@ -14,7 +15,7 @@ use governance::StateName;
 use governance::ids::RequestId;
 use governance::request::ACCESS_MEDIA_TYPE;
 use governance::wire::break_glass::SessionWithContext;
-use governance::wire::requests::{NewRequestBody, RequestView, RequestWithContext};
+use governance::wire::requests::{NewRequestBody, RequestView, RequestWithContext, SubmissionBody};
 
 impl RunContext<'_> {
     /// Opens the request, or finds the one with the same idempotency key, and prints its URL.
@@ -26,16 +27,19 @@ impl RunContext<'_> {
             self.handle_opened(earlier);
             return Ok(());
         }
-        let mut request = self.find_or_open(self.key.clone(), None)?;
+        // Only an ID token proves the job's commit.
+        let head = self.args.request.deployed_commit.as_deref().filter(|_| self.client.has_id_token());
+        let commits = head.and_then(CommitObjects::read);
+        let mut request = self.find_or_open(self.key.clone(), None, commits.as_ref())?;
         // Naming the first request keeps its starter from approving a colleague's re-run.
         let first = self.args.ci.is_some().then_some(request.id);
         // Each key follows from the request before, so a later run comes to the same one.
         let mut previous = None;
         while self.args.ask_again && can_ask_again(&request) && previous.replace(request.number) < Some(request.number)
         {
-            request = self.find_or_open(format!("{}#{}", self.key, request.number), first)?;
+            request = self.find_or_open(format!("{}#{}", self.key, request.number), first, commits.as_ref())?;
         }
-        let hint = self.find_break_glass_gap(&request);
+        let hint = self.find_break_glass_gap(&request).or_else(|| shallow_clone_hint(&request, commits.as_ref()));
         self.handle_opened(request);
         hint.iter().for_each(|hint| self.progress.log(hint));
         Ok(())
@@ -86,14 +90,21 @@ impl RunContext<'_> {
         found.into_iter().find(|request| request.blocked_by.is_empty() && is_same(request))
     }
 
-    fn find_or_open(&mut self, key: String, resubmission_of: Option<RequestId>) -> Result<RequestWithContext, u8> {
+    fn find_or_open(
+        &mut self,
+        key: String,
+        resubmission_of: Option<RequestId>,
+        commits: Option<&CommitObjects>,
+    ) -> Result<RequestWithContext, u8> {
         let (client, retrier) = self.retrying_client();
         let body = NewRequestBody { resubmission_of, ..self.args.request.body(&self.inputs, &client) };
+        let mut body = SubmissionBody::from(body);
+        body.commits = commits.map(|commits| commits.encoded.clone());
         let leg = self.args.request.leg.clone();
         let author = self.args.request.commit_author.clone();
         let task = self
             .interrupts
-            .spawn(move || client.open_request::<RequestWithContext>(&key, leg.as_deref(), author.as_deref(), &body));
+            .spawn(move || client.open_request::<RequestWithContext>(&key, leg.as_deref(), author.as_deref(), body));
         let progress = &mut self.progress;
         let event = self.interrupts.wait(&task, None, || {
             progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.opening).to_owned()));
@@ -173,6 +184,11 @@ impl RunContext<'_> {
         self.job = request.context.job.clone().unwrap_or_default();
         self.request = Some(request);
     }
+}
+
+fn shallow_clone_hint(request: &RequestWithContext, commits: Option<&CommitObjects>) -> Option<String> {
+    let is_unlisted = request.context.commits.as_ref()?.items.is_empty();
+    (is_unlisted && commits?.is_too_shallow).then(|| t!(run.shallow_clone).to_owned())
 }
 
 /// A retry doesn't overrule a person who stopped the request. An executor can finish a request while a lost response to

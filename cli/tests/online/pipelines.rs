@@ -4,6 +4,7 @@ use crate::fake_server::{FakeServer, problem};
 use crate::process::{RunToCompletion, Sandbox};
 use crate::stub::{RecordedCall, Reply};
 use serde_json::{Value, json};
+use std::process::Command;
 
 const OPEN_ARGS: [&str; 8] =
     ["request", "open", "--action", "release.deploy", "--project", "api", "--environment", "production"];
@@ -16,15 +17,19 @@ fn id_token_server() -> FakeServer {
             _ => Reply::json("401 Unauthorized", ""),
         }),
         () if call.matches_route("POST", "/session/pipeline") => Some(match json_body(call)["idToken"].as_str() {
-            Some("id.of.job") => Reply::json(
-                "201 Created",
-                json!({ "token": "csn_job", "expiresAt": "2026-01-05T13:30:00Z",
-                    "serviceAccount": { "id": "01900000-0000-7000-8000-0000000000d1", "name": "Deployments" } }),
-            ),
+            Some("id.of.job") => job_session(),
             _ => problem("401 Unauthorized", "id-token-refused", "this ID token was already used. Each works once"),
         }),
         () => None,
     })
+}
+
+fn job_session() -> Reply {
+    Reply::json(
+        "201 Created",
+        json!({ "token": "csn_job", "expiresAt": "2026-01-05T13:30:00Z",
+            "serviceAccount": { "id": "01900000-0000-7000-8000-0000000000d1", "name": "Deployments" } }),
+    )
 }
 
 fn json_body(call: &RecordedCall) -> Value {
@@ -92,4 +97,38 @@ fn gitlab_job_authenticates_with_its_id_token() {
     job("id.of.other").finish().expect(13, &["this ID token was already used"]);
     // An empty variable counts as unset.
     job("").finish().expect(2, &["you aren't logged in"]);
+}
+
+#[test]
+fn request_is_opened_without_its_commits_if_they_are_refused() {
+    let refusals: [fn() -> Reply; 2] = [
+        || Reply::json("413 Content Too Large", "<html>nginx</html>"),
+        // The answer of 0.7.0.
+        || {
+            let errors = [json!({ "field": "commits", "message": "is unknown" })];
+            let problem = json!({ "type": "/api/docs#problem-invalid-input", "title": "Invalid input", "status": 422,
+                "detail": "some fields aren't valid", "errors": errors });
+            Reply::json("422 Unprocessable Content", problem)
+        },
+    ];
+    let sandbox = Sandbox::new();
+    let script = "git init -q && git -c user.name=Ana -c user.email=ana@example.com commit -q --allow-empty -m First
+        git rev-parse HEAD";
+    let head = Command::new("sh").args(["-c", script]).current_dir(sandbox.path("")).output().unwrap().stdout;
+    let head = String::from_utf8(head).unwrap();
+
+    for refusal in refusals {
+        let server = FakeServer::new(move |call, _| {
+            if call.matches_route("POST", "/session/pipeline") {
+                return Some(job_session());
+            }
+            call.body.contains("\"commits\"").then(refusal)
+        });
+        let mut job = sandbox.run(&server, &["--ci", "--no-wait"], "true");
+        job.env_remove("COUNTERSIGN_TOKEN").env("COUNTERSIGN_ID_TOKEN", "id.of.job").env("CI_COMMIT_SHA", head.trim());
+        job.envs([("GITLAB_CI", "true"), ("CI_PROJECT_ID", "3"), ("CI_PIPELINE_ID", "7")]);
+        job.finish().expect(20, &["#42"]);
+        let calls = server.stub.calls_to("POST", "/requests");
+        assert_eq!(Vec::from_iter(calls.iter().map(|call| json_body(call).get("commits").is_some())), [true, false]);
+    }
 }

@@ -2,6 +2,8 @@
 //! trusts, and who started them. The ID token itself is verified elsewhere.
 
 mod claims;
+mod commit_range;
+mod commits;
 mod history;
 mod host_run;
 mod job;
@@ -10,6 +12,8 @@ mod rerun;
 mod trust_body;
 
 pub use claims::{JobClaims, NameKind, NamedId};
+pub use commit_range::{CommitBase, CommitRange};
+pub use commits::{Commit, CommitHistory, MAX_COMMIT_BYTES, MAX_COMMITS};
 pub use history::ReleaseSource;
 pub use host_run::{HostJob, HostRun, JobStatus};
 pub use job::{

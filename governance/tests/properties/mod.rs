@@ -11,6 +11,7 @@ mod audit;
 mod binding;
 mod break_glass;
 mod changes;
+mod commits;
 mod comparison;
 mod conditions;
 mod custom_actions;

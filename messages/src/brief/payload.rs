@@ -24,7 +24,8 @@ pub enum PayloadBrief {
     Session(RequestedSession),
     /// Changes to policies and bindings, one per line, with whether each weakens approvals.
     Changes(Vec<String>),
-    /// The lines of a [`ChangeSummary`], dangers first: "Destroys 1, changes 2", "image 1.5.0 → 1.5.1".
+    /// The lines of a [`ChangeSummary`], dangers first: "Destroys 1, changes 2", "image 1.5.0 → 1.5.1". A release's
+    /// commits follow after an empty line.
     Difference(Vec<String>),
 }
 
@@ -61,6 +62,28 @@ impl PayloadBrief {
             Some(Self::Difference(lines)) => Some(Self::Difference([headings, lines].concat())),
             None if !headings.is_empty() => Some(Self::Difference(headings)),
             other => other,
+        }
+    }
+
+    /// Puts a release's commits below its changes, so that a limit on length never cuts a danger for them.
+    pub fn with_commits(brief: Option<Self>, commits: Vec<String>) -> Option<Self> {
+        match brief {
+            Some(Self::Difference(lines)) if !commits.is_empty() => {
+                Some(Self::Difference([lines, vec![String::new()], commits].concat()))
+            }
+            other => other,
+        }
+    }
+
+    /// Returns the lines about the changes, and those about the commits. A session has neither.
+    pub(crate) fn split_lines(&self) -> (&[String], &[String]) {
+        let lines: &[String] = match self {
+            Self::Session(_) => &[],
+            Self::Changes(lines) | Self::Difference(lines) => lines,
+        };
+        match lines.iter().position(String::is_empty) {
+            Some(gap) => (&lines[..gap], &lines[gap + 1..]),
+            None => (lines, &[]),
         }
     }
 

@@ -60,3 +60,11 @@ pub(crate) fn shorten_list(lines: &[String], max_lines: usize) -> (&[String], Op
     let (shown, rest) = lines.split_at(lines.len().min(max_lines));
     (shown, (!rest.is_empty()).then(|| t!(chat.and_more, count = rest.len())))
 }
+
+/// Returns at most `max_changes` changes, and then the commits. Returns `None` if there is nothing to list.
+pub(crate) fn change_lines(request: &RequestBrief, max_changes: usize) -> Option<Vec<String>> {
+    let (changes, commits) = request.payload.as_ref()?.split_lines();
+    let (shown, more) = shorten_list(changes, max_changes);
+    let lines = Vec::from_iter(shown.iter().chain(&more).chain(commits).cloned());
+    (!lines.is_empty()).then_some(lines)
+}

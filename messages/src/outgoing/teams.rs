@@ -5,8 +5,8 @@
 
 use super::EventMessage;
 use super::cloud_event::page_url;
-use super::event_text::{event_comment, shorten_list, title};
-use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
+use super::event_text::{change_lines, event_comment, shorten_list, title};
+use crate::brief::{RequestBrief, SessionBrief, format_timestamp};
 use governance::evaluation::GroupedNeed;
 use governance::request::StateName;
 use governance::visible::one_line;
@@ -43,11 +43,11 @@ impl EventMessage<'_> {
             body.extend(
                 (!request.reason.is_empty()).then(|| detail(t!(teams.reason), &request.reason, MAX_QUOTE_CHARS)),
             );
-            if let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload {
-                body.push(list(t!(teams.changes), lines));
-            }
+            body.extend(change_lines(request, MAX_LIST_LINES).map(|lines| list(t!(teams.changes), lines.iter())));
             if !request.missing.is_empty() {
-                body.push(list(t!(teams.still_needed), &GroupedNeed::format_lines(&request.missing)));
+                let lines = GroupedNeed::format_lines(&request.missing);
+                let (shown, more) = shorten_list(&lines, MAX_LIST_LINES);
+                body.push(list(t!(teams.still_needed), shown.iter().chain(&more)));
             }
             body.push(details(request.details().into_iter().chain(self.timing.details())));
             footer.extend(request.ends_at.map(|ends| t!(chat.expires_on, when = format_timestamp(ends, zone))));
@@ -127,8 +127,7 @@ fn details(pairs: impl IntoIterator<Item = (&'static str, String)>) -> Value {
     group(pairs.into_iter().map(|(label, text)| detail(label, &text, MAX_LINE_CHARS)))
 }
 
-fn list(label: &str, lines: &[String]) -> Value {
-    let (shown, more) = shorten_list(lines, MAX_LIST_LINES);
-    let lines = shown.iter().chain(&more).map(|line| paragraph(&format!("• {line}"), MAX_LINE_CHARS));
+fn list<'a>(label: &str, lines: impl Iterator<Item = &'a String>) -> Value {
+    let lines = lines.map(|line| paragraph(&format!("• {line}"), MAX_LINE_CHARS));
     group(std::iter::once(block([bold(label)])).chain(lines))
 }

@@ -155,10 +155,11 @@ impl RequestMessage<'_> {
         blocks.extend(
             job.command.as_ref().map(|command| section(&plain(&t!(slack_app.command, command), MAX_SECTION_CHARS))),
         );
-        if let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload {
-            let (shown, more) = shorten_list(lines, MAX_CHANGES + SUMMARY_FRAME_LINES);
-            let lines = shown.iter().map(|line| format!("• {}", one_line(line, MAX_CHANGE_CHARS)));
-            let list: Vec<_> = lines.chain(more).collect();
+        if let Some(payload) = request.payload.as_ref().filter(|payload| !matches!(payload, PayloadBrief::Session(_))) {
+            let (changes, commits) = payload.split_lines();
+            let (shown, more) = shorten_list(changes, MAX_CHANGES + SUMMARY_FRAME_LINES);
+            let bullet = |line: &String| format!("• {}", one_line(line, MAX_CHANGE_CHARS));
+            let list: Vec<_> = shown.iter().map(bullet).chain(more).chain(commits.iter().map(bullet)).collect();
             blocks.extend([
                 section(&markup(t!(slack_app.changes))),
                 section(&plain(&list.join("\n"), MAX_SECTION_CHARS)),

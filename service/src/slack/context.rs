@@ -27,12 +27,14 @@ pub(crate) async fn load_for_chat(
 ) -> Result<ChatView, Error> {
     let organization = recipient.organization;
     let changes = ShownChanges::load(tx, system, organization, Some(recipient.member), request, facts).await?;
+    let commits = changes.commit_lines();
     // A click approves what the message shows, so it folds no danger.
     let (headings, summary) = changes.describe(request, true);
     let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
     brief.verb = request.verb(summary.as_ref());
     let shows_all_dangers = describe_changes(&mut brief, request.assessment, summary.as_ref());
     brief.payload = PayloadBrief::with_headings(brief.payload, headings);
+    brief.payload = PayloadBrief::with_commits(brief.payload, commits);
     let has_reviewed = |member| request.reviews.iter().any(|review| review.by == member);
     let discussion = load_discussions(tx, organization, &[request.id]).await?.remove(&request.id).unwrap_or_default();
     let bound = bound_inputs::read(tx, request.id).await?;

@@ -10,6 +10,7 @@ pub mod byline;
 pub mod changes_requested;
 pub mod checks;
 pub mod collapsible;
+pub mod commits;
 pub mod decision;
 pub mod details;
 pub mod dialogs;

@@ -80,14 +80,14 @@ impl Origin {
         let repository_url = format!("{}/{repository}", website(host, &pipeline.issuer));
         let commit = run.sha.clone().filter(|sha| consists_of(sha, |byte| byte.is_ascii_hexdigit()));
         let run = run_id.clone().filter(|id| consists_of(id, |byte| byte.is_ascii_digit()));
-        let (commits, runs) = match host {
-            CodeHost::GitHub => ("commit", "actions/runs"),
-            CodeHost::GitLab => ("-/commit", "-/pipelines"),
+        let runs = match host {
+            CodeHost::GitHub => "actions/runs",
+            CodeHost::GitLab => "-/pipelines",
         };
         Some(Self {
             host,
             git_ref: git_ref.map(|name| one_line(&name, MAX_CHARS)),
-            commit_url: commit.as_ref().map(|commit| format!("{repository_url}/{commits}/{commit}")),
+            commit_url: commit.as_ref().map(|commit| commit_url(host, &repository_url, commit)),
             run_url: run.as_ref().map(|run| format!("{repository_url}/{runs}/{run}")),
             repository,
             repository_url,
@@ -122,7 +122,12 @@ impl Origin {
     }
 
     pub fn short_commit(&self) -> Option<&str> {
-        self.commit.as_deref().map(|commit| commit.get(..SHORT_COMMIT_DIGITS).unwrap_or(commit))
+        self.commit.as_deref().map(short_commit)
+    }
+
+    /// Returns the host's page of a commit in the same repository.
+    pub fn url_of_commit(&self, commit: &str) -> String {
+        commit_url(self.host, &self.repository_url, commit)
     }
 
     /// Returns the host's page of the commits since `earlier`, if that is another commit of the same repository.
@@ -146,6 +151,17 @@ impl CodeHost {
             Self::GitHub => format!("{website}/api/v3"),
             Self::GitLab => format!("{website}/api/v4"),
         }
+    }
+}
+
+pub(super) fn short_commit(commit: &str) -> &str {
+    commit.get(..SHORT_COMMIT_DIGITS).unwrap_or(commit)
+}
+
+fn commit_url(host: CodeHost, repository_url: &str, commit: &str) -> String {
+    match host {
+        CodeHost::GitHub => format!("{repository_url}/commit/{commit}"),
+        CodeHost::GitLab => format!("{repository_url}/-/commit/{commit}"),
     }
 }
 

@@ -220,6 +220,7 @@ impl Report {
                 t!(report.limit_policies),
                 t!(report.limit_gates),
                 t!(report.limit_other_rules),
+                t!(report.limit_code),
                 t!(report.limit_truth),
             ]
             .map(str::to_owned),

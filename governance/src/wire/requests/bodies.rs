@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = OpenBody))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct NewRequestBody {
+#[non_exhaustive]
+pub struct SubmissionBody {
     #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
     pub action: String,
     #[serde(default)]
@@ -50,6 +51,109 @@ pub struct NewRequestBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub artifact: Option<String>,
     /// A ticket such as `CHG-1234`, or several separated by commas. Without it, policies look in the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<String>,
+    /// For a deployment by a job with an ID token: the output of `git cat-file --batch` in base64, for the job's commit,
+    /// its first parents, and each merge's second parent. At most 200 objects and 512 KiB. Commits that can't be proved
+    /// are ignored. They aren't part of what an idempotency key stands for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commits: Option<String>,
+}
+
+impl From<NewRequestBody> for SubmissionBody {
+    fn from(body: NewRequestBody) -> Self {
+        let NewRequestBody {
+            action,
+            target,
+            reason,
+            payload,
+            resubmission_of,
+            triggered_by,
+            bound,
+            not_before,
+            not_after,
+            artifact,
+            ticket,
+        } = body;
+        Self {
+            action,
+            target,
+            reason,
+            payload,
+            resubmission_of,
+            triggered_by,
+            bound,
+            not_before,
+            not_after,
+            artifact,
+            ticket,
+            commits: None,
+        }
+    }
+}
+
+impl SubmissionBody {
+    /// Splits off the commits.
+    pub fn into_parts(self) -> (NewRequestBody, Option<String>) {
+        let Self {
+            action,
+            target,
+            reason,
+            payload,
+            resubmission_of,
+            triggered_by,
+            bound,
+            not_before,
+            not_after,
+            artifact,
+            ticket,
+            commits,
+        } = self;
+        (
+            NewRequestBody {
+                action,
+                target,
+                reason,
+                payload,
+                resubmission_of,
+                triggered_by,
+                bound,
+                not_before,
+                not_after,
+                artifact,
+                ticket,
+            },
+            commits,
+        )
+    }
+}
+
+/// A [`SubmissionBody`] without its commits.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = OpenBody))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NewRequestBody {
+    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
+    pub action: String,
+    #[serde(default)]
+    pub target: TargetBody,
+    #[serde(default, deserialize_with = "machine_text::reason")]
+    pub reason: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub payload: Option<PayloadBody>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resubmission_of: Option<RequestId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub triggered_by: Option<String>,
+    #[serde(default, skip_serializing_if = "BoundInputs::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub bound: BoundInputs,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_before: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_after: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub artifact: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ticket: Option<String>,
 }

@@ -8,7 +8,7 @@ use crate::credentials::IssuedCredentials;
 use crate::danger::Dangers;
 use crate::evidence::ApprovalBasis;
 use crate::ids::{MemberId, Ref, RequestId};
-use crate::pipelines::Origin;
+use crate::pipelines::{CommitRange, Origin};
 use crate::policy::PolicyMatch;
 use crate::request::{Request, StateName};
 use serde::{Deserialize, Serialize};
@@ -87,6 +87,10 @@ pub struct RequestContext {
     /// polls, and in lists unless the request is open.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comparison: Option<Comparison>,
+    /// Present if a deployment and its base have different commits of one repository. It only informs. Left out in
+    /// lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub commits: Option<CommitRange>,
     /// Why a release has no `comparison`, although its target has had deployments. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_compared: Option<String>,
@@ -153,6 +157,12 @@ impl RequestContext {
         reasons.extend(self.earlier_rejection.as_ref().map(EarlierRejection::describe));
         reasons.extend(self.included_rejection.as_ref().map(IncludedRejection::describe));
         reasons
+    }
+
+    /// Returns the code host's page of the commits since the base.
+    pub fn compare_url(&self) -> Option<&str> {
+        let of_comparison = self.comparison.as_ref().and_then(|comparison| comparison.compare_url.as_deref());
+        of_comparison.or(self.commits.as_ref().map(|range| range.compare_url.as_str()))
     }
 
     /// Builds the part that lists and long polls have, too.

@@ -230,8 +230,11 @@ fn digest_lines(notification: &NotificationEmail, context: &EmailContext<'_>) ->
     let risk = one_line(&format!("{risk}{}", left.unwrap_or_default()), MAX_LINE_CHARS);
     let payload = request.payload.iter().flat_map(|payload_brief| {
         let (label, detail) = payload_detail(payload_brief);
-        let detail =
-            if matches!(payload_brief, PayloadBrief::Difference(_)) { detail.replace('\n', "; ") } else { detail };
+        let detail = match payload_brief {
+            // One line has no room for the commits.
+            PayloadBrief::Difference(_) => one_line(&payload_brief.split_lines().0.join("; "), MAX_LINE_CHARS),
+            PayloadBrief::Session(_) | PayloadBrief::Changes(_) => detail,
+        };
         detail.lines().map(|line| one_line(&format!("{label}: {line}"), MAX_LINE_CHARS)).collect::<Vec<_>>()
     });
     let explanation =

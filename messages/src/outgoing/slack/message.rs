@@ -1,7 +1,7 @@
 //! Builds the Slack messages for events and test deliveries.
 
 use super::super::cloud_event::page_url;
-use super::super::event_text::{event_comment, shorten_list, title};
+use super::super::event_text::{change_lines, event_comment, title};
 use super::super::{Chat, EventMessage};
 use super::rocket_chat::unescape;
 use super::text::{LOOKALIKES, break_mentions, escape, escape_line, escape_quote, first_lines};
@@ -117,7 +117,8 @@ fn fallback_summary(event: &EventView, request: Option<&RequestBrief>, comment: 
                         reason
                     )
                 }
-                Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) => {
+                Some(payload) => {
+                    let (lines, _) = payload.split_lines();
                     let lines = lines.iter().map(|line| cut(line, MAX_CHANGE_CHARS)).collect::<Vec<_>>().join("; ");
                     let (lines, reason) = match reason.is_empty() {
                         true => (&*lines, String::new()),
@@ -149,10 +150,8 @@ fn build_body(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) ->
 
 /// Builds the section that lists the requested changes.
 fn changes_section(request: &RequestBrief) -> Option<Value> {
-    let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload else { return None };
-    let (shown, more) = shorten_list(lines, MAX_CHANGES);
-    let list = bullet_list(shown.iter().cloned().chain(more), MAX_CHANGE_CHARS);
-    Some(section(&t!(chat.changes, changes = list)))
+    let list = bullet_list(change_lines(request, MAX_CHANGES)?.into_iter(), MAX_CHANGE_CHARS);
+    Some(section(&t!(chat.changes, changes = cut(&list, MAX_SECTION_CHARS - 20))))
 }
 
 /// Formats a bullet list, and truncates each line to `max_chars`.

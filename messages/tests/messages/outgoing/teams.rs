@@ -60,6 +60,7 @@ fn largest_card_fits_into_28_kilobytes() {
     let long = "界".repeat(5_000);
     let mut request = request_brief(&long, StateName::Pending);
     request.payload = Some(PayloadBrief::Difference(vec![long.clone(); 50]));
+    request.payload = PayloadBrief::with_commits(request.payload, vec![long.clone(); 8]);
     request.missing =
         vec![governance::evaluation::GroupedNeed { missing: long.clone(), policies: vec![long.clone()] }; 50];
     (request.target, request.requester, request.approved_by) = (long.clone(), long.clone(), vec![long.clone()]);

@@ -6,7 +6,7 @@ use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use governance::change_summary::LEG_HEADER;
 use governance::pipelines::COMMIT_AUTHOR_HEADER;
-use governance::wire::requests::{NewRequestBody, RequestView};
+use governance::wire::requests::{RequestView, SubmissionBody};
 use service::requests::{self, Submission};
 use service::{Error, System};
 use utoipa::IntoParams;
@@ -61,8 +61,10 @@ async fn open(
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
     headers: HeaderMap,
-    Json(mut body): Json<NewRequestBody>,
+    Json(body): Json<SubmissionBody>,
 ) -> Result<Response, Problem> {
+    // A re-run can have another depth of history, so the commits aren't part of the idempotency check.
+    let (mut body, commits) = body.into_parts();
     // Exclude `triggeredBy` from the idempotency check, so jobs started by different people can share one request.
     let triggered_by = body.triggered_by.take();
     let key = key.for_body("requests", &body)?;
@@ -71,6 +73,7 @@ async fn open(
     let (body, bound) = body.into_parts();
     let mut submission = Submission::new(body).with_token_secret(api_token(&headers).as_deref());
     (submission.bound, submission.options) = (bound, options);
+    submission.commits = commits;
     submission.leg = read_header(&headers, LEG_HEADER)?;
     submission.commit_author = read_header(&headers, COMMIT_AUTHOR_HEADER)?;
     let opened = match (requests::submit(&system, &caller, submission, key.as_ref()).await, &key) {

@@ -51,6 +51,8 @@ pub struct Submission {
     pub leg: Option<String>,
     /// The author of the job's commit, as in `triggeredBy`. Counts only if a listed bot started the job.
     pub commit_author: Option<String>,
+    /// See [`SubmissionBody::commits`](governance::wire::requests::SubmissionBody::commits).
+    pub commits: Option<String>,
     secret_hash: Option<String>,
 }
 
@@ -62,6 +64,7 @@ impl Submission {
             options: OptionsBody::default(),
             leg: None,
             commit_author: None,
+            commits: None,
             secret_hash: None,
         }
     }
@@ -135,7 +138,7 @@ pub async fn submit(
     }
     let (reading, job) = (reading.as_ref(), job.as_ref());
     let origin = job.and_then(|job| job.origin.as_ref());
-    let early = comparison::compare_new(system, caller, body, reading, origin, &mut memory).await?;
+    let early = comparison::compare_new(system, caller, &submission, reading, origin, &mut memory).await?;
     let call = OpenCall { system, caller, submission: &submission, reading, job, early: early.as_ref(), key };
     let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
     if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {

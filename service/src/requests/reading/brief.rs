@@ -1,5 +1,6 @@
 //! Builds the summaries of requests and break-glass sessions for emails and chat messages.
 
+use super::commits;
 use super::comparison::keep_visible;
 use crate::blocking::blocking;
 use crate::store::identity::tokens;
@@ -11,6 +12,7 @@ use governance::Facts;
 use governance::change_summary::ChangeSummary;
 use governance::comparison::{Comparison, Recipient};
 use governance::ids::{MemberId, OrganizationId};
+use governance::pipelines::CommitRange;
 use governance::request::{Request, StateName};
 use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, IncludedRejection, RunView};
@@ -27,6 +29,7 @@ pub(crate) struct ShownChanges {
     comparison: Option<Comparison>,
     rejections: Vec<String>,
     later_runs: Vec<RunView>,
+    commits: Option<CommitRange>,
 }
 
 impl ShownChanges {
@@ -60,10 +63,15 @@ impl ShownChanges {
         }
         let Some(stored) = payloads::changes(tx, &[request.id]).await?.remove(&request.id) else { return Ok(shown) };
         let recipient = recipient.map_or(Recipient::CHANNEL, Recipient::member);
+        let is_compared = stored.comparison.is_some();
         let found = Vec::from_iter(stored.comparison.map(|comparison| (request, comparison)));
         shown.comparison =
             keep_visible(tx, organization, recipient, found, facts, system.now()).await?.remove(&request.id);
         shown.summary = Some(stored.summary);
+        let hides_base = is_compared && shown.comparison.is_none();
+        if stored.has_commits && !hides_base {
+            shown.commits = commits::load_visible(tx, organization, recipient, request, facts, system.now()).await?;
+        }
         if let Some(comparison) = &mut shown.comparison
             && request.state.name().is_open()
         {
@@ -78,9 +86,14 @@ impl ShownChanges {
         Ok(shown)
     }
 
+    /// Returns the lines below the changes.
+    pub fn commit_lines(&self) -> Vec<String> {
+        self.commits.as_ref().map(CommitRange::to_text).unwrap_or_default()
+    }
+
     /// Returns the lines above the changes, and the changes. Advice about the payload is left out.
     pub fn describe(self, request: &Request, lists_all_dangers: bool) -> (Vec<String>, Option<ChangeSummary>) {
-        let Self { summary, comparison, rejections, later_runs } = self;
+        let Self { summary, comparison, rejections, later_runs, .. } = self;
         let later = Vec::from_iter(later_runs.iter().map(RunView::describe_as_later)).join(" ");
         let since = comparison.as_ref().map(|found| found.heading(lists_all_dangers));
         let headings = [rejections.join(" "), later].into_iter().filter(|line| !line.is_empty()).chain(since);
@@ -104,11 +117,13 @@ pub(crate) async fn load_brief(
     facts: &Facts,
 ) -> Result<RequestBrief, Error> {
     let changes = ShownChanges::load(tx, system, organization, recipient, request, facts).await?;
+    let commits = changes.commit_lines();
     // Chat shows every danger, also in a channel.
     let (headings, summary) = changes.describe(request, recipient.is_none());
     let mut brief = load_brief_without_changes(tx, system, organization, request.clone(), facts).await?;
     brief.verb = request.verb(summary.as_ref());
     brief.payload = brief.payload.or_else(|| PayloadBrief::from_summary_below(headings, summary.as_ref()));
+    brief.payload = PayloadBrief::with_commits(brief.payload, commits);
     Ok(brief)
 }
 

@@ -3,8 +3,10 @@
 //! else the first call that shows the request. This module also checks who can see a comparison.
 
 use super::base::{RECENT_SUCCESSES, find_base, read_outline, reserve};
+use super::commits;
 use crate::memory::Reservation;
 use crate::outbox::postpone_delay;
+use crate::requests::Submission;
 use crate::requests::opening::summarize::{self, PayloadReading};
 use crate::store::organization::{facts, organizations};
 use crate::store::outgoing::notifications::RequestKey;
@@ -18,9 +20,8 @@ use governance::comparison::{Base, BaseDoubt, ChosenBase, Comparison, Recipient}
 use governance::difference::has_secrets;
 use governance::ids::{OrganizationId, RequestId};
 use governance::payload::Payload;
-use governance::pipelines::Origin;
+use governance::pipelines::{CommitHistory, Origin};
 use governance::request::{RELEASE_ACTIONS, Request};
-use governance::wire::requests::OpenBody;
 use governance::{Action, Facts, Permission, Timestamp};
 use std::collections::BTreeMap;
 
@@ -33,6 +34,8 @@ pub(in crate::requests) struct EarlyComparison {
     newest: RequestId,
     /// `None` if the payload has its own `before`.
     compared: Option<Compared>,
+    /// The base of a deployment's commits, and what its job has proved.
+    commits: Option<(RequestId, CommitHistory)>,
 }
 
 /// Compares the payload of a new request, if it's a release that describes a state. Invalid input is left to the
@@ -41,11 +44,12 @@ pub(in crate::requests) struct EarlyComparison {
 pub(in crate::requests) async fn compare_new(
     system: &System,
     caller: &Caller,
-    body: &OpenBody,
+    submission: &Submission,
     reading: Option<&PayloadReading>,
     origin: Option<&Origin>,
     memory: &mut Reservation,
 ) -> Result<Option<EarlyComparison>, Error> {
+    let body = &submission.body;
     let action = RELEASE_ACTIONS.iter().find(|action| action.key() == body.action);
     let reading = reading.filter(|reading| reading.summary.format.describes_state());
     let (Some(action), Some(payload), Some(reading)) = (action, &body.payload, reading) else { return Ok(None) };
@@ -58,20 +62,32 @@ pub(in crate::requests) async fn compare_new(
     let recent = store::last_successes(&tx, environment, RECENT_SUCCESSES).await?;
     drop(tx);
     let Some(newest) = recent.first().map(|success| success.id) else { return Ok(None) };
-    if payload.before.is_some() {
-        return Ok(Some(EarlyComparison { newest, compared: None }));
+
+    // A payload with its own `before` needs a base only for the commits.
+    let head = commits::job_commit(*action, origin);
+    let has_before = payload.before.is_some();
+    let mut early = EarlyComparison { newest, compared: None, commits: None };
+    if has_before && head.is_none() {
+        return Ok(Some(early));
     }
     let base =
         match find_base(system, environment, &reading.outline, body.reason.trim(), newest, recent, memory).await? {
             Ok(base) => base,
-            Err(doubt) => return Ok(Some(EarlyComparison { newest, compared: Some(Err(doubt)) })),
+            Err(_) if has_before => return Ok(Some(early)),
+            Err(doubt) => return Ok(Some(EarlyComparison { compared: Some(Err(doubt)), ..early })),
         };
+    let objects = submission.commits.as_deref().unwrap_or_default();
+    early.commits = head.map(|head| (base.id, CommitHistory::prove(head, objects)));
+    if has_before {
+        return Ok(Some(early));
+    }
+
     reserve(system, vec![base.id], summarize::size(payload), memory).await?;
     let Ok(payload) = payload.clone().check() else { return Ok(None) };
     let outline = reading.outline.clone();
     let release = Release { action: *action, payload, outline, origin: origin.cloned() };
     match compare(system, caller.organization, release, base, memory).await {
-        Ok(compared) => Ok(Some(EarlyComparison { newest, compared })),
+        Ok(compared) => Ok(Some(EarlyComparison { compared, ..early })),
         // A comparison only informs, so the request is opened anyway. The worker tries again.
         Err(error) => {
             error.log(&format!("failed to compare a request with {}", base.id));
@@ -110,6 +126,9 @@ pub(in crate::requests) async fn store_new(
         (Some(newest), _) => ComparisonState::Due(now, newest),
     };
     store::save_new(tx, loaded, &reading.outline, &reading.images, state, newest).await?;
+    if let Some((base, history)) = early.and_then(|early| early.commits.as_ref()) {
+        commits::store_new(tx, loaded, *base, history, now).await?;
+    }
     Ok(match state {
         ComparisonState::Done(Ok(comparison)) => Some(comparison.clone()),
         _ => None,
@@ -130,7 +149,7 @@ async fn as_rollback(
         let base_origin = base.hints.origin()?;
         *comparison = comparison.clone().with_commits(rollback.counts_as(), origin.as_ref(), base_origin.as_ref());
     }
-    Ok(EarlyComparison { newest: early.newest, compared })
+    Ok(EarlyComparison { newest: early.newest, compared, commits: None })
 }
 
 /// Brings a request's comparison up to date before it's shown, if the worker hasn't yet.
@@ -182,7 +201,7 @@ pub(in crate::requests) async fn run(system: &System) -> Result<(), Error> {
 
 async fn update(system: &System, due: DueComparison) -> Result<(), Error> {
     let DueComparison { organization, request: id, newest } = due;
-    let mut compared = compare_stored(system, due).await?;
+    let Recompared { loaded, base, mut compared } = compare_stored(system, due).await?;
     if let Some(Ok(comparison)) = &mut compared {
         comparison.is_updated = true;
     }
@@ -198,44 +217,54 @@ async fn update(system: &System, due: DueComparison) -> Result<(), Error> {
             state = ComparisonState::None;
         }
         store::save(&tx, id, state).await?;
+        commits::move_to_base(&tx, &loaded, base, system.now()).await?;
         slack::queue::updates_of_request(&tx, RequestKey { organization, request: id }, system.now()).await?;
     }
     tx.commit().await
 }
 
-/// Returns `None` if a payload is gone, or if the release has its own `before`.
+struct Recompared {
+    loaded: LoadedRequest,
+    base: Option<RequestId>,
+    /// `None` if a payload is gone, or if the release has its own `before`.
+    compared: Option<Compared>,
+}
+
 #[boxed]
-async fn compare_stored(system: &System, due: DueComparison) -> Result<Option<Compared>, Error> {
+async fn compare_stored(system: &System, due: DueComparison) -> Result<Recompared, Error> {
     let memory = &mut Reservation::default();
     let tx = system.store.read().await?;
     let loaded = requests::read_loaded(&tx, Reader::system(due.organization), due.request, system.now()).await?;
-    let Some(environment) = loaded.request.target.environment else { return Ok(None) };
+    let without_base = |loaded, compared| Ok(Recompared { loaded, base: None, compared });
+    let Some(environment) = loaded.request.target.environment else { return without_base(loaded, None) };
     let recent = store::last_successes(&tx, environment, RECENT_SUCCESSES).await?;
     drop(tx);
     let outline = match loaded.hints.outline()? {
         Some(outline) => Some(outline),
         None => read_outline(system, due.request, memory).await?,
     };
-    let Some(outline) = outline else { return Ok(None) };
+    let Some(outline) = outline else { return without_base(loaded, None) };
     let base = find_base(system, environment, &outline, &loaded.request.reason, due.newest, recent, memory).await?;
+    let base_id = base.ok().map(|base| base.id);
 
-    let ids = [due.request].into_iter().chain(base.ok().map(|base| base.id));
-    reserve(system, ids.collect(), 0, memory).await?;
+    reserve(system, [due.request].into_iter().chain(base_id).collect(), 0, memory).await?;
     let tx = system.store.read().await?;
-    let Some(payload) = requests::payload(&tx, due.request).await? else { return Ok(None) };
+    let Some(payload) = requests::payload(&tx, due.request).await? else { return without_base(loaded, None) };
     if payload.has_before() {
-        return Ok(None);
+        return Ok(Recompared { loaded, base: base_id, compared: None });
     }
     let origin = loaded.hints.origin()?;
     if !store::siblings(&tx, &loaded.request, &outline, origin.as_ref()).await?.is_empty() {
-        return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
+        return without_base(loaded, Some(Err(BaseDoubt::SeveralPayloads)));
     }
     drop(tx);
+
     let release = Release { action: loaded.counts_as(), payload, outline, origin };
-    match base {
-        Ok(base) => compare(system, due.organization, release, base, memory).await,
-        Err(doubt) => Ok(Some(Err(doubt))),
-    }
+    let compared = match base {
+        Ok(base) => compare(system, due.organization, release, base, memory).await?,
+        Err(doubt) => Some(Err(doubt)),
+    };
+    Ok(Recompared { loaded, base: base_id, compared })
 }
 
 struct Release {

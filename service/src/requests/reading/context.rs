@@ -3,6 +3,7 @@
 //! The statement that reads the request also runs cheap probes, which rule out searches for related requests that would
 //! find nothing. If you widen such a search, widen its probe in `store/requests/neighbours.rs`, too.
 
+use super::commits;
 use super::comparison::{keep_visible, update_if_due};
 use super::job::load_job_view;
 use super::show::require_read_or_open_scope;
@@ -112,21 +113,27 @@ pub(in crate::requests) async fn load_stored_context(
 ) -> Result<RequestContext, Error> {
     let (request, recipient) = (&current.loaded.request, Recipient::member(caller.member));
     // A comparison quotes the base's payload, which a token reads only with this scope.
-    let comparison = comparison.filter(|_| caller.require_scope(TokenScope::RequestsRead).is_ok());
+    let can_read = caller.require_scope(TokenScope::RequestsRead).is_ok();
+    let is_compared = comparison.is_some();
+    let comparison = comparison.filter(|_| can_read);
     let found = Vec::from_iter(comparison.map(|comparison| (request, comparison)));
     let mut visible = keep_visible(tx, caller.organization, recipient, found, &current.facts, now).await?;
     let mut context = RequestContext::new(request, now);
     context.comparison = visible.remove(&request.id);
     context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
     context.origin = current.loaded.hints.origin()?;
+    let hides_base = !can_read || (is_compared && context.comparison.is_none());
+    if !hides_base && commits::job_commit(request.action, context.origin.as_ref()).is_some() {
+        context.commits =
+            commits::load_visible(tx, caller.organization, recipient, request, &current.facts, now).await?;
+    }
     context.is_empty_plan = current.loaded.hints.lineage.is_empty_plan;
     context.is_refused_plan = current.loaded.hints.lineage.is_refused_plan;
     context.rolls_back_to = current.loaded.hints.lineage.rolls_back_to;
     context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.
-    let can_see_base =
-        caller.require_scope(TokenScope::RequestsRead).is_ok() && !roster.is_restricted(&request.access_scope());
+    let can_see_base = can_read && !roster.is_restricted(&request.access_scope());
     let doubt = current.loaded.hints.base_doubt.filter(|doubt| can_see_base || *doubt != BaseDoubt::SamePayload);
     context.not_compared = doubt.map(BaseDoubt::describe);
     context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));

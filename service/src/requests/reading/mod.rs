@@ -5,6 +5,7 @@ pub(crate) mod base;
 pub(super) mod bound_inputs;
 pub(super) mod brief;
 pub(super) mod bypass;
+mod commits;
 pub(super) mod comparison;
 pub(crate) mod context;
 mod job;

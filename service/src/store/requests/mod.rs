@@ -7,6 +7,7 @@
 pub(crate) mod artifacts;
 pub mod bound_inputs;
 pub(crate) mod co_requesters;
+pub(crate) mod commits;
 pub(crate) mod comparisons;
 pub mod contenders;
 pub(crate) mod deployments;

@@ -20,6 +20,7 @@ pub(crate) struct StoredChanges {
     pub summary: ChangeSummary,
     pub comparison: Option<Comparison>,
     pub outline: Option<ReleaseOutline>,
+    pub has_commits: bool,
 }
 
 /// Returns the stored sizes of the payloads of a request, of the request that it resubmits, and of its base.
@@ -67,7 +68,10 @@ pub(crate) async fn changes(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reque
         }
         let summary = json::deserialize(&row.summary)?;
         let outline = super::comparisons::parse_outline(row.outline)?;
-        Ok((RequestId(row.request_id), StoredChanges { summary, comparison, outline }))
+        Ok((
+            RequestId(row.request_id),
+            StoredChanges { summary, comparison, outline, has_commits: row.commits.is_some() },
+        ))
     };
     rows.into_iter().map(parse).collect()
 }

@@ -3,6 +3,7 @@
 mod asking;
 mod board;
 mod bots;
+mod commits;
 mod comparing;
 mod doubts;
 mod empty_plans;

@@ -8,9 +8,7 @@ use super::super::rendered::RenderedPayload;
 use super::summary::{
     VersionFollowers, card_class, change_list, folded_lines, heading_object, link_lines, link_summary, note_list,
 };
-use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::VisuallyHidden;
-use crate::moment::Moment;
 
 /// More than in a summary of a whole payload, because these lines are all that changes.
 const MIN_LINES: usize = 6;
@@ -44,32 +42,26 @@ impl LinkedComparison {
 #[component]
 pub fn ComparisonCard(
     comparison: LinkedComparison,
-    /// The links to the commit and the run.
+    /// The links to the base, the commit and the run.
     source: Option<AnyView>,
+    commits: Option<AnyView>,
     /// Whether the user is the requester.
     is_own: bool,
-    moment: Moment,
 ) -> impl IntoView {
     let LinkedComparison { comparison, followers } = comparison;
     let heading = comparison.summary.heading();
     let object = heading_object(&heading);
     let mut summary = comparison.shown_summary();
     summary.lines.retain(|line| !heading.lines.contains(line));
-    let base = &comparison.base;
-    let link = view! { <a class="link" href=format!("/approvals/{}", base.id)>{format!("#{}", base.number)}</a> };
-    let since = view! { <span>{rich!(release.since, base = link, when = moment.ago(base.deployed_at))}</span> };
-    let leg = comparison
-        .leg
-        .as_deref()
-        .map(|leg| view! { <span><bdi>{t!(release.leg, leg = reveal_hidden(leg).0)}</bdi></span> });
     let same = comparison.same_as.map(|number| view! { <p class="changes-note">{t!(release.same_as, number)}</p> });
     view! {
         <section id="summary" class=card_class(&summary)>
             <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {heading.text}</h2>
-            <p class="row-meta changes-source">{object} {since} {leg} {source}</p>
+            <p class="row-meta changes-source">{object} {source}</p>
             {change_list(&summary, MIN_LINES)}
             {same}
             {note_list(&summary, is_own)}
+            {commits}
             {followers.render(summary.format)}
         </section>
     }

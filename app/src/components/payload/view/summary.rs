@@ -99,6 +99,7 @@ pub fn ChangeSummaryCard(
     /// The line below the headline, with the links to the commit and the run.
     #[prop(optional_no_strip)]
     source: Option<AnyView>,
+    #[prop(optional_no_strip)] commits: Option<AnyView>,
     /// Why the release isn't compared with the last deployment. Only for a payload without `before`.
     #[prop(optional_no_strip)]
     not_compared: Option<String>,
@@ -128,6 +129,7 @@ pub fn ChangeSummaryCard(
             {change_list(&summary, MIN_LINES)}
             {not_compared.map(|text| note(text.into_any(), true))}
             {notes}
+            {commits}
             {followers.render(summary.format)}
         </section>
     }

@@ -12,6 +12,7 @@ use crate::components::payload::{
 };
 use crate::components::requests::access::is_access;
 use crate::components::requests::bound_inputs::BoundInputsCard;
+use crate::components::requests::commits::commit_list;
 use crate::components::requests::policy_changes::PolicyChangesCard;
 use crate::components::requests::source::source_links;
 use crate::kit::Disclosure;
@@ -29,7 +30,8 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     // user unfolded.
     let comparison = data.overview.context.comparison.as_ref();
     let base = comparison.map(|comparison| (comparison.base.number, comparison.same_as, &comparison.summary.headline));
-    let base_key = format!("base {base:?}");
+    let commit_base = data.overview.context.commits.as_ref().map(|range| range.base.number);
+    let base_key = format!("base {base:?} {commit_base:?}");
     let follows_runs = (request.state.is_open() && RELEASE_ACTIONS.contains(&request.action)).then_some("");
     let since = data.changes_since_earlier.take().map(|diff| view! { <ResubmissionCard diff /> });
     let options = Some(data.viewer_options.clone());
@@ -57,10 +59,11 @@ fn shown_payload(data: &RequestPageData) -> Option<&RenderedPayload> {
 fn summary(data: &RequestPageData, comparison: Option<LinkedComparison>) -> AnyView {
     let request = data.request();
     let context = &data.overview.context;
-    let source = source_links(context);
+    let source = source_links(context, data.moment);
+    let commits = commit_list(context);
     let is_own = data.is_own();
     if let Some(comparison) = comparison {
-        return view! { <ComparisonCard comparison source is_own moment=data.moment /> }.into_any();
+        return view! { <ComparisonCard comparison source commits is_own /> }.into_any();
     }
     let payload = shown_payload(data);
     // A request of an earlier release has no stored summary.
@@ -70,7 +73,7 @@ fn summary(data: &RequestPageData, comparison: Option<LinkedComparison>) -> AnyV
     };
     let summary = LinkedSummary::new(summary, payload);
     let not_compared = if payload.has_before { None } else { context.not_compared.clone() };
-    view! { <ChangeSummaryCard summary is_own source not_compared /> }.into_any()
+    view! { <ChangeSummaryCard summary is_own source commits not_compared /> }.into_any()
 }
 
 fn payload(data: &mut RequestPageData, intro: Option<AnyView>) -> Option<AnyView> {

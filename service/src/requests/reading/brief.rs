@@ -72,17 +72,22 @@ impl ShownChanges {
         if stored.has_commits && !hides_base {
             shown.commits = commits::load_visible(tx, organization, recipient, request, facts, system.now()).await?;
         }
-        if let Some(comparison) = &mut shown.comparison
-            && request.state.name().is_open()
-        {
-            // A message names only the numbers and states of these runs, on a target that its recipient can read.
-            let (reader, now) = (Reader::system(organization), system.now());
-            let mut runs =
-                later_runs::runs_since(tx, reader, request, stored.outline.as_ref(), comparison, now).await?;
-            // A command at a gate can also concern other projects.
-            runs.retain(|run| run.admission.is_none() || recipient.can_read(run, request, &facts.roster));
-            shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::later(run, "", now)).collect();
-        }
+
+        // A message names only the numbers and states of these runs, on a target that its recipient can read.
+        let (reader, now) = (Reader::system(organization), system.now());
+        let mut runs = match &mut shown.comparison {
+            _ if !request.state.name().is_open() => Vec::new(),
+            Some(comparison) => {
+                later_runs::runs_since(tx, reader, request, stored.outline.as_ref(), comparison, now).await?
+            }
+            None if stored.outline.is_some() && !hides_base => {
+                later_runs::rollbacks_since_last_release(tx, reader, request, now).await?
+            }
+            None => Vec::new(),
+        };
+        // A command at a gate can also concern other projects.
+        runs.retain(|run| run.admission.is_none() || recipient.can_read(run, request, &facts.roster));
+        shown.later_runs = runs.iter().take(MAX_LATER_RUNS).map(|run| RunView::later(run, "", now)).collect();
         Ok(shown)
     }
 

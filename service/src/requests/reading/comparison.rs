@@ -126,6 +126,8 @@ pub(in crate::requests) async fn store_new(
         (Some(newest), _) => ComparisonState::Due(now, newest),
     };
     store::save_new(tx, loaded, &reading.outline, &reading.images, state, newest).await?;
+    // Searching for rollbacks would cost each opening two statements. Later reads have a probe, and name them.
+    loaded.hints.absent.rollbacks = true;
     if let Some((base, history)) = early.and_then(|early| early.commits.as_ref()) {
         commits::store_new(tx, loaded, *base, history, now).await?;
     }

@@ -138,16 +138,22 @@ pub(in crate::requests) async fn load_stored_context(
     context.not_compared = doubt.map(BaseDoubt::describe);
     context.co_requester = roster.co_requester(request.id).map(|id| Ref::new(id.0, roster.member_name(id)));
     context.policy_notes = PolicyNote::for_request(request, context.comparison.as_ref());
+
     // "No changes" would mislead without the runs since the base.
-    if let Some(comparison) = &mut context.comparison
-        && request.state_at(now).is_open()
-        && !current.loaded.hints.absent.runs_since_base
-    {
-        let outline = current.loaded.hints.outline()?;
-        let later = later_runs::runs_since(tx, caller.reader(), request, outline.as_ref(), comparison, now).await?;
-        let environment = current.facts.directory.environment_name(&request.target).unwrap_or(&request.target_name);
-        context.later_runs = later.iter().map(|run| RunView::later(run, environment, now)).collect();
-    }
+    let hints = &current.loaded.hints;
+    let later = match &mut context.comparison {
+        _ if !request.state_at(now).is_open() => Vec::new(),
+        Some(_) if hints.absent.runs_since_base => Vec::new(),
+        Some(comparison) => {
+            later_runs::runs_since(tx, caller.reader(), request, hints.outline()?.as_ref(), comparison, now).await?
+        }
+        None if hints.is_release && !hides_base && !hints.absent.rollbacks => {
+            later_runs::rollbacks_since_last_release(tx, caller.reader(), request, now).await?
+        }
+        None => Vec::new(),
+    };
+    let environment = current.facts.directory.environment_name(&request.target).unwrap_or(&request.target_name);
+    context.later_runs = later.iter().map(|run| RunView::later(run, environment, now)).collect();
     Ok(context)
 }
 

@@ -11,7 +11,7 @@ use crate::store::{Reader, Tx};
 use governance::change_summary::ReleaseOutline;
 use governance::comparison::Comparison;
 use governance::event::EventKind;
-use governance::ids::{EnvironmentId, OrganizationId};
+use governance::ids::{EnvironmentId, OrganizationId, RequestId};
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, SubQueryStatement, UnionType};
 use sea_orm::{
@@ -25,12 +25,25 @@ const MAX_LATER_RESULTS: u64 = 20;
 /// Whether a Cluster Rollback or a change at a gate has followed the base of a release, for its rows of `requests` and
 /// `change_summaries`. `neighbours` explains the form of such probes.
 pub(super) fn has_changed_since_base() -> String {
+    let base = "SELECT base.sequence FROM events AS base \
+        WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded'";
+    format!("({HAS_PASSED_SINCE_BASE} OR {})", has_rollback_since(base))
+}
+
+/// The probe for [`rollbacks_since_last_release`].
+pub(super) fn has_rollback_since_last_release() -> String {
+    has_rollback_since(
+        "SELECT newest.deployed_sequence FROM change_summaries AS newest \
+         WHERE newest.deployed_to = requests.environment_id ORDER BY newest.deployed_sequence DESC LIMIT 1",
+    )
+}
+
+/// `sequence` selects that of an event.
+fn has_rollback_since(sequence: &str) -> String {
     format!(
-        "({HAS_PASSED_SINCE_BASE} OR (SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
+        "(SELECT 1 FROM events AS ended WHERE ended.organization_id = requests.organization_id \
          AND ended.environment_id = requests.environment_id AND ended.kind || '' IN ('request.succeeded', 'request.failed') \
-         AND ended.sequence > (SELECT base.sequence FROM events AS base \
-             WHERE base.request_id = change_summaries.base_id AND base.kind || '' = 'request.succeeded') \
-         AND {} ORDER BY ended.sequence LIMIT 1) IS NOT NULL)",
+         AND ended.sequence > ({sequence}) AND {} ORDER BY ended.sequence LIMIT 1) IS NOT NULL",
         is_cluster_rollback("ended")
     )
 }
@@ -79,6 +92,20 @@ pub(crate) async fn runs_since(
     Ok(found)
 }
 
+/// Returns the Cluster Rollbacks since the last deployment, for a release that isn't compared with it.
+pub(crate) async fn rollbacks_since_last_release(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    let Some(environment) = request.target.environment else { return Ok(Vec::new()) };
+    let Some(last) = comparisons::last_successes(tx, environment, 1).await?.pop() else { return Ok(Vec::new()) };
+    let ended = find_ended(tx, reader.organization, environment, last.id).await?;
+    let ids = Vec::from_iter(ended.into_iter().filter(|(.., is_rollback)| *is_rollback).map(|(id, ..)| id));
+    if ids.is_empty() { Ok(Vec::new()) } else { read_many(tx, reader, ids, now).await }
+}
+
 /// Stores the headline that a release had when it stopped being open, because no later runs are read from then on.
 pub(super) async fn keep_doubt(tx: &Tx, release: &LoadedRequest) -> Result<(), Error> {
     let Some(mut comparison) = release.hints.comparison()? else { return Ok(()) };
@@ -103,24 +130,9 @@ async fn find_candidates(
     environment: EnvironmentId,
     comparison: &Comparison,
 ) -> Result<Candidates, Error> {
-    let results = [EventKind::RequestSucceeded, EventKind::RequestFailed].map(EventKind::key);
-    let summary = events::Entity::belongs_to(change_summaries::Entity);
-    let summary = summary.from(E::RequestId).to(change_summaries::Column::RequestId);
-    let ended = events::Entity::find()
-        .select_only()
-        .column(E::RequestId)
-        .column(change_summaries::Column::Outline)
-        .expr(Expr::cust(is_cluster_rollback("events")))
-        .join(JoinType::LeftJoin, summary.into())
-        .filter(E::OrganizationId.eq(organization.0))
-        .filter(E::EnvironmentId.eq(environment.0))
-        .filter(E::Sequence.into_expr().gt(success_of_base(comparison)))
-        // `||` keeps the database from using the index of all results in the organization.
-        .filter(Expr::cust("kind || ''").is_in(results))
-        .order_by_desc(E::Sequence)
-        .limit(MAX_LATER_RESULTS);
+    let base = comparison.base.id;
     let mut found = Candidates { runs: Vec::new(), passed: Vec::new() };
-    for (id, outline, is_rollback) in ended.into_tuple::<(Uuid, Option<String>, bool)>().all(&**tx).await? {
+    for (id, outline, is_rollback) in find_ended(tx, organization, environment, base).await? {
         if is_rollback {
             found.passed.push(id);
         } else {
@@ -138,7 +150,7 @@ async fn find_candidates(
     };
     let running =
         select(false).filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(StateName::Executing.word()));
-    let passed_ids = passes::select_since(environment, success_of_base(comparison));
+    let passed_ids = passes::select_since(environment, success_of_base(base));
     let passed = select(true).filter(C::Id.in_subquery(passed_ids.into_query()));
     let all = running.into_query().union(UnionType::All, passed.into_query()).take();
     for row in tx.query_all(&all).await? {
@@ -153,10 +165,35 @@ async fn find_candidates(
     Ok(found)
 }
 
+/// Returns the requests that have ended since the base, each with its outline and whether it's a Cluster Rollback.
+async fn find_ended(
+    tx: &Tx,
+    organization: OrganizationId,
+    environment: EnvironmentId,
+    base: RequestId,
+) -> Result<Vec<(Uuid, Option<String>, bool)>, Error> {
+    let results = [EventKind::RequestSucceeded, EventKind::RequestFailed].map(EventKind::key);
+    let summary = events::Entity::belongs_to(change_summaries::Entity);
+    let summary = summary.from(E::RequestId).to(change_summaries::Column::RequestId);
+    let ended = events::Entity::find()
+        .select_only()
+        .column(E::RequestId)
+        .column(change_summaries::Column::Outline)
+        .expr(Expr::cust(is_cluster_rollback("events")))
+        .join(JoinType::LeftJoin, summary.into())
+        .filter(E::OrganizationId.eq(organization.0))
+        .filter(E::EnvironmentId.eq(environment.0))
+        .filter(E::Sequence.into_expr().gt(success_of_base(base)))
+        // `||` keeps the database from using the index of all results in the organization.
+        .filter(Expr::cust("kind || ''").is_in(results))
+        .order_by_desc(E::Sequence)
+        .limit(MAX_LATER_RESULTS);
+    Ok(ended.into_tuple().all(&**tx).await?)
+}
+
 /// Returns the sequence of the event with which the base succeeded.
-fn success_of_base(comparison: &Comparison) -> Expr {
-    let of_base =
-        events::Entity::find().select_only().column(E::Sequence).filter(E::RequestId.eq(comparison.base.id.0));
+fn success_of_base(base: RequestId) -> Expr {
+    let of_base = events::Entity::find().select_only().column(E::Sequence).filter(E::RequestId.eq(base.0));
     let success = of_base.filter(Expr::cust("kind || ''").eq(EventKind::RequestSucceeded.key()));
     SubQueryStatement::from(success.into_query()).into()
 }

@@ -61,6 +61,7 @@ const OTHER_PARTS: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.r
 pub(crate) struct AbsentNeighbours {
     pub newer_run: bool,
     pub runs_since_base: bool,
+    pub rollbacks: bool,
     pub rejection: bool,
     pub included_rejection: bool,
     pub runs_elsewhere: bool,
@@ -74,11 +75,13 @@ pub fn select_with_probes() -> SelectStatement {
     let only_runs_outdate = format!("{is_open} AND requests.outage_record_id IS NULL");
     let is_compared =
         format!("{is_open} AND change_summaries.base_id IS NOT NULL AND change_summaries.compare_at IS NULL");
+    let is_not_compared = format!("{is_open} AND change_summaries.is_release AND change_summaries.base_id IS NULL");
     let has_artifact =
         format!("COALESCE(requests.artifact, requests.digest) <> '{}'", governance::payload::digest(None));
     for (name, applies, probe) in [
         ("no_newer_run", only_runs_outdate.as_str(), NEWER_RUN),
         ("no_runs_since_base", is_compared.as_str(), format!("{RUNS_SINCE_BASE} OR {HAS_PASSED_SINCE_BASE}").as_str()),
+        ("no_rollbacks", is_not_compared.as_str(), super::later_runs::has_rollback_since_last_release().as_str()),
         ("no_rejection", is_open, REJECTION),
         ("no_included_rejection", is_open, INCLUDED_REJECTION),
         ("no_runs_elsewhere", has_artifact.as_str(), runs_elsewhere().as_str()),
@@ -94,6 +97,7 @@ impl AbsentNeighbours {
         Ok(Self {
             newer_run: row.try_get_by("no_newer_run")?,
             runs_since_base: row.try_get_by("no_runs_since_base")?,
+            rollbacks: row.try_get_by("no_rollbacks")?,
             rejection: row.try_get_by("no_rejection")?,
             included_rejection: row.try_get_by("no_included_rejection")?,
             runs_elsewhere: row.try_get_by("no_runs_elsewhere")?,

@@ -174,8 +174,13 @@ async fn a_cluster_rollback_stays_on_the_board_until_the_next_release_whose_page
         [("6.0.9", true), ("6.0.10", false)]
     );
 
-    let next = scene.open("6.0.11").await;
     let expected = format!("#{} has rolled back the last deployment. This release could undo that.", rollback.number);
+    let mut with_before = manifests("6.0.11");
+    with_before["before"] = manifests("6.0.9")["text"].clone();
+    let context = scene.context(&scene.open_as("release.deploy", "production", with_before).await).await;
+    assert_eq!(Vec::from_iter(context.later_runs.iter().map(|run| run.describe_as_later())), [expected.as_str()]);
+
+    let next = scene.open("6.0.11").await;
     let context = scene.context(&next).await;
     assert_eq!(Vec::from_iter(context.later_runs.iter().map(|run| run.describe_as_later())), [expected]);
     assert_eq!(context.comparison.unwrap().summary.headline, "6.0.10 → 6.0.11, and maybe more");

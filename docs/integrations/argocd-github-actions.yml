@@ -17,7 +17,7 @@ jobs:
       APP: api
       LIVE: ${{ inputs.LIVE && 'true' || '' }}
     steps:
-      - { uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd, with: { persist-credentials: false } } # v6.0.2
+      - { uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd, with: { persist-credentials: false, fetch-depth: 100 } } # v6.0.2
       - run: |
           curl -fsS --retry 5 --proto =https --create-dirs -o .bin/countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
           curl -fsS --retry 5 --create-dirs -o .bin/argocd "https://$ARGOCD_SERVER/download/argocd-linux-amd64"

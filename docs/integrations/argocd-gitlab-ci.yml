@@ -11,6 +11,7 @@ sync:
   timeout: 3 hours
   variables:
     COUNTERSIGN_URL: https://countersign.example.com
+    GIT_DEPTH: 100
     ARGOCD_OPTS: --grpc-web
     APP: api
   id_tokens:

@@ -24,7 +24,7 @@ jobs:
       LEG: ${{ toJSON(matrix) }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with: { persist-credentials: false }
+        with: { persist-credentials: false, fetch-depth: 100 }
       - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with: { name: release }
       - run: |

@@ -18,6 +18,7 @@ deploy:
   timeout: 3 hours
   variables:
     COUNTERSIGN_URL: https://countersign.example.com
+    GIT_DEPTH: 100
   id_tokens:
     COUNTERSIGN_ID_TOKEN:
       aud: https://countersign.example.com

@@ -38,6 +38,16 @@ for (const host of ["github", "gitlab"] as const) {
       expect((await site.rest.get("/requests")).items[0]).toMatchObject({ reason: "Release 1.0", artifact: first.commit, requester: { name: "ana" } });
     });
 
+    test("a release lists the commits since the last deployment", async ({ site }) => {
+      const repository = new Repository(site, host, await site.recipe(host));
+      await expectExit(await approve(site, await repository.start(repository.push("1.0"))), 0, "succeeded");
+      const runs = [repository.push("1.1"), repository.push("1.2"), repository.push("1.3")].reverse();
+      const job = await repository.start(runs[0]!);
+      const { commits } = await site.rest.get(`/requests/${await requestOf(job)}`);
+      expect(commits.items).toMatchObject(runs.map(({ commit }) => ({ id: commit, author: "Ana" })));
+      await expectExit(await approve(site, job), 0, "Release 1.1 · Ana");
+    });
+
     test("a re-run continues a waiting or approved request, and asks again after a failure", async ({ site }) => {
       const repository = new Repository(site, host, await site.recipe(host));
       const run = repository.push("1.0");

@@ -46,6 +46,8 @@ export interface HostedJob {
 
 export class Repository {
   private runs = 0;
+  /** The folder of the newest run, whose history the next one continues. */
+  private newest?: string;
 
   constructor(
     private readonly site: Site,
@@ -69,6 +71,8 @@ export class Repository {
 
   push(version: string, otherFiles: Record<string, string> = {}): Run {
     const folder = mkdtempSync(join(this.site.folder, "run-"));
+    if (this.newest) cpSync(join(this.newest, ".git"), join(folder, ".git"), { recursive: true });
+    this.newest = folder;
     const files = {
       ...otherFiles,
       [RECIPE_PATHS[this.host]]: this.recipe,
@@ -79,8 +83,8 @@ export class Repository {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text, { mode: 0o755 });
     }
-    const script = `git init -qb main && git remote add origin https://code.example/acme/api.git && git add . &&
-      git -c user.name=Ana -c user.email=ana@acme.example commit -qm "Release ${version}" && git rev-parse HEAD`;
+    const script = `git init -qb main 2>/dev/null && git config remote.origin.url https://code.example/acme/api.git && git add . &&
+      git -c user.name=Ana -c user.email=ana@acme.example commit --allow-empty -qm "Release ${version}" && git rev-parse HEAD`;
     return { id: ++this.runs, commit: execFileSync("sh", ["-c", script], { cwd: folder }).toString().trim(), folder, attempts: 0 };
   }
 

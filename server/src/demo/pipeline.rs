@@ -23,6 +23,8 @@ const STARTER: &str = "ethan";
 pub struct PipelineRun {
     pub id: u32,
     pub commit: &'static str,
+    /// The commit and its parents, as `git cat-file --batch` prints them.
+    pub history: &'static str,
 }
 
 /// Creates the service account that trusts the pipeline.

@@ -1,5 +1,7 @@
 //! Defines demo scenarios, and runs their steps in chronological order.
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use std::collections::BTreeMap;
 
 use chrono::{Days, TimeDelta};
@@ -263,6 +265,7 @@ async fn start_scenario(
             let body = OpenBody { resubmission_of: earlier, ..(**body).clone() };
             let mut submission = Submission::new(body).with_token_secret(token.as_deref());
             submission.options = scenario.options.clone();
+            submission.commits = scenario.run.map(|run| STANDARD.encode(run.history));
             let view = requests::submit(system, caller, submission, None).await?.request;
             return Ok((
                 ScenarioRequest { id: view.id, digest: view.payload.digest, claim: None, session: None },

@@ -8,8 +8,12 @@ use crate::demo::pipeline::{JOB, PipelineRun};
 use crate::demo::scenario::ScenarioStep::{Claim, Comment, Report};
 use crate::demo::scenario::approve;
 
-const LAST_RUN: PipelineRun = PipelineRun { id: 1951, commit: "9c1d07be52a34f68b0e7d2c5a41f3986e0b7d4a2" };
-const NEXT_RUN: PipelineRun = PipelineRun { id: 1987, commit: "4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e" };
+const LAST_RUN: PipelineRun = PipelineRun { id: 1951, commit: "9c1d07be52a34f68b0e7d2c5a41f3986e0b7d4a2", history: "" };
+const NEXT_RUN: PipelineRun = PipelineRun {
+    id: 1987,
+    commit: "e9f43b0263f4702d2011fd0b5320c0dca12ff7c7",
+    history: include_str!("../files/commits.txt"),
+};
 
 pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
     let release = |at, target, version, run, reason| {

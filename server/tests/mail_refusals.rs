@@ -43,6 +43,7 @@ async fn an_email_is_given_up_only_for_its_recipient_or_its_size() {
         ("MAIL", "550 5.7.0 Mail relay denied", false),
         ("MAIL", "550 Unknown sender", false),
         ("RCPT", "554 5.7.1 Relay access denied", false),
+        ("RCPT", "550 relay not permitted", false),
         ("DATA", "550 Not today", false),
         (".", "554 Message rejected: Sending paused for this account", false),
         ("RCPT", "550 5.1.1 No such user", true),

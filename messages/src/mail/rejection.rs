@@ -19,9 +19,10 @@ impl SmtpOutcome {
     /// so it's retried until it passes or an administrator notices. `text` is the server's reply, and `error` is the
     /// message for users.
     pub fn from_smtp_reply(stage: SmtpStage, status: u16, text: &str, error: String) -> Self {
-        // The enhanced codes are those of RFC 3463. Exchange adds 5.1.10 for an unknown recipient.
+        // The enhanced codes are those of RFC 3463. Exchange adds 5.1.10 for an unknown recipient. A plain 550 isn't
+        // enough, because Exim also refuses a client or a sender that way.
         let code = parse_enhanced_status(text);
-        let is_wrong_address = matches!((status, code), (500.., Some([5, 1, 1..=4 | 6 | 10])) | (550, None));
+        let is_wrong_address = matches!((status, code), (500.., Some([5, 1, 1..=4 | 6 | 10])));
         let is_wrong_recipient = stage == SmtpStage::Recipient && is_wrong_address;
         let is_too_large = match code {
             Some(code) => status >= 500 && matches!(code, [5, 2, 3] | [5, 3, 4]),
@@ -53,14 +54,15 @@ mod tests {
     fn only_a_wrong_recipient_and_the_size_are_permanent() {
         let everywhere = &[Sender, Recipient, Content][..];
         for (status, text, permanent_at) in [
-            (550, "no such user", &[Recipient][..]),
-            (550, "sorry, no mailbox here by that name (#5.1.1)", &[Recipient]),
+            (550, "sorry, no mailbox here by that name (#5.1.1)", &[Recipient][..]),
             (550, "5.1.1 <x@relay.example.com>: User unknown in relay recipient table", &[Recipient]),
             (501, "5.1.3 Bad recipient address syntax", &[Recipient]),
             (550, "5.1.10 RESOLVER.ADR.RecipientNotFound", &[Recipient]),
             (552, "5.3.4 Message size exceeds fixed limit", everywhere),
             (550, "5.2.3 Message too large for this recipient", everywhere),
             (552, "Message size exceeds fixed limit", &[Content]),
+            (550, "relay not permitted", &[]),
+            (550, "Sender verification failed", &[]),
             (550, "5.7.0 Mail relay denied", &[]),
             (554, "Message rejected: Sending paused for this account", &[]),
             (554, "5.7.1 Message rejected as spam", &[]),

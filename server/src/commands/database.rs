@@ -38,6 +38,7 @@ pub fn sqlite_url(file: &Path) -> String {
 /// The first call generates the key that signs the audit log, unless the settings name a key file. An unavailable key
 /// is logged as an error, but doesn't stop the command.
 pub async fn open(config: &Config) -> Result<System, CommandError> {
+    check_secret_keys_before_upgrade(config).await?;
     let system = open_unchecked(config).await?;
     apply_secret_keys(config, &system).await?;
     if let Err(SigningKeyUnavailable(why)) = audit::try_signing_key(&system).await.map_err(to_command_error)? {
@@ -63,16 +64,30 @@ pub(super) async fn apply_secret_keys(config: &Config, system: &System) -> Resul
             encrypted = system.store.encrypts_secrets(),
             "rewrote the stored secrets for the current key"
         ),
-        Err(service::Error::Conflict(what)) => {
-            return Err(match &config.secrets_key_file {
-                None => t!(commands.secrets_key_missing, what),
-                Some(file) => t!(commands.secrets_key_wrong, what, path = file.display()),
-            }
-            .into());
-        }
-        Err(error) => return Err(to_command_error(error)),
+        Err(error) => return Err(explain_key_error(config, error)),
     }
     Ok(())
+}
+
+/// After the migration, a wrong key would leave no release that can start.
+async fn check_secret_keys_before_upgrade(config: &Config) -> Result<(), CommandError> {
+    let keys = config.secrets_key_file.as_deref().map(read_secret_keys).transpose()?;
+    ensure_file_exists(&config.database_url)?;
+    if upgrade::find_earlier_release(&config.database_url).await?.is_none() {
+        return Ok(());
+    }
+    let store = connect(&config.database_url).await?.with_secret_keys(keys.unwrap_or_default());
+    let checked = secrets::check_keys(&store).await;
+    store.close().await.map_err(to_command_error)?;
+    checked.map_err(|error| explain_key_error(config, error))
+}
+
+fn explain_key_error(config: &Config, error: service::Error) -> CommandError {
+    let service::Error::Conflict(what) = error else { return to_command_error(error) };
+    match &config.secrets_key_file {
+        None => t!(commands.secrets_key_missing, what).into(),
+        Some(file) => t!(commands.secrets_key_wrong, what, path = file.display()).into(),
+    }
 }
 
 /// Like [`open`], but reads and writes nothing after the migrations.

@@ -15,8 +15,17 @@ async fn the_server_starts_only_with_the_key() {
         fs::create_dir(folder.path().join("data")).unwrap();
         fs::copy(release.file_path("encrypted.db"), folder.path().join("data/countersign.db")).unwrap();
 
+        let url = format!("sqlite://{}/data/countersign.db", folder.path().display());
+        let applied = migration::applied_count(&url).await.unwrap();
+        let wrong_key = folder.path().join("wrong.key");
+        fs::write(&wrong_key, "a".repeat(64)).unwrap();
+
         let error = run(folder.path(), &["migrate"]).await.unwrap_err().to_string();
         assert!(error.contains("Set COUNTERSIGN_SECRETS_KEY_FILE"), "{error}");
+        let error = run(folder.path(), &["--secrets-key-file", wrong_key.to_str().unwrap(), "migrate"]).await;
+        assert!(error.unwrap_err().to_string().contains("Add the earlier key"));
+        assert_eq!(migration::applied_count(&url).await.unwrap(), applied, "the earlier release can still start");
+
         run(folder.path(), &["--secrets-key-file", &release.file_path("secrets.key"), "migrate"]).await.unwrap();
     }
 }

@@ -1,8 +1,10 @@
 //! The encryption of stored secrets (docs/operation.md). These operations are for the server's administrator.
 
 mod apply_keys;
+mod check_keys;
 mod reset;
 
 pub use crate::store::SecretKeys;
 pub use apply_keys::apply_keys;
+pub use check_keys::check_keys;
 pub use reset::reset;

@@ -1,12 +1,12 @@
 //! Reads and rewrites all stored secrets at once. Their columns are those of the type [`StoredSecret`].
 
 use super::copy::{Table, all_tables};
-use crate::store::Tx;
 use crate::store::entities::{
     StoredSecret, audit_keys, cluster_gates, code_host_tokens, executions, executors, factors, slack_connections,
     webhooks,
 };
 use crate::store::outgoing::signing::SigningSecrets;
+use crate::store::{Store, Tx};
 use crate::{Error, secret};
 use governance::ids::OrganizationId;
 use sea_orm::sea_query::{Expr, ExprTrait, Query};
@@ -48,6 +48,21 @@ pub(crate) async fn find_outdated(tx: &Tx) -> Result<Vec<OutdatedSecret>, Error>
         }
     }
     Ok(found)
+}
+
+/// Counts the secrets that the keys can't decrypt, in a database of this or an earlier release.
+pub(crate) async fn count_unreadable(store: &Store) -> Result<usize, Error> {
+    let mut count = 0;
+    for (table, column) in columns() {
+        let mut query = Query::select();
+        query.column((table, column)).from(table).and_where(Expr::col((table, column)).is_not_null());
+        // An earlier release can lack the column, and on PostgreSQL a failed statement ends its transaction.
+        let tx = store.read().await?;
+        for row in tx.query_all(&query).await.unwrap_or_default() {
+            count += usize::from(tx.secret_keys().try_open(&row.try_get_by(column)?).is_none());
+        }
+    }
+    Ok(count)
 }
 
 async fn find_outdated_in(tx: &Tx, table: &Table, column: &'static str) -> Result<Vec<OutdatedSecret>, Error> {

@@ -57,6 +57,21 @@ async fn same_origin_requests_are_accepted() {
 }
 
 #[tokio::test]
+async fn login_over_plain_http_names_the_public_url() {
+    let site = site_with(&["--public-url", "https://countersign.example"]).await;
+    site.owner().await;
+    for (host, is_refused) in [("lan.example:3000", true), ("localhost:3000", false), ("cs.localhost:3000", false)] {
+        let request = site.browser().post("/forms/accounts/log-in").add_header("host", value(host));
+        let request = request.add_header("origin", format!("http://{host}")).add_header("accept", "text/html");
+        let request = request.add_header("referer", format!("http://{host}/login"));
+        let answer = request.form(&[("email", "di@example.com"), ("password", crate::site::PASSWORD)]).await;
+        // A new browser has no cookie, as if it had dropped the secure one.
+        let page = site.browser().get(answer.header("location").to_str().unwrap()).await.text();
+        assert_eq!(page.contains("Open https://countersign.example, and log in"), is_refused, "{host}");
+    }
+}
+
+#[tokio::test]
 async fn bearer_token_works_from_any_origin_and_never_falls_back_to_the_cookie() {
     let site = crate::site::site().await;
     let owner = site.owner().await;

@@ -11,7 +11,7 @@ use super::second_step::SecondStep;
 use crate::components::accounts::{DemoLoginCard, ProviderLinks};
 use crate::components::shell::{BareFrame, BrowserZone, Flash};
 use crate::form::{FormHandle, SubmitOnceScript};
-use crate::kit::{Button, Card, ErrorSummary, Field, Form, Size, TextInput, Variant};
+use crate::kit::{Button, Card, ErrorSummary, Field, Form, Notice, Size, TextInput, Tone, Variant};
 use crate::server_functions::accounts::LogIn;
 use crate::session::{DemoLogins, caller, has_passwords, system};
 use crate::{AppError, form, page};
@@ -44,6 +44,10 @@ fn LoginForm(next: String) -> impl IntoView {
     let demo = use_context::<DemoLogins>().unwrap_or_default().0;
     let wide = !demo.is_empty();
     let is_first_attempt = !form.is_refused();
+    let needs_https = system().ok().filter(|_| page::query("error").as_deref() == Some("http")).map(|system| {
+        let text = t!(login.needs_https, url = system.base_url());
+        view! { <Notice tone=Tone::Danger title=t!(login.failed)>{text}</Notice> }
+    });
     let (next_for_demo, next_for_passkey, next_for_providers) = (next.clone(), next.clone(), next.clone());
     view! {
         <Title text=t!(login.log_in) />
@@ -51,6 +55,7 @@ fn LoginForm(next: String) -> impl IntoView {
             <Card>
                 <h1 class="mb-4">{t!(login.log_in)}</h1>
                 <Form action={form::action::<LogIn>()}>
+                    {needs_https}
                     <ErrorSummary title=t!(login.failed) errors=form.problems(&[]) />
                     <input type="hidden" name="next" value=next />
                     <Field name="email" label=t!(login.email) required=true>

@@ -136,6 +136,18 @@ pub async fn run(folder: &Path, arguments: &[&str]) -> Result<(), CommandError> 
     commands::run(Cli::parse_from(["server", "--database-url", &url].iter().chain(arguments))).await
 }
 
+#[test]
+fn setup_link_warns_if_it_creates_the_database() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_server"));
+    command.current_dir(&folder).env_clear().args(["admin", "setup-link"]);
+    for warns in [true, false] {
+        let output = command.output().unwrap();
+        assert!(output.status.success() && output.stdout.starts_with(b"http://"));
+        assert_eq!(String::from_utf8_lossy(&output.stderr).contains("this creates a database"), warns);
+    }
+}
+
 #[tokio::test]
 async fn audit_key_is_generated_on_first_start_or_read_from_a_file() {
     let folder = tempfile::tempdir().unwrap();

@@ -9,6 +9,10 @@ use crate::config::Config;
 
 /// Prints a new one-time setup link, and invalidates older links. Fails if the installation is already set up.
 pub async fn print_setup_link(config: &Config) -> Result<(), CommandError> {
+    // In the wrong folder, a link would look right but open nothing. Scripts can still get it before the first start.
+    if let Some(path) = database::sqlite_path(&config.database_url).filter(|path| !path.exists()) {
+        eprintln!("{}", t!(commands.link_of_new_database, path = path.display()));
+    }
     database::with_system(config, async |system| {
         println!("{}", setup::link(system).await.map_err(to_command_error)?);
         Ok(())

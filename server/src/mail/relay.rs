@@ -19,6 +19,9 @@ use crate::tls;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// Shorter, so that a host's next address gets its turn if one drops packets.
+const ADDRESS_TIMEOUT: Duration = Duration::from_secs(10);
+
 const QUIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The connection settings for an SMTP server. Cheap to clone.
@@ -108,7 +111,10 @@ impl SmtpRelay {
             (Some(password), None) => Some((DEFAULT_MECHANISMS, password.clone())),
             (None, _) => None,
         };
-        let mut connection = self.connect().await.map_err(|error| describe_error(&error))?;
+        // lettre's own limit doesn't cover the greeting, which a port with TLS from the start never sends.
+        let connected = tokio::time::timeout(CONNECT_TIMEOUT, self.connect()).await;
+        let connected = connected.map_err(|_| t!(email.no_greeting, seconds = CONNECT_TIMEOUT.as_secs()))?;
+        let mut connection = connected.map_err(|error| describe_error(&error))?;
         let Some((mechanisms, secret)) = login else { return Ok(connection) };
         if connection.server_info().get_auth_mechanism(mechanisms).is_none() {
             let why = if self.tokens.is_some() { t!(email.no_oauth) } else { t!(email.no_password_login) };
@@ -130,7 +136,7 @@ impl SmtpRelay {
         };
         let address = (self.host.as_str(), self.port);
         let connecting =
-            AsyncSmtpConnection::connect_tokio1(address, Some(CONNECT_TIMEOUT), &self.greeting, implicit_tls, None);
+            AsyncSmtpConnection::connect_tokio1(address, Some(ADDRESS_TIMEOUT), &self.greeting, implicit_tls, None);
         let mut connection = connecting.await?;
         match &self.tls {
             Tls::Required(parameters) => connection.starttls(parameters.clone(), &self.greeting).await?,
@@ -194,4 +200,18 @@ fn describe_error(error: &Error) -> String {
     }
     let (outer, inner) = (error.to_string(), cause.to_string());
     if outer.contains(&inner) { outer } else { format!("{outer}: {inner}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn wait_for_the_greeting_ends() {
+        let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("smtp://{}?tls=required", silent.local_addr().unwrap());
+        let relay = SmtpRelay::from_url(&url, None, ClientId::default()).unwrap();
+        let error = relay.log_in().await.err().unwrap();
+        assert!(error.contains("use smtps://"), "{error}");
+    }
 }

@@ -39,6 +39,24 @@ jobs:
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with: { name: "${{ matrix.runner }}", path: dist, if-no-files-found: error }
 
+  # The build's container has no engine, and these runners do.
+  engine:
+    name: The images on Docker
+    needs: linux
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with: { persist-credentials: false }
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
+        with: { name: "${{ matrix.runner }}", path: dist }
+      - name: Run the manual's container lines
+        run: packaging/try-engine
+
   macos:
     name: The command for macOS
     runs-on: macos-15
@@ -54,7 +72,7 @@ jobs:
 
   publish:
     name: Publish
-    needs: [linux, macos]
+    needs: [linux, engine, macos]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

@@ -2,6 +2,7 @@
 
 mod group_commit;
 mod live;
+mod open_requests;
 mod outages;
 mod races;
 mod revocation;

@@ -30,8 +30,8 @@ use governance::policy::{Approval, Policy};
 use governance::{Requesters, Roster, StateName, Timestamp};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-use std::time::Instant;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// The limit on cached requests across all organizations, which takes about 100 MB.
@@ -39,6 +39,9 @@ const MAX_CACHED_REQUESTS: usize = 200_000;
 
 /// The maximum number of pending break-glass requests that are listed ahead of all other requests.
 const MAX_EMERGENCY_REQUESTS: usize = 50;
+
+/// How long a reader waits for another one's refresh. That one's connection can have stalled.
+const MAX_REFRESH_WAIT: Duration = Duration::from_secs(1);
 
 /// The id of a policy, and the version of it that a request uses.
 pub type PolicyVersionKey = (TemplateId, i32);
@@ -227,7 +230,14 @@ impl OpenRequests {
     }
 }
 
-pub(in crate::store) type OpenRequestsCache = OrgCache<Arc<OpenRequests>>;
+pub(in crate::store) type OpenRequestsCache = OrgCache<OpenRequestsEntry>;
+
+#[derive(Debug, Default)]
+pub(in crate::store) struct OpenRequestsEntry {
+    requests: Arc<OpenRequests>,
+    /// The reader that refreshes holds this, so that the others don't load the same changes.
+    refreshing: Arc<tokio::sync::Mutex<()>>,
+}
 
 /// Calls `work` with an organization's open requests, as the transaction sees them or slightly newer. The transaction
 /// must be read-only, because uncommitted writes must not reach the cache.
@@ -238,23 +248,38 @@ pub(crate) async fn with_open_requests<T>(
 ) -> Result<T, Error> {
     let row = snapshot(tx, organization).await?.row;
     let entry = tx.read_caches()?.open_requests.entry(organization);
-    let cached = lock(&entry).clone();
+    let cached = lock(&entry).requests.clone();
     if !cached.is_stale(&row, tx) {
         return Ok(work(&cached));
     }
-    let delta = OpenRequestsDelta::load(tx, &row, &cached).await?;
     // Release this reference, so that `Arc::make_mut` needs no copy unless another reader holds one.
     drop(cached);
-    let cached = {
-        let mut cached = lock(&entry);
-        // Another reader might have refreshed the cache in the meantime, with newer events.
-        if cached.is_stale(&row, tx) {
-            delta.apply_to(Arc::make_mut(&mut cached));
-        }
-        cached.clone()
-    };
+
+    let cached = refresh(tx, &row, &entry).await?;
     tx.read_caches()?.open_requests.set_size_and_evict(organization, cached.requests.len() + 1, MAX_CACHED_REQUESTS);
     Ok(work(&cached))
+}
+
+async fn refresh(
+    tx: &Tx,
+    row: &organizations::Model,
+    entry: &Mutex<OpenRequestsEntry>,
+) -> Result<Arc<OpenRequests>, Error> {
+    let refreshing = lock(entry).refreshing.clone();
+    let _turn = tokio::time::timeout(MAX_REFRESH_WAIT, refreshing.lock()).await.ok();
+    let cached = lock(entry).requests.clone();
+    if !cached.is_stale(row, tx) {
+        return Ok(cached);
+    }
+
+    let delta = OpenRequestsDelta::load(tx, row, &cached).await?;
+    drop(cached);
+    let mut entry = lock(entry);
+    // A reader that gave up waiting might have refreshed the cache in the meantime, with newer events.
+    if entry.requests.is_stale(row, tx) {
+        delta.apply_to(Arc::make_mut(&mut entry.requests));
+    }
+    Ok(entry.requests.clone())
 }
 
 /// Like [`with_open_requests`], but works in any transaction. A write transaction bypasses the cache and loads all

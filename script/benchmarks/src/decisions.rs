@@ -19,6 +19,8 @@ const CLIENTS: [usize; 2] = [1, 16];
 const ROUND_DURATION: Duration = Duration::from_millis(700);
 const ROUNDS: usize = 7;
 
+const OPA_TOKEN: &str = "a-token-for-measuring";
+
 struct Call {
     name: String,
     server: Arc<Server>,
@@ -42,7 +44,7 @@ impl Call {
 }
 
 pub async fn measure(demo: &Demo, previous: Option<&Demo>, opa: &Path, folder: &Path) -> Result<()> {
-    let mut calls = vec![opa_call(opa, folder)?];
+    let mut calls = vec![opa_call(opa, folder, true)?, opa_call(opa, folder, false)?];
     let policies = calls[0].answer().await?["result"].take();
     calls.extend(own_calls(demo, "", &policies, &folder.join("decisions.db")).await?);
     if let Some(previous) = previous {
@@ -72,18 +74,24 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, opa: &Path, folder: &
     Ok(())
 }
 
-fn opa_call(program: &Path, folder: &Path) -> Result<Call> {
+fn opa_call(program: &Path, folder: &Path, has_login: bool) -> Result<Call> {
     let (rules, address) = (folder.join("rules.rego"), free_address()?);
     std::fs::write(&rules, include_str!("rules.rego"))?;
     let mut command = Command::new(program);
     command.args(["run", "--server", "--skip-version-check", "--log-level", "error", "--addr", &address.to_string()]);
+    if has_login {
+        let access = folder.join("access.rego");
+        std::fs::write(&access, format!("package system.authz\n\nallow := input.identity == \"{OPA_TOKEN}\"\n"))?;
+        command.args(["--authentication=token", "--authorization=basic"]).arg(access);
+    }
+
     let input = json!({ "action": "release.deploy", "hour": 12, "weekday": "monday", "project": "checkout",
         "environment": "checkout/production", "name": "production", "cluster": "eu-1" });
     Ok(Call {
-        name: "OPA".to_owned(),
+        name: if has_login { "OPA" } else { "OPA, without a login" }.to_owned(),
         server: Server::start_at(command.arg(rules), address, &folder.join("opa.log"))?.into(),
         path: "/v1/data/countersign/applies".to_owned(),
-        caller: None,
+        caller: has_login.then(|| Caller::token(OPA_TOKEN)).transpose()?,
         body: Some(json!({ "input": input })),
     })
 }
@@ -93,7 +101,7 @@ fn free_address() -> Result<SocketAddr> {
 }
 
 /// Fails unless the simulation names OPA's `policies`, and the review passes.
-async fn own_calls(demo: &Demo, suffix: &str, policies: &Value, database: &Path) -> Result<[Call; 3]> {
+async fn own_calls(demo: &Demo, suffix: &str, policies: &Value, database: &Path) -> Result<[Call; 4]> {
     demo.copy(database)?;
     let server = Arc::new(demo.serve(database)?);
     let call = |name: &str, path: String, caller: Option<&Caller>, body| Call {
@@ -105,7 +113,12 @@ async fn own_calls(demo: &Demo, suffix: &str, policies: &Value, database: &Path)
     };
     let scenario =
         json!({ "action": "release.deploy", "target": { "environment": "checkout/production" }, "reason": "Fix" });
-    let simulation = call("simulation", "/api/v1/simulations".to_owned(), Some(&demo.token), Some(scenario));
+    let mut reviewed = scenario.clone();
+    let approval = |name: &str| json!({ "by": format!("{name}@northwind.example"), "verdict": "approve" });
+    reviewed["reviews"] = json!([approval("priya"), approval("sofia")]);
+    let simulate = |name, body| call(name, "/api/v1/simulations".to_owned(), Some(&demo.token), Some(body));
+    let simulation = simulate("simulation", scenario);
+    let with_reviews = simulate("simulation with two reviews", reviewed);
     let answer = simulation.answer().await?;
     let names = answer["policies"].as_array().into_iter().flatten().filter(|policy| policy["matched"] == true);
     let mut names = Vec::from_iter(names.map(|policy| policy["name"].clone()));
@@ -117,7 +130,7 @@ async fn own_calls(demo: &Demo, suffix: &str, policies: &Value, database: &Path)
     ensure!(answer["response"]["allowed"] == true, "the review was denied: {answer}");
     server.settle().await?;
     let gate = call("a request's gate", format!("/api/v1/requests/{}/gate", demo.approved), Some(&demo.token), None);
-    Ok([simulation, gate, review])
+    Ok([simulation, with_reviews, gate, review])
 }
 
 /// Adds a cluster whose gate enforces, and returns the path for its reviews.

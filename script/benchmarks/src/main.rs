@@ -2,6 +2,7 @@
 //! runs locally, and each result is compared with a baseline from the same run.
 
 mod approvers;
+mod burst;
 mod client;
 mod coverage;
 mod decisions;
@@ -87,7 +88,10 @@ async fn main() -> Result<()> {
                 releases::measure(&demo, folder, options.postgres.as_deref()).await?;
                 superseded::measure(&demo, folder, options.postgres.as_deref()).await?;
             }
-            Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,
+            Group::Reads => {
+                reads::measure(&demo, previous.as_deref(), folder).await?;
+                burst::measure(&demo, folder).await?;
+            }
             Group::Decisions => decisions::measure(&demo, previous.as_deref(), &options.opa, folder).await?,
             Group::Coverage => coverage::measure(&demo, previous.as_deref(), folder).await?,
             Group::Private => private::measure(&demo, folder).await?,

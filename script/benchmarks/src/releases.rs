@@ -11,7 +11,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 const DEPLOYMENTS: [usize; 2] = [20, 4_000];
-const PREVIEW_ENVIRONMENTS: [usize; 2] = [0, 1_000];
+const PREVIEW_ENVIRONMENTS: usize = 1_000;
 const WARM_UP_ROUNDS: usize = 5;
 const ROUNDS: usize = 100;
 
@@ -21,12 +21,18 @@ const MAX_RATIO: f64 = 1.2;
 /// The goal for the audit log's first page, as a multiple of the inbox.
 const MAX_LOG_RATIO: f64 = 2.5;
 
+/// The goal for the pages that list the deployments, as a multiple of their time after few.
+const MAX_HISTORY_RATIO: f64 = 1.3;
+
 const CALLS: [&str; 5] = ["open (REST)", "read (REST)", "request page", "owner's request page", "inbox"];
 
 pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
     let [few, many] = DEPLOYMENTS.map(|count| folder.join(format!("releases_{count}.db")));
-    deploy(demo, &few, DEPLOYMENTS[0], PREVIEW_ENVIRONMENTS[0]).await?;
-    deploy(demo, &many, DEPLOYMENTS[1], PREVIEW_ENVIRONMENTS[1]).await?;
+    deploy(demo, &few, DEPLOYMENTS[0]).await?;
+    deploy(demo, &many, DEPLOYMENTS[1]).await?;
+    compare_history_pages(demo, [demo.serve(&few)?, demo.serve(&many)?]).await?;
+
+    add_previews(demo, &many).await?;
     compare(demo, "SQLite", [demo.serve(&few)?, demo.serve(&many)?]).await?;
     let Some(postgres) = postgres else { return Ok(()) };
     let servers = [demo.serve_on_postgres(&few, postgres)?, demo.serve_on_postgres(&many, postgres)?];
@@ -44,12 +50,11 @@ pub fn release(version: usize) -> Value {
 }
 
 /// Creates a database with this many approved deployments to a new environment.
-async fn deploy(demo: &Demo, database: &Path, count: usize, previews: usize) -> Result<()> {
+async fn deploy(demo: &Demo, database: &Path, count: usize) -> Result<()> {
     eprintln!("Deploying {count} releases");
     demo.copy(database)?;
     let server = demo.serve(database)?;
     let mut client = Client::connect(server.address).await?;
-    let admin = demo.person("marcus");
     create_environment(demo, &mut client).await?;
     for version in 1..=count {
         let mut body = release(version);
@@ -57,7 +62,15 @@ async fn deploy(demo: &Demo, database: &Path, count: usize, previews: usize) -> 
         ship(demo, &mut client, &body).await?;
     }
     compare_log_with_inbox(demo, &mut client, count).await?;
-    for number in 0..previews {
+    drop(client);
+    server.stop()
+}
+
+async fn add_previews(demo: &Demo, database: &Path) -> Result<()> {
+    let server = demo.serve(database)?;
+    let mut client = Client::connect(server.address).await?;
+    let admin = demo.person("marcus");
+    for number in 0..PREVIEW_ENVIRONMENTS {
         client
             .post("/api/v1/environments", admin, &json!({ "project": "api", "name": format!("preview-{number}") }))
             .await?;
@@ -109,6 +122,34 @@ async fn compare_log_with_inbox(demo: &Demo, client: &mut Client, count: usize) 
     let row = vec![format!("{inbox:.1}"), format!("{log:.1}"), format!("{:.2}", log / inbox), goal.to_owned()];
     print_table(&title, &["inbox", "log", "ratio", "goal"], &[row]);
     Ok(())
+}
+
+async fn compare_history_pages(demo: &Demo, servers: [Server; 2]) -> Result<()> {
+    for server in &servers {
+        server.settle().await?;
+    }
+    let mut clients = [Client::connect(servers[0].address).await?, Client::connect(servers[1].address).await?];
+
+    let mut rows = Vec::new();
+    for (page, path) in [("Home", "/"), ("audit log", "/audit")] {
+        let mut samples = [Vec::new(), Vec::new()];
+        for round in 0..WARM_UP_ROUNDS + ROUNDS {
+            for (client, times) in clients.iter_mut().zip(&mut samples) {
+                let start = Instant::now();
+                client.get(path, demo.person("olivia")).await?;
+                times.extend((round >= WARM_UP_ROUNDS).then(|| milliseconds(start.elapsed())));
+            }
+        }
+        let [few, many] = samples.map(median);
+        let goal = if many / few > MAX_HISTORY_RATIO { "missed" } else { "met" };
+        let figures = [format!("{few:.1}"), format!("{many:.1}"), format!("{:.2}", many / few)];
+        rows.push([page.to_owned()].into_iter().chain(figures).chain([goal.to_owned()]).collect());
+    }
+
+    let title = format!("Pages that list deployments, in milliseconds. The goal is {MAX_HISTORY_RATIO} times at most.");
+    print_table(&title, &["page", "few", "many", "ratio", "goal"], &rows);
+    drop(clients);
+    servers.into_iter().try_for_each(Server::stop)
 }
 
 async fn compare(demo: &Demo, database: &str, servers: [Server; 2]) -> Result<()> {

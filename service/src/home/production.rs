@@ -3,14 +3,15 @@
 use crate::requests::lists::list::build_rows;
 use crate::store::Tx;
 use crate::store::organization::facts;
-use crate::store::requests::{read_many, recent_events};
+use crate::store::requests::read_many;
+use crate::store::requests::recent_events::{self, EventScope};
 use crate::{Caller, Error, System};
 use governance::event::EventKind;
 use governance::ids::RequestId;
 use governance::policy::production::is_production;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestWithContext;
-use governance::{Facts, Timestamp};
+use governance::{Facts, Target, Timestamp};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -54,11 +55,12 @@ async fn add_requests(
 ) -> Result<(), Error> {
     let mut known = BTreeMap::new();
     let mut before = i64::MAX;
+    let mut scope = None;
     for size in PAGE_SIZES {
         if ids.len() == MAX_REQUESTS {
             break;
         }
-        let mut events = recent_events::before(tx, caller.organization, kind, before, size).await?;
+        let mut events = recent_events::before(tx, caller.organization, kind, scope.as_ref(), before, size).await?;
         events.retain(|event| event.at >= since);
         let has_more = events.len() as u64 == size;
         before = events.last().map_or(before, |event| event.sequence);
@@ -74,6 +76,14 @@ async fn add_requests(
         if !has_more {
             break;
         }
+        // The newest events weren't enough, so thousands in other environments can follow.
+        scope.get_or_insert_with(|| production_since(since, facts));
     }
     Ok(())
+}
+
+fn production_since(since: Timestamp, facts: &Facts) -> EventScope {
+    let directory = &facts.directory;
+    let production = directory.environments().filter(|one| is_production(&Target::for_environment(one), directory));
+    EventScope { environments: production.map(|environment| environment.id).collect(), since }
 }

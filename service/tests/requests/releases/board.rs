@@ -131,6 +131,23 @@ async fn the_last_day_has_production_alone_and_keeps_a_failure_among_many_runs()
 }
 
 #[tokio::test]
+async fn the_last_day_finds_production_behind_many_runs_elsewhere() {
+    let scene = Releases::new().await;
+    scene.deploy("0.9").await;
+    scene.world.clock.advance(TimeDelta::hours(25));
+    let succeeded = scene.deploy("1.0").await;
+    scene.world.clock.advance(TimeDelta::minutes(1));
+    let running = scene.open("1.1").await;
+    scene.approve_and_run(&running, "running").await;
+    for patch in 0..25 {
+        let staging = scene.open_as("release.deploy", "staging", manifests(&format!("1.2.{patch}"))).await;
+        run(scene.system(), &scene.cast.el, staging.id, "succeeded").await;
+    }
+
+    assert_eq!(scene.last_day().await, [running.id, succeeded.id]);
+}
+
+#[tokio::test]
 async fn the_version_is_what_a_release_contains_also_if_it_was_stored_without_its_images() {
     use sea_orm::{EntityTrait, sea_query::Expr};
     use service::store::entities::change_summaries::{Column, Entity};

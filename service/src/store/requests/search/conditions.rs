@@ -193,7 +193,7 @@ pub(in crate::store) fn reviewed_by(member: Uuid) -> SelectStatement {
 }
 
 /// Selects the reviews in a member's name: their own, and those by their delegates.
-pub(super) fn reviewed_in_name_of(member: Uuid) -> SelectStatement {
+fn reviewed_in_name_of(member: Uuid) -> SelectStatement {
     use reviews::Column;
     let own = Condition::all().add(Column::MemberId.eq(member)).add(Column::OnBehalfOf.is_null());
     select_reviews().cond_where(Condition::any().add(own).add(Column::OnBehalfOf.eq(member))).to_owned()
@@ -220,7 +220,7 @@ fn matched_by_policy(policy: TemplateId) -> SelectStatement {
     query
 }
 
-fn joins_request(column: impl sea_orm::sea_query::IntoColumnRef) -> Expr {
+pub(super) fn joins_request(column: impl sea_orm::sea_query::IntoColumnRef) -> Expr {
     Expr::col(column).equals((requests::Entity, requests::Column::Id))
 }
 

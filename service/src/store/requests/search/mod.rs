@@ -118,7 +118,9 @@ pub async fn find(
 ) -> Result<Vec<Request>, Error> {
     let (organization, limit) = (reader.organization, reader.limit_at(tx, now).await?);
     let criteria = &*match &limit {
-        Some(limit) => Cow::Owned(RequestCriteria { hidden: Some(surely_hidden(limit)), ..criteria.clone() }),
+        Some(limit) => {
+            Cow::Owned(RequestCriteria { hidden: Some(surely_hidden(organization, limit)), ..criteria.clone() })
+        }
         None => Cow::Borrowed(criteria),
     };
     let page_size = usize::try_from(page.limit).unwrap_or(usize::MAX);

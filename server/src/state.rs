@@ -1,5 +1,6 @@
 //! The state that all request handlers share.
 
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
 use app::session::DemoLogins;
@@ -20,9 +21,13 @@ use crate::single_sign_on::SignOnProviders;
 use crate::site;
 use crate::slack::{SlackApp, SlackClient};
 
-/// The server's shared state. Cheap to clone.
-#[derive(Clone, Debug, FromRef)]
-pub struct AppState {
+/// The server's shared state. It's one pointer, because each layer clones it for every call.
+#[derive(Clone, Debug)]
+pub struct AppState(Arc<StateParts>);
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct StateParts {
     pub config: Arc<Config>,
     /// The context that every service operation takes as its first argument.
     pub system: System,
@@ -36,9 +41,7 @@ pub struct AppState {
     pub id_tokens: JobTokenVerifier,
     pub slack: SlackApp,
     /// The demo accounts that the login page offers. Empty outside demo mode.
-    #[from_ref(skip)]
     pub demo: Arc<DemoLogins>,
-    #[from_ref(skip)]
     pub(crate) downloads: app::recipes::DownloadFolder,
 }
 
@@ -53,7 +56,7 @@ impl AppState {
         // An invalid webhook proxy stops the start.
         let reruns = CodeHostClient::new(system.egress(), config.webhook_proxies().unwrap_or_default());
         let system = system.with_slack(Arc::new(slack.clone())).with_code_hosts(Arc::new(reruns));
-        Self {
+        Self(Arc::new(StateParts {
             downloads: crate::web::downloads::folder(&config),
             slack: SlackApp::new(slack),
             options: site::leptos_options(&config),
@@ -64,17 +67,54 @@ impl AppState {
             shutdown: CancellationToken::new(),
             sign_on: OpaqueArc::default(),
             demo: Arc::default(),
-        }
+        }))
     }
 
     /// Sets the single sign-on providers. They must already be registered with `system`.
     #[must_use]
-    pub fn with_sign_on(self, sign_on: SignOnProviders) -> Self {
-        Self { sign_on: OpaqueArc::new(sign_on), ..self }
+    pub fn with_sign_on(mut self, sign_on: SignOnProviders) -> Self {
+        self.sign_on = OpaqueArc::new(sign_on);
+        self
     }
 
     #[must_use]
-    pub fn with_demo_logins(self, logins: DemoLogins) -> Self {
-        Self { demo: Arc::new(logins), ..self }
+    pub fn with_demo_logins(mut self, logins: DemoLogins) -> Self {
+        self.demo = Arc::new(logins);
+        self
     }
 }
+
+impl Deref for AppState {
+    type Target = StateParts;
+
+    fn deref(&self) -> &StateParts {
+        &self.0
+    }
+}
+
+/// For the start. A change doesn't reach earlier clones.
+impl DerefMut for AppState {
+    fn deref_mut(&mut self) -> &mut StateParts {
+        Arc::make_mut(&mut self.0)
+    }
+}
+
+/// Lets handlers extract single parts.
+macro_rules! extract_parts {
+    ($($field:ident: $part:ty),+) => {$(
+        impl FromRef<AppState> for $part {
+            fn from_ref(state: &AppState) -> Self {
+                state.$field.clone()
+            }
+        }
+    )+};
+}
+
+extract_parts!(
+    config: Arc<Config>,
+    system: System,
+    options: LeptosOptions,
+    shutdown: CancellationToken,
+    id_tokens: JobTokenVerifier,
+    slack: SlackApp
+);

@@ -16,6 +16,9 @@ use governance::wire::directory::TokenScope;
 use governance::wire::simulations::{NewSimulationBody, Scenario, SimulationView};
 use governance::{Facts, Permission};
 
+/// Up to this many reviews, a simulation is faster than waking another thread.
+const MAX_INLINE_REVIEWS: usize = 4;
+
 /// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`. With `assumed`, the payload has
 /// those dangers, and isn't read.
 #[operation]
@@ -41,7 +44,7 @@ pub async fn simulate_with_options(
     }
     drop(tx);
     let (member, now, roster) = (caller.member, system.now(), facts.roster.clone());
-    let is_light = body.payload.is_none() && body.reviews.is_empty();
+    let is_light = body.payload.is_none() && body.reviews.len() <= MAX_INLINE_REVIEWS;
     let play = move || -> Result<_, Error> {
         let scenario = body.check(&facts, member, now)?;
         let Scenario { input, reviews, at } = &scenario;

@@ -55,8 +55,12 @@ pub fn dry_run_with_options(
     let mut results = Vec::new();
     for (by, verdict) in reviews {
         let review = ReviewInput::new(*by, *verdict).with_confirmation(assumed_confirmation);
-        let reviewed = opened.clone().and_then(|request| request.add_review(review, facts, at));
-        results.push(reviewed.map(|outcome| opened = Ok(outcome.request)));
+        let checked =
+            opened.as_ref().map_err(Refusal::clone).and_then(|request| request.check_review(&review, facts, at));
+        if let Ok(confirmed) = checked {
+            opened = opened.map(|request| request.record_review(&review, confirmed, facts, at).request);
+        }
+        results.push(checked.map(drop));
     }
     DryRun { decision, opened, reviews: results }
 }

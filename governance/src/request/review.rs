@@ -4,7 +4,7 @@ use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
-use crate::factor::Confirmation;
+use crate::factor::{Confirmation, Factor};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::people::Roster;
@@ -49,18 +49,36 @@ impl<'a> ReviewInput<'a> {
 impl Request {
     /// Records a review that a member submits in person, for themselves or as a delegate. One rejection rejects the
     /// request. An approval that completes every quorum approves it.
-    pub fn add_review(mut self, input: ReviewInput<'_>, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+    pub fn add_review(self, input: ReviewInput<'_>, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        let confirmed = self.check_review(&input, facts, now)?;
+        Ok(self.record_review(&input, confirmed, facts, now))
+    }
+
+    /// Returns the confirmation that the review needs, if any.
+    pub(crate) fn check_review(
+        &self,
+        input: &ReviewInput<'_>,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Option<Factor>, Refusal> {
         // Clients rely on the order of these refusals.
         self.check_can_review(input.reviewer, facts, now)?;
-        let mut confirmed = None;
-        if input.verdict == Verdict::Approve {
-            self.check_turn(input.reviewer, &facts.roster)?;
-            self.check_not_superseded(input.despite_newer)?;
-            if self.requires_step_up() {
-                confirmed = Some(Confirmation::require(input.confirmation, now)?);
-            }
+        if input.verdict == Verdict::Reject {
+            return Ok(None);
         }
+        self.check_turn(input.reviewer, &facts.roster)?;
+        self.check_not_superseded(input.despite_newer)?;
+        self.requires_step_up().then(|| Confirmation::require(input.confirmation, now)).transpose()
+    }
 
+    /// Adds a review that has passed [`Self::check_review`].
+    pub(crate) fn record_review(
+        mut self,
+        input: &ReviewInput<'_>,
+        confirmed: Option<Factor>,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Outcome {
         let by = input.reviewer.by;
         let review = Review {
             by,
@@ -75,7 +93,7 @@ impl Request {
         self.reviews.push(review);
 
         let actor = Actor::member(by);
-        Ok(match input.verdict {
+        match input.verdict {
             Verdict::Reject => {
                 self.state = State::Rejected { at: now, by };
                 Outcome::new(self, actor, now, reviewed).and(actor, now, Happening::RequestRejected)
@@ -83,7 +101,7 @@ impl Request {
             Verdict::Approve => {
                 Outcome::new(self, actor, now, reviewed).then_try(|request| request.approve_if_quorum_holds(facts, now))
             }
-        })
+        }
     }
 
     fn check_can_review(&self, reviewer: Approval, facts: &Facts, now: Timestamp) -> Result<(), Refusal> {

@@ -71,10 +71,10 @@ pub(super) async fn serve(
     let mut state = state.with_sign_on(sign_on);
     let sender = HttpSender::with_proxies(state.system.egress(), webhook_proxies);
     if let Some(mailer) = &mailer {
-        state.system = state.system.with_mail(&mailer.from.to_string());
+        state.system = state.system.clone().with_mail(&mailer.from.to_string());
     }
     if let Some(issuer) = issuer {
-        state.system = state.system.with_issuer(issuer);
+        state.system = state.system.clone().with_issuer(issuer);
     }
     if let Some(warning) = state.config.public_url.as_ref().and_then(PublicUrl::warning) {
         tracing::warn!("{warning}");

@@ -2,7 +2,7 @@
 
 use crate::Error;
 use crate::requests::lists::filter::matching_environments;
-use crate::store::audit::log::{self, EventCriteria};
+use crate::store::audit::log::{self, Cursor, EventCriteria};
 use crate::store::organization::facts;
 use crate::store::{Tx, requests};
 use governance::Timestamp;
@@ -10,6 +10,7 @@ use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, OrganizationId, ProjectId, RequestId};
 use governance::people::Roster;
 use governance::resources::{Directory, Target};
+use governance::wire::events::EventView;
 
 /// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. Deleted
 /// resources can still be found by id.
@@ -56,6 +57,12 @@ impl AuditContext {
 const MAX_SEARCH_TEXT_CHARS: usize = 1_000;
 
 impl AuditFilter {
+    /// Returns the cursor with which this filter's list goes on after `event`.
+    pub fn cursor_after(&self, event: &EventView) -> String {
+        let period = EventCriteria { from: self.from, until: self.until, ..EventCriteria::default() };
+        Cursor::for_event(&period, event.at, event.sequence).to_string()
+    }
+
     /// Resolves the filter to database criteria. Returns `None` if it names something that doesn't exist.
     pub(super) async fn criteria(&self, tx: &Tx, context: &AuditContext) -> Result<Option<EventCriteria>, Error> {
         let request = match non_blank(self.request.as_deref()) {

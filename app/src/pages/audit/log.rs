@@ -72,9 +72,13 @@ async fn load_events(
     {
         return Ok((list(None).await?, false));
     }
-    let results = list(Some(MAX_FOLDED_EVENTS)).await?;
+    let mut results = list(Some(MAX_FOLDED_EVENTS)).await?;
     let length = page_length(&results.items, results.next.is_some());
-    Ok((if length < results.items.len() { list(Some(length as u64)).await? } else { results }, true))
+    if length < results.items.len() {
+        results.items.truncate(length);
+        results.next = results.items.last().map(|event| filter.cursor_after(event));
+    }
+    Ok((results, true))
 }
 
 fn render_page(data: AuditPageData) -> impl IntoView {

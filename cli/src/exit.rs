@@ -28,7 +28,7 @@ pub const NOT_EXECUTABLE: u8 = 126;
 /// COMMAND wasn't found. Follows the shell convention.
 pub const NOT_FOUND: u8 = 127;
 
-/// Describes all exit statuses, for the help and docs/cli.md.
+/// Describes all exit statuses, for the help and docs/reference/cli.md.
 pub const HELP_TABLE: &str = t!(help.exit_statuses);
 
 /// Returns the status that shells use for a process killed by a signal: 128 plus the signal number.
@@ -48,7 +48,7 @@ mod tests {
 
     #[test]
     fn docs_contain_every_row_of_the_help_table() {
-        let docs = include_str!("../../docs/cli.md");
+        let docs = include_str!("../../docs/reference/cli.md");
         for line in HELP_TABLE.lines().skip(1) {
             let (status, description) = line.trim_start().split_once(' ').unwrap();
             let row = format!("| {status} | {} |", description.trim_start());

@@ -97,7 +97,7 @@ test("the stock chart takes one approval for each upgrade through countersign ru
 
 /** Returns the manual's lines that write current.yaml and release.yaml. */
 function readRecipe() {
-  const manual = readFileSync(new URL("../../docs/helm.md", import.meta.url), "utf8").replaceAll(" --namespace shop", "");
+  const manual = readFileSync(new URL("../../docs/guides/helm.md", import.meta.url), "utf8").replaceAll(" --namespace shop", "");
   return manual.match(/(?<=^\$ )(echo |revision=|helm ).*/gm)?.join("\n");
 }
 

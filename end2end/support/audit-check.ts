@@ -1,4 +1,4 @@
-// Checks the approvals in an audit export, following only docs/audit-format.md. Doesn't verify hashes,
+// Checks the approvals in an audit export, following only docs/reference/audit-format.md. Doesn't verify hashes,
 // signatures, the start of a break-glass session, or that a change has a claim. Ignores changes by older processes.
 type Basis = "break_glass" | "self_approved" | "approved" | "no_policy";
 export type RequestCheck = { id: string; check: "passed" | "failed" | "not_checkable"; basis: Basis | null };

@@ -162,7 +162,7 @@ export async function checkVerifier(site: IssuingSite, verifier: Verifier) {
     await urgent.writes("break_glass");
   });
   await test.step("no job fails while the key is rotated as the guide says", async () => {
-    const guide = readFileSync(new URL("../../docs/credentials.md", import.meta.url), "utf8");
+    const guide = readFileSync(new URL("../../docs/guides/credentials.md", import.meta.url), "utf8");
     const commands = guide.match(/## Rotate the key[^]*?```text\n([^]*?)```/)?.[1] ?? "";
     const stages = commands.replaceAll(/\b(issuer|old|new)\.pem/g, (_, name) => `${keys}${name === "issuer" ? "" : name}.pem`).split("\n\n");
     expect(stages).toHaveLength(3);

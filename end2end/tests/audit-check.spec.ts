@@ -1,4 +1,4 @@
-// Compares `countersign audit report` with an independent checker, to show that docs/audit-format.md is enough to check approvals.
+// Compares `countersign audit report` with an independent checker, to show that docs/reference/audit-format.md is enough to check approvals.
 import type { APIRequestContext } from "@playwright/test";
 import { spawnSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";

@@ -49,7 +49,7 @@ service:
 ingress:
   enabled: false
   className: ""
-  annotations: {}     # see docs/proxies.md. For ingress-nginx:
+  annotations: {}     # see docs/operation/proxies.md. For ingress-nginx:
   #  nginx.ingress.kubernetes.io/proxy-body-size: 31m
   #  nginx.ingress.kubernetes.io/proxy-read-timeout: "75"
   tlsSecret: ""

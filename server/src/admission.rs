@@ -1,4 +1,4 @@
-//! The endpoint that Kubernetes API servers send their admission reviews to (docs/kubernetes.md).
+//! The endpoint that Kubernetes API servers send their admission reviews to (docs/guides/kubernetes.md).
 //!
 //! It has no rate limit, because a 429 would fail the change. Any status but 200 makes the cluster apply its
 //! `failurePolicy`, which denies if the gate enforces.

@@ -1,4 +1,4 @@
-//! Writes logins, refusals, exports and downloads to the server's log (docs/monitoring.md). They stay out of the audit
+//! Writes logins, refusals, exports and downloads to the server's log (docs/operation/monitoring.md). They stay out of the audit
 //! log, which strangers must not be able to grow.
 
 use std::collections::HashMap;

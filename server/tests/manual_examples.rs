@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 
 use serde_json::json;
 use server::demo;
@@ -12,6 +13,12 @@ use tokio::net::TcpListener;
 
 use crate::rest::command::countersign;
 use crate::site::site;
+
+fn pages() -> Vec<PathBuf> {
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+    let folders = ["start", "guides", "operation", "reference"].map(|folder| fs::read_dir(docs.join(folder)).unwrap());
+    folders.into_iter().flatten().map(|entry| entry.unwrap().path()).collect()
+}
 
 /// Returns the YAML blocks of a page, except for alert rules, and for pipelines, which the command's tests run.
 fn examples(page: &str) -> impl Iterator<Item = &str> {
@@ -39,11 +46,7 @@ async fn every_yaml_example_is_a_complete_file() {
     let cases = folder.path().join("cases.yaml").display().to_string();
     let mut count = 0;
     let mut failures = String::new();
-    for entry in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).unwrap() {
-        let path = entry.unwrap().path();
-        if path.extension().is_none_or(|extension| extension != "md") {
-            continue;
-        }
+    for path in pages() {
         for example in examples(&fs::read_to_string(&path).unwrap()) {
             count += 1;
             let failure = if example.contains("cases:") {

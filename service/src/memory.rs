@@ -1,4 +1,4 @@
-//! One budget for the memory of large inputs: bodies, payloads, admission reviews and Helm releases (docs/scaling.md).
+//! One budget for the memory of large inputs: bodies, payloads, admission reviews and Helm releases (docs/operation/scaling.md).
 //!
 //! Bodies and the work on them have separate shares. A call holds its body while it waits to work on it, so with a
 //! single share, bodies could fill it and wait for each other. Other calls can't take all that reviews need, because a

@@ -67,94 +67,94 @@ macro_rules! files {
 /// All pages, in the order of the table of contents. `docs/README.md` is the same table for the repository.
 pub const SOURCES: &[PageSource] = sources! {
     t!(manual.group_start) => {
-        "docs/getting-started.md" => t!(manual.getting_started),
-        "docs/concepts.md" => t!(manual.concepts),
-        "docs/approving.md" => t!(manual.approving),
-        "docs/policies.md" => t!(manual.policies),
-        "docs/policy-examples.md" => t!(manual.policy_examples),
-        "docs/break-glass.md" => t!(manual.break_glass),
-        "docs/audit.md" => t!(manual.audit),
+        "docs/start/getting-started.md" => t!(manual.getting_started),
+        "docs/start/concepts.md" => t!(manual.concepts),
+        "docs/start/approving.md" => t!(manual.approving),
+        "docs/start/policies.md" => t!(manual.policies),
+        "docs/guides/policy-examples.md" => t!(manual.policy_examples),
+        "docs/guides/break-glass.md" => t!(manual.break_glass),
+        "docs/guides/audit.md" => t!(manual.audit),
     }
     t!(manual.group_use) => {
-        "docs/changes.md" => t!(manual.changes),
-        "docs/people.md" => t!(manual.people),
-        "docs/accounts.md" => t!(manual.accounts),
-        "docs/second-factor.md" => t!(manual.second_factor),
-        "docs/delegation.md" => t!(manual.delegation),
-        "docs/access.md" => t!(manual.access),
-        "docs/actions.md" => t!(manual.actions),
-        "docs/policies-in-git.md" => t!(manual.policies_in_git),
-        "docs/schedules.md" => t!(manual.schedules),
-        "docs/insights.md" => t!(manual.insights),
-        "docs/notifications.md" => t!(manual.notifications),
-        "docs/email.md" => t!(manual.email),
-        "docs/slack-app.md" => t!(manual.slack_app),
-        "docs/slack.md" => t!(manual.slack),
-        "docs/troubleshooting.md" => t!(manual.troubleshooting),
+        "docs/guides/changes.md" => t!(manual.changes),
+        "docs/guides/people.md" => t!(manual.people),
+        "docs/guides/accounts.md" => t!(manual.accounts),
+        "docs/guides/second-factor.md" => t!(manual.second_factor),
+        "docs/guides/delegation.md" => t!(manual.delegation),
+        "docs/guides/access.md" => t!(manual.access),
+        "docs/guides/actions.md" => t!(manual.actions),
+        "docs/guides/policies-in-git.md" => t!(manual.policies_in_git),
+        "docs/guides/schedules.md" => t!(manual.schedules),
+        "docs/guides/insights.md" => t!(manual.insights),
+        "docs/guides/notifications.md" => t!(manual.notifications),
+        "docs/operation/email.md" => t!(manual.email),
+        "docs/guides/slack-app.md" => t!(manual.slack_app),
+        "docs/guides/slack.md" => t!(manual.slack),
+        "docs/guides/troubleshooting.md" => t!(manual.troubleshooting),
     }
     t!(manual.group_connect) => {
-        "docs/integrations/README.md" => t!(manual.integrations),
-        "docs/github-actions.md" => t!(manual.github_actions),
-        "docs/gitlab-ci.md" => t!(manual.gitlab_ci),
-        "docs/move-approvals.md" => t!(manual.move_approvals),
-        "docs/kubernetes.md" => t!(manual.kubernetes),
-        "docs/helm.md" => t!(manual.helm),
-        "docs/argo-cd.md" => t!(manual.argo_cd),
-        "docs/service-accounts.md" => t!(manual.service_accounts),
-        "docs/credentials.md" => t!(manual.credentials),
-        "docs/no-standing-access.md" => t!(manual.no_standing_access),
-        "docs/webhooks.md" => t!(manual.webhooks),
-        "docs/executors.md" => t!(manual.executors),
+        "docs/start/integrations.md" => t!(manual.integrations),
+        "docs/start/github-actions.md" => t!(manual.github_actions),
+        "docs/start/gitlab-ci.md" => t!(manual.gitlab_ci),
+        "docs/guides/move-approvals.md" => t!(manual.move_approvals),
+        "docs/guides/kubernetes.md" => t!(manual.kubernetes),
+        "docs/guides/helm.md" => t!(manual.helm),
+        "docs/guides/argo-cd.md" => t!(manual.argo_cd),
+        "docs/guides/service-accounts.md" => t!(manual.service_accounts),
+        "docs/guides/credentials.md" => t!(manual.credentials),
+        "docs/guides/no-standing-access.md" => t!(manual.no_standing_access),
+        "docs/guides/webhooks.md" => t!(manual.webhooks),
+        "docs/guides/executors.md" => t!(manual.executors),
     }
     t!(manual.group_run) => {
-        "docs/install.md" => t!(manual.install),
-        "docs/single-sign-on.md" => t!(manual.single_sign_on),
-        "docs/scim.md" => t!(manual.scim),
-        "docs/operation.md" => t!(manual.operation),
-        "docs/backups.md" => t!(manual.backups),
-        "docs/upgrades.md" => t!(manual.upgrades),
-        "docs/monitoring.md" => t!(manual.monitoring),
-        "docs/outage.md" => t!(manual.outage),
-        "docs/scaling.md" => t!(manual.scaling),
-        "docs/security.md" => t!(manual.security),
-        "docs/privacy.md" => t!(manual.privacy),
-        "docs/locked-out.md" => t!(manual.locked_out),
-        "docs/proxies.md" => t!(manual.proxies),
-        "docs/compatibility.md" => t!(manual.compatibility),
+        "docs/start/install.md" => t!(manual.install),
+        "docs/operation/single-sign-on.md" => t!(manual.single_sign_on),
+        "docs/operation/scim.md" => t!(manual.scim),
+        "docs/operation/operation.md" => t!(manual.operation),
+        "docs/operation/backups.md" => t!(manual.backups),
+        "docs/operation/upgrades.md" => t!(manual.upgrades),
+        "docs/operation/monitoring.md" => t!(manual.monitoring),
+        "docs/operation/outage.md" => t!(manual.outage),
+        "docs/operation/scaling.md" => t!(manual.scaling),
+        "docs/operation/security.md" => t!(manual.security),
+        "docs/operation/privacy.md" => t!(manual.privacy),
+        "docs/guides/locked-out.md" => t!(manual.locked_out),
+        "docs/operation/proxies.md" => t!(manual.proxies),
+        "docs/operation/compatibility.md" => t!(manual.compatibility),
         "CHANGELOG.md" => t!(manual.changelog),
-        "docs/changed-results.md" => t!(manual.changed_results),
-        "docs/older-releases.md" => t!(manual.older_releases),
-        "docs/performance.md" => t!(manual.performance),
+        "changelog/changed-results.md" => t!(manual.changed_results),
+        "changelog/older-releases.md" => t!(manual.older_releases),
+        "docs/operation/performance.md" => t!(manual.performance),
     }
     t!(manual.group_reference) => {
-        "docs/rules.md" => t!(manual.rules),
-        "docs/glossary.md" => t!(manual.glossary),
-        "docs/cli.md" => t!(manual.cli),
-        "docs/rest.md" => t!(manual.rest),
-        "docs/policy-files.md" => t!(manual.policy_files),
-        "docs/configuration.md" => t!(manual.configuration),
-        "docs/kubernetes-reference.md" => t!(manual.kubernetes_reference),
-        "docs/audit-format.md" => t!(manual.audit_format),
-        "docs/payload-digest.md" => t!(manual.payload_digest),
+        "docs/reference/rules.md" => t!(manual.rules),
+        "docs/reference/glossary.md" => t!(manual.glossary),
+        "docs/reference/cli.md" => t!(manual.cli),
+        "docs/reference/rest.md" => t!(manual.rest),
+        "docs/reference/policy-files.md" => t!(manual.policy_files),
+        "docs/reference/configuration.md" => t!(manual.configuration),
+        "docs/reference/kubernetes-reference.md" => t!(manual.kubernetes_reference),
+        "docs/reference/audit-format.md" => t!(manual.audit_format),
+        "docs/reference/payload-digest.md" => t!(manual.payload_digest),
     }
 };
 
 /// The pages that the table of contents leaves out. Readers reach them from the changelog.
-pub(super) const UNLISTED: &[&str] = &["docs/changed-results.md", "docs/older-releases.md"];
+pub(super) const UNLISTED: &[&str] = &["changelog/changed-results.md", "changelog/older-releases.md"];
 
 /// The images and example files that the pages refer to.
 pub const FILES: &[ManualAsset] = files! {
-    "docs/approvals.png"
-    "docs/audit.png"
-    "docs/bindings.svg"
-    "docs/break-glass.png"
-    "docs/dangers.png"
-    "docs/environments.png"
-    "docs/gate.png"
-    "docs/insights.png"
-    "docs/lifecycle.svg"
-    "docs/policy-editor.png"
-    "docs/workflow.svg"
+    "docs/images/approvals.png"
+    "docs/images/audit.png"
+    "docs/images/bindings.svg"
+    "docs/images/break-glass.png"
+    "docs/images/dangers.png"
+    "docs/images/environments.png"
+    "docs/images/gate.png"
+    "docs/images/insights.png"
+    "docs/images/lifecycle.svg"
+    "docs/images/policy-editor.png"
+    "docs/images/workflow.svg"
     "docs/integrations/Jenkinsfile"
     "docs/integrations/argo-rollouts.yaml"
     "docs/integrations/argocd-github-actions.yml"
@@ -192,10 +192,14 @@ mod tests {
     fn every_file_of_the_docs_is_in_the_manual() {
         let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let mut missing = BTreeSet::new();
-        for folder in ["docs", "docs/integrations"] {
-            for entry in fs::read_dir(repository.join(folder)).unwrap().map(Result::unwrap) {
-                if entry.file_type().unwrap().is_file() {
-                    missing.insert(format!("{folder}/{}", entry.file_name().to_str().unwrap()));
+        let mut folders = vec!["docs".to_owned(), "changelog".to_owned()];
+        while let Some(folder) = folders.pop() {
+            for entry in fs::read_dir(repository.join(&folder)).unwrap().map(Result::unwrap) {
+                let path = format!("{folder}/{}", entry.file_name().to_str().unwrap());
+                if entry.file_type().unwrap().is_dir() {
+                    folders.push(path);
+                } else {
+                    missing.insert(path);
                 }
             }
         }
@@ -203,6 +207,7 @@ mod tests {
             missing.remove(path);
         }
         missing.remove("docs/README.md");
+        missing.remove("docs/prometheus/alerts.test.yaml");
         assert!(missing.is_empty(), "add these to SOURCES or FILES in app/src/manual/files.rs: {missing:?}");
     }
 }

@@ -278,7 +278,7 @@ mod tests {
     use super::*;
 
     fn render_body(markdown: &str) -> String {
-        render(&format!("# Title\n\n{markdown}"), "docs/page.md").html
+        render(&format!("# Title\n\n{markdown}"), "docs/guides/page.md").html
     }
 
     #[test]
@@ -286,7 +286,7 @@ mod tests {
         for (markdown, expected) in [
             ("**a** *b* `<c>`", r#"<p><strong>a</strong> <em>b</em> <code class="code-inline">&lt;c&gt;</code></p>"#),
             ("[a \"b\"](cli.md#run)", r#"<p><a class="link" href="/docs/cli#run">a &quot;b&quot;</a></p>"#),
-            ("[a](../ARCHITECTURE.md)", "<p>a</p>"),
+            ("[a](../../ARCHITECTURE.md)", "<p>a</p>"),
             ("<me@example.com>", r#"<p><a class="link" href="mailto:me@example.com">me@example.com</a></p>"#),
             ("![The *inbox*](a.png)", r#"<p><img src="/docs/a.png" alt="The inbox" loading="lazy"></p>"#),
             ("![Build](https://x.example/badge.svg)", "<p>Build</p>"),

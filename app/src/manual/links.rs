@@ -2,16 +2,19 @@
 
 use std::collections::HashSet;
 
+/// The folders whose files are served by their name alone, so that a file can move without breaking links.
+const FLAT_FOLDERS: [&str; 6] =
+    ["changelog", "docs/guides", "docs/images", "docs/operation", "docs/reference", "docs/start"];
+
 /// Returns the URL path at which a repository file is served, or `None` if it isn't part of the manual.
 pub fn url_for_path(path: &str) -> Option<String> {
-    match path {
-        "README.md" | "docs" | "docs/README.md" => Some("/docs".to_owned()),
-        "CHANGELOG.md" => Some("/docs/changelog".to_owned()),
-        _ => {
-            let name = path.strip_prefix("docs/")?;
-            let name = name.strip_suffix(".md").unwrap_or(name);
-            Some(format!("/docs/{}", name.strip_suffix("/README").unwrap_or(name)))
+    match (path, path.rsplit_once('/')) {
+        ("README.md" | "docs" | "docs/README.md", _) => Some("/docs".to_owned()),
+        ("CHANGELOG.md", _) => Some("/docs/changelog".to_owned()),
+        (_, Some((folder, name))) if FLAT_FOLDERS.contains(&folder) => {
+            Some(format!("/docs/{}", name.strip_suffix(".md").unwrap_or(name)))
         }
+        _ => path.strip_prefix("docs/").map(|name| format!("/docs/{name}")),
     }
 }
 
@@ -65,20 +68,20 @@ mod tests {
     #[test]
     fn relative_links_resolve_to_manual_urls() {
         for (link, from, expected) in [
-            ("concepts.md#words", "docs/cli.md", Some("/docs/concepts#words")),
-            ("./concepts.md", "docs/cli.md", Some("/docs/concepts")),
-            ("approvals.png", "docs/cli.md", Some("/docs/approvals.png")),
-            ("integrations/README.md", "docs/cli.md", Some("/docs/integrations")),
-            ("integrations/", "docs/cli.md", Some("/docs/integrations")),
-            ("../cli.md#run", "docs/integrations/README.md", Some("/docs/cli#run")),
-            ("tekton.yaml", "docs/integrations/README.md", Some("/docs/integrations/tekton.yaml")),
-            ("docs/cli.md", "CHANGELOG.md", Some("/docs/cli")),
-            ("../CHANGELOG.md", "docs/cli.md", Some("/docs/changelog")),
-            ("../README.md", "docs/cli.md", Some("/docs")),
-            ("#words", "docs/cli.md", Some("#words")),
-            ("https://cdevents.dev", "docs/cli.md", Some("https://cdevents.dev")),
-            ("../ARCHITECTURE.md", "docs/cli.md", None),
-            ("../../../x", "docs/cli.md", None),
+            ("rules.md#words", "docs/reference/cli.md", Some("/docs/rules#words")),
+            ("./rules.md", "docs/reference/cli.md", Some("/docs/rules")),
+            ("../start/concepts.md", "docs/reference/cli.md", Some("/docs/concepts")),
+            ("../images/approvals.png", "docs/reference/cli.md", Some("/docs/approvals.png")),
+            ("../integrations/", "docs/reference/cli.md", Some("/docs/integrations")),
+            ("../integrations/tekton.yaml", "docs/reference/cli.md", Some("/docs/integrations/tekton.yaml")),
+            ("docs/reference/cli.md", "CHANGELOG.md", Some("/docs/cli")),
+            ("changelog/older-releases.md", "CHANGELOG.md", Some("/docs/older-releases")),
+            ("../../CHANGELOG.md", "docs/reference/cli.md", Some("/docs/changelog")),
+            ("../README.md", "docs/reference/cli.md", Some("/docs")),
+            ("#words", "docs/reference/cli.md", Some("#words")),
+            ("https://cdevents.dev", "docs/reference/cli.md", Some("https://cdevents.dev")),
+            ("../../ARCHITECTURE.md", "docs/reference/cli.md", None),
+            ("../../../x", "docs/reference/cli.md", None),
         ] {
             assert_eq!(resolve_link(link, from).as_deref(), expected, "{link} in {from}");
         }

@@ -125,13 +125,17 @@ mod tests {
             |path, title, text| DocPage::new(&PageSource { path, group: "", title, read: Default::default }, text);
         let pages = [
             page(
-                "docs/policies.md",
+                "docs/start/policies.md",
                 "Policies",
                 "# Policies\n\nA policy says who approves a release.\n\n## Quorum\n\nHow many approve each release.",
             ),
-            page("docs/break-glass.md", "Break-glass", "# Break-glass\n\nSkips policies. An emergency has no quorum."),
             page(
-                "docs/cli.md",
+                "docs/guides/break-glass.md",
+                "Break-glass",
+                "# Break-glass\n\nSkips policies. An emergency has no quorum.",
+            ),
+            page(
+                "docs/reference/cli.md",
                 "Command line",
                 "# countersign\n\nSet `COUNTERSIGN_URL`.\n\n## Exit status\n\n10: rejected.",
             ),

@@ -1,4 +1,4 @@
-//! Computes digests of the files and folders that `--bind` ties to an approval (docs/payload-digest.md).
+//! Computes digests of the files and folders that `--bind` ties to an approval (docs/reference/payload-digest.md).
 
 use crate::client::CliFailure;
 use governance::payload::{BoundFile, Digest};

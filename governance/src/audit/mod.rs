@@ -1,4 +1,4 @@
-//! The audit log's hash chain, which proves the log's integrity and locates any tampering. `docs/audit-format.md`
+//! The audit log's hash chain, which proves the log's integrity and locates any tampering. `docs/reference/audit-format.md`
 //! specifies the format, so that anyone can write a verifier.
 //!
 //! Each event has a digest `d`: the SHA-256 of its canonical form, with its content (subject and detail) replaced by a

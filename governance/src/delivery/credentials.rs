@@ -1,5 +1,5 @@
 //! The OpenID Connect tokens that a claim can return, so that a job has no access before its request is approved
-//! (docs/credentials.md). `request/credentials.rs` decides who gets one.
+//! (docs/guides/credentials.md). `request/credentials.rs` decides who gets one.
 
 use crate::Timestamp;
 use crate::action::Action;

@@ -1,4 +1,4 @@
-//! A restore of the database from a backup (docs/rules.md, section 8). The backup doesn't know what has run or was
+//! A restore of the database from a backup (docs/reference/rules.md, section 8). The backup doesn't know what has run or was
 //! cancelled since, so its approvals are held.
 
 use crate::Timestamp;

@@ -1,4 +1,4 @@
-//! Checks whether a request's approvals satisfy a policy (docs/rules.md, section 5).
+//! Checks whether a request's approvals satisfy a policy (docs/reference/rules.md, section 5).
 
 use super::matching::distinct_teams;
 use super::{Finding, Rule};

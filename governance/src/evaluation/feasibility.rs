@@ -1,4 +1,4 @@
-//! Checks whether the current members could satisfy a policy at all (docs/rules.md, section 5).
+//! Checks whether the current members could satisfy a policy at all (docs/reference/rules.md, section 5).
 //!
 //! Adding approvals never makes a satisfied policy unsatisfied. So the check is exact and cheap: assume that every
 //! eligible member approves, and see what's still missing. For the same reason, several policies can be satisfied

@@ -1,4 +1,4 @@
-//! The people who can approve in one place (docs/rules.md, sections 5 and 20).
+//! The people who can approve in one place (docs/reference/rules.md, sections 5 and 20).
 //!
 //! Always ask an `ApproverPool`. Clippy forbids the free functions `eligible`, `evaluate` and `feasibility`, because
 //! they don't know who has access to a restricted project.

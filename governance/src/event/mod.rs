@@ -1,4 +1,4 @@
-//! Audit events as data and as sentences, and the members to alert about them (docs/rules.md, section 10).
+//! Audit events as data and as sentences, and the members to alert about them (docs/reference/rules.md, section 10).
 
 mod alerts;
 mod kinds;

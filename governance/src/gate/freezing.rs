@@ -1,4 +1,4 @@
-//! Lets the person on call stop releases (docs/rules.md, section 9).
+//! Lets the person on call stop releases (docs/reference/rules.md, section 9).
 
 use crate::Timestamp;
 use crate::action::Action;

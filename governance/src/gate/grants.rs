@@ -1,4 +1,4 @@
-//! Finds the resources whose access a request must pass, and words the refusal (docs/rules.md, section 20).
+//! Finds the resources whose access a request must pass, and words the refusal (docs/reference/rules.md, section 20).
 
 use crate::action::{Action, Definition, Executor};
 use crate::actor::Actor;

@@ -1,4 +1,4 @@
-//! Second factors, with which people confirm actions such as an approval (docs/rules.md, section 7).
+//! Second factors, with which people confirm actions such as an approval (docs/reference/rules.md, section 7).
 
 use crate::Timestamp;
 use crate::refusal::Refusal;

@@ -1,4 +1,4 @@
-//! The grants of restricted and private projects and clusters (docs/rules.md, section 20).
+//! The grants of restricted and private projects and clusters (docs/reference/rules.md, section 20).
 
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, TeamId};
 use serde::{Deserialize, Serialize};

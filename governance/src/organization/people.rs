@@ -1,4 +1,4 @@
-//! The roster: an organization's members, teams, org roles and permissions (docs/rules.md, section 11).
+//! The roster: an organization's members, teams, org roles and permissions (docs/reference/rules.md, section 11).
 
 mod accounts;
 mod co_requesters;

@@ -1,4 +1,4 @@
-//! The permissions that members can have (docs/rules.md, section 11).
+//! The permissions that members can have (docs/reference/rules.md, section 11).
 
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;

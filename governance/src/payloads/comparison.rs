@@ -1,4 +1,4 @@
-//! A release, compared with its target's last deployment (docs/changes.md). The release's policies and digests never
+//! A release, compared with its target's last deployment (docs/guides/changes.md). The release's policies and digests never
 //! use the comparison, because the live state can differ from what was deployed.
 
 #[cfg(feature = "difference")]

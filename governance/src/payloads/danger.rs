@@ -1,4 +1,4 @@
-//! The kinds of danger in a change, and the `changes` condition of policies (docs/changes.md).
+//! The kinds of danger in a change, and the `changes` condition of policies (docs/guides/changes.md).
 
 use crate::action::{Action, Executor};
 use crate::finding::{Finding, Rule};

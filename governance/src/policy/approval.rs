@@ -1,4 +1,4 @@
-//! Approvals that members give for themselves or as delegates (docs/rules.md, section 5).
+//! Approvals that members give for themselves or as delegates (docs/reference/rules.md, section 5).
 //!
 //! A delegate's approval counts as the delegator's, with the delegator's identity, teams and roles. It counts for each
 //! policy that accepts delegates and lets the delegator approve. It never counts for the delegate as well.

@@ -2,7 +2,7 @@
 
 use crate::list::join_with_conjunction;
 
-/// The approvals that are needed. One approval can meet several of these requirements (docs/rules.md, section 5).
+/// The approvals that are needed. One approval can meet several of these requirements (docs/reference/rules.md, section 5).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NeededApprovals {
     /// The minimum number of approvals.

@@ -1,4 +1,4 @@
-//! Decides who is eligible to approve for a policy (docs/rules.md, section 5).
+//! Decides who is eligible to approve for a policy (docs/reference/rules.md, section 5).
 //!
 //! A template either names its approvers, or is open to everyone with `requests.review`. A template with an empty list
 //! of approvers isn't open: only the members that its quorum names are eligible. Emptying the list therefore never

@@ -1,4 +1,4 @@
-//! Bindings: a template attached to one resource at the template's scope (docs/rules.md, section 3).
+//! Bindings: a template attached to one resource at the template's scope (docs/reference/rules.md, section 3).
 
 use super::Policy;
 use crate::ids::{BindingId, TemplateId};

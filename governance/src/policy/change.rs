@@ -1,6 +1,6 @@
 //! Changes to policies, bindings, schedules, custom actions and the gates of clusters.
 //!
-//! Changing the policies of an environment is itself a protected action (`environment.policy_update`, docs/rules.md,
+//! Changing the policies of an environment is itself a protected action (`environment.policy_update`, docs/reference/rules.md,
 //! section 12). Changes are therefore values, which travel as a request's payload and are applied when the request
 //! runs.
 //!

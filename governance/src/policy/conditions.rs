@@ -1,4 +1,4 @@
-//! The conditions under which a policy applies (docs/rules.md, section 4).
+//! The conditions under which a policy applies (docs/reference/rules.md, section 4).
 
 use super::clocks::ZoneDatabase;
 use super::labels::RequiredLabels;

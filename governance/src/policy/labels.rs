@@ -1,4 +1,4 @@
-//! The labels that a target must have for a policy to apply (docs/rules.md, section 4).
+//! The labels that a target must have for a policy to apply (docs/reference/rules.md, section 4).
 
 use crate::fields::FieldErrors;
 use crate::finding::{Finding, Rule};

@@ -1,4 +1,4 @@
-//! The actions that deleting a project implies (docs/rules.md, section 3).
+//! The actions that deleting a project implies (docs/reference/rules.md, section 3).
 //!
 //! This only decides which policies apply. The request's target stays the project, so freezes, schedules, access and
 //! break-glass sessions see nothing else.

@@ -1,4 +1,4 @@
-//! The approvals that satisfy a policy (docs/rules.md, section 5).
+//! The approvals that satisfy a policy (docs/reference/rules.md, section 5).
 
 use super::approvals::NeededApprovals;
 use crate::ids::{MemberId, OrgRoleId, TeamId};

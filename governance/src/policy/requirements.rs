@@ -1,4 +1,4 @@
-//! What a policy can require besides approvals: a stage, a cool-off and success in other environments (docs/rules.md,
+//! What a policy can require besides approvals: a stage, a cool-off and success in other environments (docs/reference/rules.md,
 //! sections 15 to 17).
 
 use super::Template;

@@ -1,4 +1,4 @@
-//! Binding resolution, which finds the policies that a request must satisfy (docs/rules.md, section 3).
+//! Binding resolution, which finds the policies that a request must satisfy (docs/reference/rules.md, section 3).
 //!
 //! A binding matches if its resource contains the target, its template protects the action, and the template's
 //! conditions match. Policies never override each other and are never merged.

@@ -1,5 +1,5 @@
 //! Approved access: a request that allows any change of some actions on a cluster, for a limited time
-//! (docs/kubernetes.md). It's for tools that can't repeat themselves. With audiences, it gives a person a role in other
+//! (docs/guides/kubernetes.md). It's for tools that can't repeat themselves. With audiences, it gives a person a role in other
 //! systems (`role.rs`).
 
 use super::OpenInput;

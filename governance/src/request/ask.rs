@@ -1,4 +1,4 @@
-//! Asking one chosen approver, without waiting for the request to become stale (docs/rules.md, section 7).
+//! Asking one chosen approver, without waiting for the request to become stale (docs/reference/rules.md, section 7).
 
 use super::{NUDGE_PAUSE, Outcome, Request};
 use crate::Timestamp;

@@ -1,4 +1,4 @@
-//! Decides which of the members that a request waits for are interrupted for it (docs/notifications.md, "Requests").
+//! Decides which of the members that a request waits for are interrupted for it (docs/guides/notifications.md, "Requests").
 
 use super::Request;
 use crate::Timestamp;

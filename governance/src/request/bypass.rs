@@ -1,4 +1,4 @@
-//! Break-glass bypasses (docs/rules.md, section 9). A bypassed request is approved at once, with a prominent event, and
+//! Break-glass bypasses (docs/reference/rules.md, section 9). A bypassed request is approved at once, with a prominent event, and
 //! can be claimed while its session lasts.
 //!
 //! The first claim after the session ends is recorded prominently, whether or not the approval's expiry was already

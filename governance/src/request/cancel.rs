@@ -1,4 +1,4 @@
-//! Cancelling a request (docs/rules.md, section 7).
+//! Cancelling a request (docs/reference/rules.md, section 7).
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;

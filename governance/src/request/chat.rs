@@ -1,4 +1,4 @@
-//! Deciding in a chat app (docs/rules.md, section 7).
+//! Deciding in a chat app (docs/reference/rules.md, section 7).
 //!
 //! INVARIANT: a click passes every check of a review. It counts only if all policies that require approvals allow
 //! approving in chat. `Request::chat_obstacle` decides both which buttons a message shows and whether a click counts.

@@ -1,4 +1,4 @@
-//! Claiming an approved request exactly once, and reporting its result (docs/rules.md, section 8).
+//! Claiming an approved request exactly once, and reporting its result (docs/reference/rules.md, section 8).
 
 use super::open::pending_state;
 use super::{Outcome, Request, State, StateName};

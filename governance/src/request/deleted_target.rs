@@ -1,4 +1,4 @@
-//! Cancelling a request whose target is deleted (docs/rules.md, section 7).
+//! Cancelling a request whose target is deleted (docs/reference/rules.md, section 7).
 
 use super::{Outcome, Request, State};
 use crate::Timestamp;

@@ -1,4 +1,4 @@
-//! Request deadlines (docs/rules.md, section 7). A request counts as expired from its deadline on, even if no
+//! Request deadlines (docs/reference/rules.md, section 7). A request counts as expired from its deadline on, even if no
 //! background job has recorded the expiry yet.
 
 use super::{Outcome, Request, State, StateName};

@@ -1,4 +1,4 @@
-//! Checks an open request against the access of its projects and clusters (docs/rules.md, section 20).
+//! Checks an open request against the access of its projects and clusters (docs/reference/rules.md, section 20).
 
 use super::Request;
 use crate::evaluation::ApproverPool;

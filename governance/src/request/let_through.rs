@@ -1,4 +1,4 @@
-//! Using break-glass on a request that waits (docs/rules.md, section 9).
+//! Using break-glass on a request that waits (docs/reference/rules.md, section 9).
 
 use super::bypass::approved_state;
 use super::{Basis, BypassRecord, Outcome, Request, State, StateName};

@@ -1,4 +1,4 @@
-//! A request and its life cycle (docs/rules.md, sections 6 to 8).
+//! A request and its life cycle (docs/reference/rules.md, sections 6 to 8).
 //!
 //! ```text
 //! pending → approved → executing → succeeded | failed

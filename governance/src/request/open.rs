@@ -1,4 +1,4 @@
-//! Opening a request (docs/rules.md, section 6).
+//! Opening a request (docs/reference/rules.md, section 6).
 
 use super::{Admission, Basis, Outcome, Request, State, all_actions, bypass, targets};
 use crate::Timestamp;

@@ -1,4 +1,4 @@
-//! Pending releases that are no longer worth deciding, because a newer one has succeeded (docs/rules.md, section 7).
+//! Pending releases that are no longer worth deciding, because a newer one has succeeded (docs/reference/rules.md, section 7).
 //! The same holds for an own action that replaces older requests, such as a Terraform plan.
 //!
 //! An overtaken request stays pending, and can still be approved. But it waits for no one: it's in no one's "Needs

@@ -1,4 +1,4 @@
-//! Staging first: whether a request's artifact has succeeded in the environments that its policies name (docs/rules.md,
+//! Staging first: whether a request's artifact has succeeded in the environments that its policies name (docs/reference/rules.md,
 //! section 16).
 
 use super::Request;

@@ -1,4 +1,4 @@
-//! The readers of requests in private projects and clusters (docs/rules.md, section 20).
+//! The readers of requests in private projects and clusters (docs/reference/rules.md, section 20).
 
 use super::{ReminderStage, Request, Review};
 use crate::grants::{AccessScope, Insiders, Resource};

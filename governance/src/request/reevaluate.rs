@@ -1,4 +1,4 @@
-//! Re-evaluating a pending request under the current versions of its policies (docs/rules.md, section 12). A request
+//! Re-evaluating a pending request under the current versions of its policies (docs/reference/rules.md, section 12). A request
 //! keeps the versions that applied when it was opened, until an administrator re-evaluates it.
 
 use super::open::job_starter;

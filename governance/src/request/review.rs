@@ -1,4 +1,4 @@
-//! Approving, rejecting and retracting an approval (docs/rules.md, section 7).
+//! Approving, rejecting and retracting an approval (docs/reference/rules.md, section 7).
 
 use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};

@@ -1,4 +1,4 @@
-//! Access with audiences: a person gets a role in other systems, through tokens that last minutes (docs/rules.md,
+//! Access with audiences: a person gets a role in other systems, through tokens that last minutes (docs/reference/rules.md,
 //! section 8).
 //!
 //! Unlike a job, the requester can renew these tokens, and needs a login session for that. They get none without

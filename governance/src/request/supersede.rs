@@ -1,4 +1,4 @@
-//! The effects on a request that another one supersedes (docs/rules.md, "Superseded requests"). The rule itself is
+//! The effects on a request that another one supersedes (docs/reference/rules.md, "Superseded requests"). The rule itself is
 //! [`Contender::supersedes`].
 //!
 //! Approving a pending request then needs a confirmation. An approved one can be claimed until the other

@@ -1,4 +1,4 @@
-//! Predicts the refusals of policies in test mode (docs/rules.md, "Observe mode").
+//! Predicts the refusals of policies in test mode (docs/reference/rules.md, "Observe mode").
 
 use super::Request;
 use super::open::job_starter;

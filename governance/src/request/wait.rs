@@ -1,4 +1,4 @@
-//! An approved request that has to wait (docs/rules.md, section 15). It stays approved, and the time of its approval
+//! An approved request that has to wait (docs/reference/rules.md, section 15). It stays approved, and the time of its approval
 //! stands still.
 //!
 //! INVARIANT: only `Request::earliest_start` says when a request can run. It builds on [`crate::start`]. The claim, the

@@ -1,4 +1,4 @@
-//! The one answer to "when can this run?" (docs/rules.md, section 15). The gate, the claim, the pages, the simulator
+//! The one answer to "when can this run?" (docs/reference/rules.md, section 15). The gate, the claim, the pages, the simulator
 //! and the gates of clusters all ask `Coverage::earliest_start`.
 
 use crate::Timestamp;

@@ -1,4 +1,4 @@
-//! Decides whether one request supersedes another (docs/rules.md, "Superseded requests").
+//! Decides whether one request supersedes another (docs/reference/rules.md, "Superseded requests").
 //!
 //! [`Contender::supersedes`] is the whole rule. The other functions say what follows for the superseded request. The
 //! store repeats the rule in SQL to filter lists, and a property test holds that to the function.

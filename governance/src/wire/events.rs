@@ -55,7 +55,7 @@ pub struct EventView {
     pub prominent: bool,
     /// Details. The fields depend on the kind.
     pub detail: serde_json::Value,
-    /// The hash chain's hash after this event: 64 hexadecimal digits (docs/audit-format.md).
+    /// The hash chain's hash after this event: 64 hexadecimal digits (docs/reference/audit-format.md).
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub hash: String,
 }

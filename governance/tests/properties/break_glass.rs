@@ -1,4 +1,4 @@
-//! Property tests of the limits of break-glass sessions (docs/rules.md, section 9).
+//! Property tests of the limits of break-glass sessions (docs/reference/rules.md, section 9).
 
 use crate::properties::config;
 use crate::properties::oracle;

@@ -1,4 +1,4 @@
-//! Invariants of the request lifecycle over random histories (docs/rules.md, sections 7 and 8).
+//! Invariants of the request lifecycle over random histories (docs/reference/rules.md, sections 7 and 8).
 
 use crate::properties::config;
 use crate::properties::histories::{HistoryRun, HistoryStep, StepResult, any_history};
@@ -14,7 +14,7 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use std::collections::BTreeSet;
 
-/// Returns whether the state machine allows this transition (docs/rules.md, section 7).
+/// Returns whether the state machine allows this transition (docs/reference/rules.md, section 7).
 fn is_valid_transition(from: StateName, to: StateName) -> bool {
     use StateName::{Approved, Cancelled, Executing, Expired, Failed, Pending, Rejected, Succeeded};
     from == to
@@ -47,7 +47,7 @@ fn quorum_holds(request: &Request, world: &World) -> bool {
     enforced.all(|matched| oracle::satisfied(&matched.policy, &by, Some(request.requester), &world.facts.roster))
 }
 
-/// Returns the refusal that a review must get, if any. The checks follow the order in docs/rules.md, section 7.
+/// Returns the refusal that a review must get, if any. The checks follow the order in docs/reference/rules.md, section 7.
 fn expected_review_refusal(run: &HistoryRun, by: MemberId, verdict: Verdict) -> Option<Refusal> {
     let request = &run.request;
     let state = request.state_at(run.now);

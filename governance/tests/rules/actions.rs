@@ -1,4 +1,4 @@
-//! Tests of the built-in actions and their targets (docs/rules.md, section 2).
+//! Tests of the built-in actions and their targets (docs/reference/rules.md, section 2).
 
 use governance::action::{Actions, Executor};
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};

@@ -1,11 +1,11 @@
-//! Checks the code against the test vectors in `docs/audit-format.md`.
+//! Checks the code against the test vectors in `docs/reference/audit-format.md`.
 
 use governance::audit::{
     Checkpoint, Hash, Header, Line, PublicKey, Seal, SealedEntry, SigningKey, Verifier, Writer, link,
 };
 use serde_json::Value;
 
-const DOCS: &str = include_str!("../../../docs/audit-format.md");
+const DOCS: &str = include_str!("../../../docs/reference/audit-format.md");
 
 /// Returns the first code block in `language` that follows the text `after`.
 fn code_block(after: &str, language: &str) -> &'static str {

@@ -1,4 +1,4 @@
-//! Tests of changing policies and bindings, and of re-evaluating requests under newer versions (docs/rules.md, section
+//! Tests of changing policies and bindings, and of re-evaluating requests under newer versions (docs/reference/rules.md, section
 //! 12).
 
 use crate::rules::fixtures::{approvals, bind, custom_policy, open_request, org_facts, policy_needing, timestamp};

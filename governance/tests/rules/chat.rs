@@ -1,4 +1,4 @@
-//! Tests of deciding in Slack (docs/rules.md, section 7).
+//! Tests of deciding in Slack (docs/reference/rules.md, section 7).
 
 use crate::rules::fixtures::{custom_policy, open_request, org_facts, state};
 use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};

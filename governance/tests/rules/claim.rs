@@ -1,4 +1,4 @@
-//! Tests of claiming an approved request, which can happen only once (docs/rules.md, section 8).
+//! Tests of claiming an approved request, which can happen only once (docs/reference/rules.md, section 8).
 
 use crate::rules::fixtures::{
     IN_PRODUCTION, approvals, approve, approved_by, bind, change_environments, change_member, custom_policy,

@@ -1,4 +1,4 @@
-//! Tests of the conditions under which a policy applies (docs/rules.md, section 4).
+//! Tests of the conditions under which a policy applies (docs/reference/rules.md, section 4).
 
 use crate::rules::fixtures::{directory_with_cluster_environment, policy_needing, timestamp};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};

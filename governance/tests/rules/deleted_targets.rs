@@ -1,4 +1,4 @@
-//! Deleted targets in changes of policies, and what deleting a project acts on (docs/rules.md, sections 3 and 12).
+//! Deleted targets in changes of policies, and what deleting a project acts on (docs/reference/rules.md, sections 3 and 12).
 
 use crate::rules::fixtures::{approvals, bind, change_environments, freeze, matched_names, org_facts};
 use governance::analysis::{ApprovalNeed, ProtectionAnalysis};

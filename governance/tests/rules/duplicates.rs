@@ -1,4 +1,4 @@
-//! Tests that member accounts of the same person count only once (docs/rules.md, section 5).
+//! Tests that member accounts of the same person count only once (docs/reference/rules.md, section 5).
 
 use crate::rules::delegation::facts_with_delegates;
 use crate::rules::fixtures::{

@@ -1,4 +1,4 @@
-//! Tests of separation of duties with pipelines, service accounts and delegates (docs/rules.md, section 5).
+//! Tests of separation of duties with pipelines, service accounts and delegates (docs/reference/rules.md, section 5).
 
 use crate::rules::delegation::{add_delegations, approve_for, delegation, facts_with_delegates};
 use crate::rules::fixtures::{change_member, open_request, org_facts, policy_needing};

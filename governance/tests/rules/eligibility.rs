@@ -1,4 +1,4 @@
-//! Tests of which members are eligible to approve (docs/rules.md, section 5).
+//! Tests of which members are eligible to approve (docs/reference/rules.md, section 5).
 
 use crate::rules::fixtures::{
     change_member, custom_policy, deactivate, grant, leave_team, only_approvers, open_request, org_facts,

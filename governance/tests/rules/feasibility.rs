@@ -1,4 +1,4 @@
-//! Tests of detecting policies that the current members can't satisfy (docs/rules.md, section 5).
+//! Tests of detecting policies that the current members can't satisfy (docs/reference/rules.md, section 5).
 
 use crate::rules::fixtures::{
     approvals, custom_policy, deactivate, leave_team, only_approvers, org_facts, policy_needing,

@@ -1,4 +1,4 @@
-//! Tests of the gate's decision when a request is opened (docs/rules.md, section 6).
+//! Tests of the gate's decision when a request is opened (docs/reference/rules.md, section 6).
 
 use crate::rules::fixtures::{
     approvals, bind, change_member, deactivate, event_kinds, freeze, grant, org_facts, policy_needing, timestamp,

@@ -1,4 +1,4 @@
-//! Tests of environment and cluster labels, and of policies that require them (docs/rules.md, sections 4 and 12).
+//! Tests of environment and cluster labels, and of policies that require them (docs/reference/rules.md, sections 4 and 12).
 
 use crate::rules::fixtures::{custom_policy, deactivate, matched_names, org_facts};
 use governance::action::Actions;

@@ -1,4 +1,4 @@
-//! Tests of a request's lifecycle: cancellation, expiry, comments and stored states (docs/rules.md, section 7).
+//! Tests of a request's lifecycle: cancellation, expiry, comments and stored states (docs/reference/rules.md, section 7).
 
 use crate::rules::fixtures::{
     approve, approved_by, deactivate, event_kinds, grant, open_request, org_facts, policy_needing, state,

@@ -1,4 +1,4 @@
-//! Tests of the rules in docs/rules.md, with one test per rule.
+//! Tests of the rules in docs/reference/rules.md, with one test per rule.
 
 mod actions;
 mod analysis;

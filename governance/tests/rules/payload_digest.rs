@@ -1,9 +1,9 @@
-//! Checks the code against the test vectors in `docs/payload-digest.md`.
+//! Checks the code against the test vectors in `docs/reference/payload-digest.md`.
 
 use governance::payload::ExactJson;
 use governance::{Digest, Payload};
 
-const DOCS: &str = include_str!("../../../docs/payload-digest.md");
+const DOCS: &str = include_str!("../../../docs/reference/payload-digest.md");
 
 #[test]
 fn the_documented_payloads_have_the_documented_digests() {

@@ -1,4 +1,4 @@
-//! Tests of requests from pipelines (docs/rules.md, sections 4, 5 and 6, and docs/service-accounts.md).
+//! Tests of requests from pipelines (docs/reference/rules.md, sections 4, 5 and 6, and docs/guides/service-accounts.md).
 
 use crate::rules::fixtures::{
     approve, custom_policy, only_approvers, open_request, org_facts, policy_needing, state, violation_codes, violations,

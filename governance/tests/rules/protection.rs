@@ -1,4 +1,4 @@
-//! Whether an action on a target needs someone else's approval (docs/rules.md, section 19).
+//! Whether an action on a target needs someone else's approval (docs/reference/rules.md, section 19).
 
 use governance::analysis::{ApprovalNeed, Protection, ProtectionAnalysis};
 use governance::changes::binding_options;

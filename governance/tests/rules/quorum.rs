@@ -1,4 +1,4 @@
-//! Tests of evaluating a policy's quorum against a set of approvals (docs/rules.md, section 5).
+//! Tests of evaluating a policy's quorum against a set of approvals (docs/reference/rules.md, section 5).
 
 use crate::rules::fixtures::{
     approvals, change_member, custom_policy, deactivate, leave_team, only_approvers, org_facts, policy_needing,

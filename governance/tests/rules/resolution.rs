@@ -1,4 +1,4 @@
-//! Tests of which bindings match an action and a target (docs/rules.md, section 3).
+//! Tests of which bindings match an action and a target (docs/reference/rules.md, section 3).
 
 use crate::rules::fixtures::{
     approvals, bind, change_environments, custom_policy, matched_names, org_facts, policy_needing, timestamp,

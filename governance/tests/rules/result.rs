@@ -1,4 +1,4 @@
-//! Tests of reporting the result of an execution (docs/rules.md, section 8).
+//! Tests of reporting the result of an execution (docs/reference/rules.md, section 8).
 
 use crate::rules::fixtures::{approved_by, deactivate, event_kinds, open_request, org_facts, policy_needing};
 use chrono::TimeDelta;

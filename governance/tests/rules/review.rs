@@ -1,4 +1,4 @@
-//! Tests of approving, rejecting and retracting (docs/rules.md, section 7).
+//! Tests of approving, rejecting and retracting (docs/reference/rules.md, section 7).
 
 use crate::rules::fixtures::{
     approve, approved_by, change_member, custom_policy, deactivate, event_kinds, leave_team, only_approvers,

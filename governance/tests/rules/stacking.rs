@@ -1,4 +1,4 @@
-//! Tests of several policies on one request, which never override or merge, and of observe mode (docs/rules.md, section
+//! Tests of several policies on one request, which never override or merge, and of observe mode (docs/reference/rules.md, section
 //! 3).
 
 use crate::rules::fixtures::{

@@ -1,4 +1,4 @@
-//! Tests of step-up: confirming approvals and break-glass with a passkey or a code (docs/rules.md, sections 7 and 9).
+//! Tests of step-up: confirming approvals and break-glass with a passkey or a code (docs/reference/rules.md, sections 7 and 9).
 
 use crate::rules::delegation::facts_with_delegates;
 use crate::rules::fixtures::{

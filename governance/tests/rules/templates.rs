@@ -1,4 +1,4 @@
-//! Tests of validating policy templates (docs/rules.md, sections 3 to 5).
+//! Tests of validating policy templates (docs/reference/rules.md, sections 3 to 5).
 
 use governance::action::Actions;
 use governance::analysis::{Change, compare};

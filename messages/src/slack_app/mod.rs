@@ -1,4 +1,4 @@
-//! The Slack app, which sends direct messages and takes decisions (docs/slack-app.md). Messages to channels are in
+//! The Slack app, which sends direct messages and takes decisions (docs/guides/slack-app.md). Messages to channels are in
 //! [`outgoing::slack`](crate::outgoing::slack).
 
 mod api;

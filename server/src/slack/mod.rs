@@ -1,4 +1,4 @@
-//! The Slack app's connections (docs/slack-app.md). Clicks arrive through a socket or by HTTP. Each is acknowledged
+//! The Slack app's connections (docs/guides/slack-app.md). Clicks arrive through a socket or by HTTP. Each is acknowledged
 //! once its decision is stored, or earlier if a slow database would make it miss Slack's three seconds.
 //!
 //! A click waits at most 1.5 seconds for its decision. If several processes run, one of them leases the socket.

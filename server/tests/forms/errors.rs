@@ -1,4 +1,4 @@
-//! The exact messages of the four errors in docs/rules.md, section 13, on the pages and in the REST API.
+//! The exact messages of the four errors in docs/reference/rules.md, section 13, on the pages and in the REST API.
 
 use axum::http::Method;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Problem responses: the four errors in section 13 of docs/rules.md, and malformed HTTP requests.
+//! Problem responses: the four errors in section 13 of docs/reference/rules.md, and malformed HTTP requests.
 
 use axum::body::Body;
 use axum::http::{Method, Request, header};

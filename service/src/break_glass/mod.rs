@@ -1,4 +1,4 @@
-//! Break-glass operations (docs/rules.md, section 9). Every member can see the organization's sessions. Only people can
+//! Break-glass operations (docs/reference/rules.md, section 9). Every member can see the organization's sessions. Only people can
 //! start, end and review them, never API tokens.
 
 mod add;

@@ -1,4 +1,4 @@
-//! The gates of clusters: Kubernetes asks about each change, and the policies answer (docs/kubernetes.md).
+//! The gates of clusters: Kubernetes asks about each change, and the policies answer (docs/guides/kubernetes.md).
 //!
 //! ```text
 //! denied change → draft → request → approved → the same change again: claim → permit → result

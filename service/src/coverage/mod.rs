@@ -1,4 +1,4 @@
-//! Says which targets need someone else's approval, and where the gaps are (docs/rules.md, section 19). Every member can
+//! Says which targets need someone else's approval, and where the gaps are (docs/reference/rules.md, section 19). Every member can
 //! see it.
 
 mod board;

@@ -1,4 +1,4 @@
-//! Delegations let one member approve for another who is away (docs/rules.md, section 5). People create their own,
+//! Delegations let one member approve for another who is away (docs/reference/rules.md, section 5). People create their own,
 //! never through an API token. Either party can end a delegation, and so can members with `members.manage`.
 
 mod create;

@@ -1,4 +1,4 @@
-//! Operations on org roles and their permissions (docs/rules.md, section 11).
+//! Operations on org roles and their permissions (docs/reference/rules.md, section 11).
 //!
 //! Built-in roles can't be renamed or deleted, and the owner role's permissions can't change. A member who loses the
 //! permission to start break-glass sessions also loses their current session.

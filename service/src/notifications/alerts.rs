@@ -1,4 +1,4 @@
-//! A member's alerts: security notifications that they can't turn off (docs/rules.md, section 9).
+//! A member's alerts: security notifications that they can't turn off (docs/reference/rules.md, section 9).
 
 use super::read::begin_write;
 use super::reject_tokens;

@@ -2,7 +2,7 @@
 //!
 //! A change that affects a bound policy opens an `environment.policy_update` request with the changes as its payload.
 //! The policies of all affected environments apply to that request, and the changes are made once it's approved
-//! (docs/rules.md, section 12). Changes to unbound policies, or only to actions, take effect immediately.
+//! (docs/reference/rules.md, section 12). Changes to unbound policies, or only to actions, take effect immediately.
 
 use super::ChangeReason;
 use crate::blocking::blocking;

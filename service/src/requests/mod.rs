@@ -1,4 +1,4 @@
-//! Operations on requests, as specified in docs/rules.md, sections 6 to 8.
+//! Operations on requests, as specified in docs/reference/rules.md, sections 6 to 8.
 //!
 //! The folders follow a request's life. `transition` has the steps that they share, and `upkeep` what time changes.
 

@@ -1,4 +1,4 @@
-//! The access to a project or a cluster (docs/access.md). Every member can read it, and changing it needs
+//! The access to a project or a cluster (docs/guides/access.md). Every member can read it, and changing it needs
 //! `resources.manage`.
 
 mod confirmation;

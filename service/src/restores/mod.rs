@@ -1,4 +1,4 @@
-//! What follows a restore from a backup: nothing from before it runs by itself (docs/backups.md).
+//! What follows a restore from a backup: nothing from before it runs by itself (docs/operation/backups.md).
 
 mod check;
 mod confirm;

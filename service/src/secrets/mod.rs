@@ -1,4 +1,4 @@
-//! The encryption of stored secrets (docs/operation.md). These operations are for the server's administrator.
+//! The encryption of stored secrets (docs/operation/operation.md). These operations are for the server's administrator.
 
 mod apply_keys;
 mod check_keys;

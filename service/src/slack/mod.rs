@@ -1,4 +1,4 @@
-//! The Slack app: an organization's connection, its members' links, and their decisions (docs/slack-app.md).
+//! The Slack app: an organization's connection, its members' links, and their decisions (docs/guides/slack-app.md).
 //! [`SlackMessages`](crate::outbox::SlackMessages) sends the messages.
 
 mod account;

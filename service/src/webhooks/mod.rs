@@ -1,4 +1,4 @@
-//! Operations on the webhooks to which an organization sends its events (docs/webhooks.md).
+//! Operations on the webhooks to which an organization sends its events (docs/guides/webhooks.md).
 //!
 //! These operations need `organization.manage`. [`crate::outbox::Webhooks`] sends the deliveries.
 //!

@@ -1,4 +1,4 @@
-//! Break-glass operations (docs/rules.md, section 9), and their shared fixture.
+//! Break-glass operations (docs/reference/rules.md, section 9), and their shared fixture.
 
 mod alerts;
 mod bypass;

@@ -68,10 +68,10 @@ fn shown_commands_and_their_flags_exist() {
 #[test]
 fn pages_show_the_recipes_as_they_are() {
     for (page, recipe) in [
-        ("github-actions.md", "github-actions.yml"),
-        ("gitlab-ci.md", "gitlab-ci.yml"),
-        ("integrations/README.md", "deploy-gate.sh"),
-        ("policies-in-git.md", "policies-gitlab-ci.yml"),
+        ("start/github-actions.md", "github-actions.yml"),
+        ("start/gitlab-ci.md", "gitlab-ci.yml"),
+        ("start/integrations.md", "deploy-gate.sh"),
+        ("guides/policies-in-git.md", "policies-gitlab-ci.yml"),
     ] {
         let recipe = snippets::read(&format!("docs/integrations/{recipe}"));
         assert!(snippets::read(&format!("docs/{page}")).contains(&recipe), "{page} must have:\n{recipe}");
@@ -111,7 +111,7 @@ fn run_snippet(snippet: &DocSnippet, refused: usize) -> (bool, String, usize) {
 fn success_reply(call: &RecordedCall) -> Reply {
     let body = match call.line.split('?').next().unwrap_or_default() {
         "GET /api/v1/audit-events/export" => {
-            return Reply::json("200 OK", snippets::first_code_block("docs/audit-format.md", "jsonl"));
+            return Reply::json("200 OK", snippets::first_code_block("docs/reference/audit-format.md", "jsonl"));
         }
         "GET /api/v1/policy-set/file" => json!({ "policies": [], "bindings": [] }),
         "POST /api/v1/policy-set/plan" => json!({ "base": format!("sha256:{}", "0".repeat(64)), "changes": [] }),

@@ -60,17 +60,17 @@ impl SnippetShell {
         for name in STUBBED_PROGRAMS {
             symlink(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/online/docs/stand-in"), sandbox.path(name)).unwrap();
         }
-        let export = snippets::first_code_block("docs/audit-format.md", "jsonl");
+        let export = snippets::first_code_block("docs/reference/audit-format.md", "jsonl");
         for (name, text) in [
             ("release.yaml", "image: api:1.4.2\n"),
             ("live.yaml", "image: api:1.4.1\n"),
             ("ca-certificates.crt", "certificates\n"),
             ("company-ca.pem", "certificate\n"),
-            ("policies.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "policies:")),
-            ("cases.yaml", &snippets::code_block_starting_with("docs/policy-files.md", "organization:")),
+            ("policies.yaml", &snippets::code_block_starting_with("docs/reference/policy-files.md", "policies:")),
+            ("cases.yaml", &snippets::code_block_starting_with("docs/reference/policy-files.md", "organization:")),
             ("export.jsonl", &export),
             ("last-month.jsonl", &export),
-            ("key.pem", &snippets::first_code_block("docs/audit-format.md", "pem")),
+            ("key.pem", &snippets::first_code_block("docs/reference/audit-format.md", "pem")),
         ] {
             sandbox.write_file(name, text);
         }

@@ -16,9 +16,11 @@ pub struct DocSnippet {
     pub jobs: Vec<String>,
 }
 
+const PAGE_FOLDERS: [&str; 5] = ["docs/start", "docs/guides", "docs/operation", "docs/reference", "changelog"];
+
 fn pages() -> impl Iterator<Item = String> {
-    let pages = file_names("docs").into_iter().filter(|name| name.ends_with(".md")).map(|name| format!("docs/{name}"));
-    ["README.md".to_owned(), "docs/integrations/README.md".to_owned()].into_iter().chain(pages)
+    let pages_in = |folder| file_names(folder).into_iter().map(move |name| format!("{folder}/{name}"));
+    std::iter::once("README.md".to_owned()).chain(PAGE_FOLDERS.into_iter().flat_map(pages_in))
 }
 
 /// Returns the commands of all `console` blocks, which show them with their output.
@@ -32,7 +34,7 @@ pub fn shown_commands() -> Vec<String> {
 pub fn all() -> Vec<DocSnippet> {
     let mut texts: Vec<DocSnippet> =
         pages().flat_map(|page| page_snippets(&page)).filter(|text| !text.jobs.is_empty()).collect();
-    for name in file_names("docs/integrations").into_iter().filter(|name| name != "README.md") {
+    for name in file_names("docs/integrations") {
         let place = format!("docs/integrations/{name}");
         let jobs = recipe_scripts(&place);
         assert_eq!(jobs.is_empty(), RECIPES_WITHOUT_SHELL.contains(&name.as_str()), "{place}");

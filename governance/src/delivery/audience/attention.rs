@@ -1,4 +1,4 @@
-//! Decides how much of a member's attention a notification takes (docs/notifications.md, "Requests").
+//! Decides how much of a member's attention a notification takes (docs/guides/notifications.md, "Requests").
 
 use crate::action::Action;
 use crate::event::EventKind;

@@ -1,4 +1,4 @@
-//! Decides which events chat channels skip (docs/slack.md, "Messages").
+//! Decides which events chat channels skip (docs/guides/slack.md, "Messages").
 
 use crate::action::Action;
 use crate::danger::Dangers;

@@ -6,7 +6,7 @@
 //!
 //! # Rules
 //!
-//! - Actions that Countersign runs itself (docs/rules.md, section 8) have no executor.
+//! - Actions that Countersign runs itself (docs/reference/rules.md, section 8) have no executor.
 //! - Delivery is retried until the first acknowledgement, which is a 2xx response or a report. After that, the request
 //!   is never sent again, so nothing runs twice.
 //! - A final report is accepted once. Reports after that, or after a deadline, change nothing.

@@ -1,4 +1,4 @@
-//! The progress of re-running a request's job (docs/rules.md, "Re-running a job").
+//! The progress of re-running a request's job (docs/reference/rules.md, "Re-running a job").
 //!
 //! A round begins when the request can run, and ends with a claim, a wait or a failure. It has one accepted post at most.
 

@@ -1,4 +1,4 @@
-//! The definitions of the sixteen built-in actions (docs/rules.md, section 2).
+//! The definitions of the sixteen built-in actions (docs/reference/rules.md, section 2).
 
 use super::definition::{BuiltInDisplay, Definition};
 use super::{Action, ActionType, Risk};

@@ -1,4 +1,4 @@
-//! Protected actions: sixteen built-in actions, and an organization's custom actions (docs/rules.md, section 2).
+//! Protected actions: sixteen built-in actions, and an organization's custom actions (docs/reference/rules.md, section 2).
 
 mod body;
 mod built_in;
@@ -96,7 +96,7 @@ impl FromStr for ActionType {
     }
 }
 
-/// The party that runs an approved action (docs/rules.md, section 8).
+/// The party that runs an approved action (docs/reference/rules.md, section 8).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Executor {
     /// The pipeline or person that claims the request.
@@ -107,7 +107,7 @@ pub enum Executor {
 
 /// A protected action, identified by its key. Look up its [`Definition`] in the organization's [`Actions`].
 ///
-/// Built-in actions sort first, in the order of docs/rules.md, section 2.
+/// Built-in actions sort first, in the order of docs/reference/rules.md, section 2.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Action {
@@ -151,7 +151,7 @@ const BUILT_IN_KEYS: [(Action, &str); 16] = [
 ];
 
 impl Action {
-    /// The sixteen built-in actions, in the order of docs/rules.md, section 2.
+    /// The sixteen built-in actions, in the order of docs/reference/rules.md, section 2.
     pub const BUILT_IN: [Self; 16] = {
         let mut all = [Self::ReleaseDeploy; 16];
         let mut at = 0;

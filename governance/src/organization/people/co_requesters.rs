@@ -1,4 +1,4 @@
-//! The second person behind a request that a colleague's re-run opened (docs/service-accounts.md).
+//! The second person behind a request that a colleague's re-run opened (docs/guides/service-accounts.md).
 //!
 //! Ana starts a job, it fails, and Bo runs it again. One of them is the new request's requester, and the other is its
 //! co-requester. A policy that bars the requester bars both. Being a co-requester gives no rights.

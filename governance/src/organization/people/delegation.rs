@@ -1,4 +1,4 @@
-//! Delegations: "Bo approves for Ana until Friday" (docs/rules.md, section 5).
+//! Delegations: "Bo approves for Ana until Friday" (docs/reference/rules.md, section 5).
 
 use super::Roster;
 use crate::Timestamp;

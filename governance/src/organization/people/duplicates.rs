@@ -1,4 +1,4 @@
-//! Members who are the same person (docs/rules.md, section 5).
+//! Members who are the same person (docs/reference/rules.md, section 5).
 //!
 //! Only one of these members counts. The others are duplicates: they never approve, and their requests count as that
 //! member's.

@@ -1,4 +1,4 @@
-//! The settings of a cluster's gate, the admission webhook that Kubernetes asks about each change (docs/kubernetes.md).
+//! The settings of a cluster's gate, the admission webhook that Kubernetes asks about each change (docs/guides/kubernetes.md).
 
 use super::{Directory, Target};
 use crate::glob::matches_glob;

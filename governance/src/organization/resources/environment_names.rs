@@ -1,4 +1,4 @@
-//! The names by which conditions, schedules and filters find an environment (docs/rules.md, section 4).
+//! The names by which conditions, schedules and filters find an environment (docs/reference/rules.md, section 4).
 
 use super::{Directory, Target};
 use crate::ids::EnvironmentId;

@@ -1,4 +1,4 @@
-//! Files, folders and a command line that an approval covers besides the payload (docs/payload-digest.md).
+//! Files, folders and a command line that an approval covers besides the payload (docs/reference/payload-digest.md).
 
 use super::{Digest, ExactJson};
 use crate::fields::FieldErrors;
@@ -98,7 +98,7 @@ mod tests {
         let file = BoundFile { path: "plan".into(), digest: payload, file_count: None };
         let bound = BoundInputs { files: vec![file], ..command(&["tofu", "apply", "plan"]) };
         let digest = bound.digest_with(payload).to_string();
-        assert!(include_str!("../../../../docs/payload-digest.md").contains(&digest), "{digest}");
+        assert!(include_str!("../../../../docs/reference/payload-digest.md").contains(&digest), "{digest}");
     }
 
     #[test]

@@ -64,7 +64,7 @@ impl ExactJson {
         serde_json::from_str(self.as_str())
     }
 
-    /// Returns the text that digests cover: RFC 8785, but with all digits of every number (docs/payload-digest.md).
+    /// Returns the text that digests cover: RFC 8785, but with all digits of every number (docs/reference/payload-digest.md).
     pub fn canonical(&self) -> String {
         let spelled = |token| if is_number(token) { number::canonical(token) } else { Cow::Borrowed(token) };
         Tokens(self.as_str()).map(spelled).collect()

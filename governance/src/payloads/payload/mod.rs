@@ -152,7 +152,7 @@ impl Payload {
         }
     }
 
-    /// Returns the SHA-256 of the text's UTF-8 bytes, or of the canonical JSON (docs/payload-digest.md). The digest
+    /// Returns the SHA-256 of the text's UTF-8 bytes, or of the canonical JSON (docs/reference/payload-digest.md). The digest
     /// doesn't cover `before`.
     pub fn digest(&self) -> Digest {
         Digest::compute(self.bytes())

@@ -1,4 +1,4 @@
-//! The facts that let an auditor check an approval later (docs/audit-format.md). Events hold them in
+//! The facts that let an auditor check an approval later (docs/reference/audit-format.md). Events hold them in
 //! `detail.evidence`.
 //!
 //! A request's evidence names people only by ID, so erasing a person doesn't touch it.

@@ -1,4 +1,4 @@
-//! Finds what needs an auditor's attention, and says why in one sentence (docs/audit.md).
+//! Finds what needs an auditor's attention, and says why in one sentence (docs/guides/audit.md).
 
 use super::details::Details;
 use super::document::format_time;

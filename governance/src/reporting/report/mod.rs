@@ -1,5 +1,5 @@
 //! The audit report: verifies an export, and checks each approval again from the log's own evidence
-//! (docs/audit-format.md). The command and the server both use it.
+//! (docs/reference/audit-format.md). The command and the server both use it.
 //!
 //! It reads the log once. `history` follows people and policies, `requests` follows each request, `quorum` checks its
 //! approvals, and `protection` finds the periods of weaker protection. `exceptions` picks what stands out, `entries`

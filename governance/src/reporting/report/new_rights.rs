@@ -1,5 +1,5 @@
 //! Decides which of the new rights that an approval needed is reported, and whether it puts the approval in doubt
-//! (docs/audit-format.md, "Arranged approvals"). Both depend on later events.
+//! (docs/reference/audit-format.md, "Arranged approvals"). Both depend on later events.
 
 use super::history::History;
 use crate::evidence::Right;

@@ -1,4 +1,4 @@
-//! The limits on starting break-glass sessions (docs/rules.md, section 9).
+//! The limits on starting break-glass sessions (docs/reference/rules.md, section 9).
 
 use super::OwedReview;
 use crate::Timestamp;

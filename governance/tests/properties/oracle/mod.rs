@@ -1,4 +1,4 @@
-//! A brute-force reference implementation of docs/rules.md. It's written to be obviously correct, not fast.
+//! A brute-force reference implementation of docs/reference/rules.md. It's written to be obviously correct, not fast.
 
 mod people;
 mod places;

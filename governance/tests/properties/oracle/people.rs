@@ -1,4 +1,4 @@
-//! Reference implementation of eligibility and quorum (docs/rules.md, section 5).
+//! Reference implementation of eligibility and quorum (docs/reference/rules.md, section 5).
 
 use governance::ids::MemberId;
 use governance::people::Member;

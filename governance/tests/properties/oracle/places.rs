@@ -1,4 +1,4 @@
-//! Reference implementation of binding resolution and the gate (docs/rules.md, sections 3 and 6).
+//! Reference implementation of binding resolution and the gate (docs/reference/rules.md, sections 3 and 6).
 
 use governance::ids::TemplateId;
 use governance::policy::Conditions;

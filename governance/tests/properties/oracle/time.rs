@@ -1,4 +1,4 @@
-//! Reference implementation of time and environment conditions (docs/rules.md, section 4).
+//! Reference implementation of time and environment conditions (docs/reference/rules.md, section 4).
 
 use chrono::{LocalResult, NaiveDate, NaiveDateTime, TimeDelta, TimeZone, Timelike};
 use governance::Timestamp;

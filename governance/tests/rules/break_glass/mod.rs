@@ -1,4 +1,4 @@
-//! Tests of break-glass sessions (docs/rules.md, section 9), and their shared fixtures.
+//! Tests of break-glass sessions (docs/reference/rules.md, section 9), and their shared fixtures.
 
 mod alerts;
 mod bypass;

@@ -1,4 +1,4 @@
-//! Writes an audit export that anyone can verify (docs/audit-format.md).
+//! Writes an audit export that anyone can verify (docs/reference/audit-format.md).
 //!
 //! Events that the filter excludes appear as digests. So the whole hash chain can be followed from the first event to
 //! the signed head, and no event can be changed or removed unnoticed. An unreadable event is replaced by a marker. The

@@ -27,7 +27,7 @@ const EXPORT_BATCH_SIZE: i64 = 1_000;
 pub enum Format {
     /// RFC 4180 CSV that is safe to open in a spreadsheet.
     Csv,
-    /// Verifiable JSON Lines. See docs/audit-format.md.
+    /// Verifiable JSON Lines. See docs/reference/audit-format.md.
     Jsonl,
 }
 

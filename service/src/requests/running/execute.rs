@@ -1,4 +1,4 @@
-//! Runs the actions that Countersign executes itself, as soon as they're approved (docs/rules.md, section 8): freezing,
+//! Runs the actions that Countersign executes itself, as soon as they're approved (docs/reference/rules.md, section 8): freezing,
 //! unfreezing, deleting a project, changing policies and bindings, and starting a break-glass session.
 //!
 //! Countersign claims the request like any other caller, so all checks run again, and then reports the result. If the

@@ -1,4 +1,4 @@
-//! Stores, reads and verifies the audit log and its hash chain (docs/audit-format.md).
+//! Stores, reads and verifies the audit log and its hash chain (docs/reference/audit-format.md).
 //!
 //! | module | purpose |
 //! |---|---|

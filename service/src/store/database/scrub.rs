@@ -59,6 +59,6 @@ impl Store {
 /// The deletion itself is already committed, so its caller goes on.
 fn log_failure(result: Result<(), sqlx::Error>) {
     if let Err(error) = result {
-        tracing::error!(%error, "failed to remove deleted content from the database file; see docs/privacy.md");
+        tracing::error!(%error, "failed to remove deleted content from the database file; see docs/operation/privacy.md");
     }
 }

@@ -1,5 +1,5 @@
 //! Whether an action on a target needs someone else's approval, at every time of the coming year and for every kind of
-//! change (docs/rules.md, section 19).
+//! change (docs/reference/rules.md, section 19).
 //!
 //! More policies never need less, so two kinds of change stand for all: one without any danger, and one that meets every
 //! `changes` condition. Time is cut into spans in which the same policies apply. Targets with the same policies and

@@ -1,4 +1,4 @@
-//! Reads a payload by its structure, as a list of changes with their dangers (docs/changes.md).
+//! Reads a payload by its structure, as a list of changes with their dangers (docs/guides/changes.md).
 //!
 //! | step | module |
 //! |---|---|

@@ -1,7 +1,7 @@
 //! The in-memory caches of one process.
 //!
 //! Each cache of data that can change checks its entries against the organization's row on every use. So none needs
-//! invalidation, and none is stale after another process writes. `docs/scaling.md` lists their size limits.
+//! invalidation, and none is stale after another process writes. `docs/operation/scaling.md` lists their size limits.
 
 mod facts;
 mod lru;

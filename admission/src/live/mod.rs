@@ -1,5 +1,18 @@
 //! Turns an Application's live objects into the current version of its manifests, so that the two differ only in what a
 //! sync changes. If it's unclear whether a sync changes a field, the difference stays.
+//!
+//! # What `countersign run --argocd --live` shows
+//!
+//! - Fields that a sync doesn't touch are left out. With `RespectIgnoreDifferences=true`, that includes plain paths in
+//!   the Application's `ignoreDifferences`, such as `/spec/replicas`. With `Replace=true` or `Force=true`, untouched
+//!   fields show as changes.
+//! - An object with `Prune=false` shows as removed unless the last sync has declined to prune it.
+//! - A sync can replace a list, so what others added to one shows as removed. The exceptions are containers, their
+//!   variables and mounts, a Service's ports, and webhooks.
+//! - A hook that stays in the cluster, such as a Role, is compared with its live object. If Argo CD can't show that
+//!   object, the hook counts as added. A hook that contains data counts as replaced either way.
+//! - Jobs, Pods, and hooks that a successful sync deletes or skips are compared with the last successful sync. They
+//!   show as added if their name has a new version, and after a change of sources or a sync with `--strategy apply`.
 
 mod hooks;
 mod managed;

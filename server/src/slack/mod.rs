@@ -2,6 +2,16 @@
 //! once its decision is stored, or earlier if a slow database would make it miss Slack's three seconds.
 //!
 //! A click waits at most 1.5 seconds for its decision. If several processes run, one of them leases the socket.
+//!
+//! # Details that the manual leaves out
+//!
+//! - A crash can lose a click, because the click is acknowledged after those 1.5 seconds even if it isn't stored yet.
+//! - Sending a click's outcome to the person who clicked is tried up to four times.
+//! - If the process with the socket dies, another one takes over within 20 seconds.
+//! - If the socket drops, or is silent for 30 seconds, it's opened again. The settings page shows the reason.
+//! - For each app, a process sends at most 300 messages and 50 updates a minute.
+//! - If Slack answers 429, calls of that API method pause for as long as `Retry-After` says.
+//! - If Slack refuses a message's layout, the message becomes one line with a link.
 
 mod clicks;
 mod client;

@@ -1,4 +1,7 @@
 //! Reads an admission review within the memory budget.
+//!
+//! If the server is short of memory, a large review waits up to 4 seconds to be received, and otherwise gets 503. It
+//! then waits up to 4 more seconds to be read. If that wait runs out, only its outline is read.
 
 use super::GateCaller;
 use crate::blocking::blocking;

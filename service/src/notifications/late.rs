@@ -2,6 +2,8 @@
 //!
 //! One transaction notifies at most 100 members that a request waits for them. A worker notifies the others here, and
 //! pauses between batches so that other writers get their turn.
+//!
+//! Only the notifications are deferred. The request is in every approver's inbox at once.
 
 use crate::blocking::blocking;
 use crate::store::organization::facts;

@@ -1,5 +1,16 @@
 //! The Slack app: an organization's connection, its members' links, and their decisions (docs/guides/slack-app.md).
 //! [`SlackMessages`](crate::outbox::SlackMessages) sends the messages.
+//!
+//! # Links between members and Slack users
+//!
+//! - To confirm a link, a member who logged in over 5 minutes ago must first prove again who they are.
+//! - A new signing secret unlinks everyone. Otherwise an admin could enter a secret that they chose, and forge other
+//!   people's clicks. Switching to another app or disconnecting unlinks everyone, too.
+//! - A signing secret can't be checked with Slack when it's saved. Only the click on a test message shows that it's
+//!   right.
+//! - A password reset, erasure and deactivation by SCIM each unlink one member.
+//! - After any unlinking but an erasure, the member's messages about open requests are emptied. They come back if the
+//!   member links the same Slack user again.
 
 mod account;
 mod connect;

@@ -1,4 +1,7 @@
 //! Escapes and truncates text for Slack, and disables mentions in it.
+//!
+//! Slack can't escape its formatting marks, such as `*`, so text that has them is posted as plain text. Short lines use
+//! similar characters instead, such as `∗` for `*`.
 
 use governance::visible::strip_deceptive;
 

@@ -1,5 +1,14 @@
 //! The outbox of direct messages in Slack. A member gets one message per poll, because Slack accepts one a second in
 //! each conversation.
+//!
+//! # Details that the manual leaves out
+//!
+//! - If Slack is down or refuses the token, a message is retried for about a day. That delays no other outbox.
+//! - If a post times out or its process dies, the message can arrive twice. Only the second one is updated.
+//! - If Slack no longer has a member's conversation with the app, the next new message opens it again.
+//! - Slack's answer about a user is cached for a day.
+//! - The person who started a job gets the message about its approval after 15 seconds, so that the message can say if
+//!   no job is waiting.
 
 mod plan;
 mod settle;

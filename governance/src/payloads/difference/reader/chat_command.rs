@@ -1,6 +1,16 @@
 //! Says whether a chat message can show a bound command. Any word can be a password, so each must be known.
 //!
 //! A message shows the command whole or not at all.
+//!
+//! It shows the command if that has at most 400 bytes, nothing in it looks like a secret, and each argument is one of
+//! these:
+//!
+//! - an option, a path or a version,
+//! - a name from the request's target or artifact,
+//! - a common word, such as `apply` or `eu-west-1`,
+//! - or a lowercase name after `--namespace`, `--region` or a similar option.
+//!
+//! So `swordfish` and `sh -c 'make deploy'` aren't shown.
 
 use super::command::Argument;
 use super::harmless::{is_always_safe, is_harmless, is_listed, is_setting_name, may_hold_secrets};

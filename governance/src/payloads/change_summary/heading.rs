@@ -1,6 +1,9 @@
 //! Names a summary's first changes in one line, for pages: "1.0.0 → 1.1.0, TIMEOUT 30 → 3".
 //!
 //! Lists have only the stored summary, whose texts are all that is left of its changes. So this module reads them.
+//!
+//! The heading names up to two changes, and each further one gets a line below it. If there are dangers, the heading
+//! counts the changes instead, and the dangers come first.
 
 use super::{ChangeSummary, PayloadFormat, SummaryLine};
 use crate::danger::Doubt;

@@ -1,4 +1,7 @@
 //! Recognizes the hooks of Argo CD and Helm, whose names often change between releases.
+//!
+//! A renamed hook Job counts as changed, and not as removed and added, if its phases stay the same. Only words with
+//! digits, and `alpha`, `beta`, `rc` or `snapshot`, can differ between the two names.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,18 @@
 //! Knows when Argo CD and Helm delete an object with data, in order to create it again.
+//!
+//! An object that can contain data counts as replaced, with the danger `destroy`, in these cases:
+//!
+//! | annotation | counts as replaced |
+//! |---|---|
+//! | `argocd.argoproj.io/hook` with a phase of a sync | In every payload |
+//! | `helm.sh/hook` for an upgrade or a rollback | In every payload, except for a CRD or with only `hook-failed` |
+//! | `helm.sh/hook` for an install or an upgrade | In every payload of Argo CD |
+//! | Either annotation, with any value | When it's added or changed, or the object gains `hook-succeeded` |
+//! | The sync option `Force=true` | When the object changes |
+//! | `Force=true` and `Replace=true` | In every payload, but never for a namespace or a CRD |
+//!
+//! `hook-failed` and `hook-succeeded` are Helm's delete policies. In Argo CD, `hook-failed` is no exception, because a
+//! failed sync deletes the hook.
 
 use super::dangers::ObjectKind;
 use super::hooks::{ARGOCD_HOOK, HELM_HOOK, TRACKING_ID, annotation};

@@ -1,4 +1,10 @@
 //! Finds the new version of a release. It counts as one change, with the labels and annotations that follow it.
+//!
+//! - If several versions change in different ways, the one that explains the most fields leads. None does if an image
+//!   moves to another repository.
+//! - A label or an annotation follows the version if putting the new version for the old one gives exactly its new
+//!   value. A selector never does. The request's page folds these labels away.
+//! - Another label that changes in the same way in several places counts once.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

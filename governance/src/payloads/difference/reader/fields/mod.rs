@@ -8,6 +8,19 @@
 //! | [`items`] | lists the changed items of a list, with the names of variables and arguments |
 //! | [`files`] | lists the changed settings of a file inside of a string |
 //! | [`names`] | gives a name the parents that it needs |
+//!
+//! # How lines are worded
+//!
+//! | change | line |
+//! |---|---|
+//! | A subtree comes or goes | `removed services.worker`, `added startupProbe` |
+//! | A key appears more than once in its document, or its parent is one of several | `worker.replicas 3 → 1` |
+//! | The same, with a space for parents that are left out | `proxy limits.memory 1Gi → 64Mi` |
+//! | A setting changes in a file inside of a string | `app.yaml pool 10 → 50` |
+//! | A variable or an argument changes in a list | `LOG_LEVEL info → debug`, `--workers 4 → 8` |
+//!
+//! Dangers inside a subtree keep their own lines. A file is in a `ConfigMap`, or under a key such as `app.yaml` or
+//! `values`. It can be YAML, JSON, or lines of `name = value`.
 
 mod files;
 mod items;

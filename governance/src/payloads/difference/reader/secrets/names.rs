@@ -1,4 +1,7 @@
 //! Decides from a name and a value whether the value is a secret.
+//!
+//! Flags, references and permissions aren't secrets, even under a name that suggests one. Examples are
+//! `password: true`, `token: ${TOKEN}` and `secret_access: read`.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -6,6 +6,13 @@
 //! | step through blocks and conditions, and parse each statement | [`script`], [`parse`], [`spelling`] |
 //! | judge a parsed statement | [`effect`], with [`columns`] and [`functions`] |
 //! | name a statement, and find its secrets and visible dangers, whether or not it parses | [`statement`], [`secrets`] |
+//!
+//! # Special cases
+//!
+//! - A script can change a column's type without showing the old one. A change to a widest type such as `bigint` is
+//!   then routine. Any other type could cut values short, so it's a doubt about `destroy`, but about no other kind.
+//! - A script that copies all rows of `users` to a new table such as `new_users`, and then drops `users`, still counts
+//!   as `destroy`. Its summary reads "Rebuilds 1 table".
 
 mod columns;
 mod effect;

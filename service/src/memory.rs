@@ -3,6 +3,19 @@
 //! Bodies and the work on them have separate shares. A call holds its body while it waits to work on it, so with a
 //! single share, bodies could fill it and wait for each other. Other calls can't take all that reviews need, because a
 //! cluster waits for them.
+//!
+//! The table shows how the default of `COUNTERSIGN_MEMORY_MIB` is divided. A body is that of an HTTP request, and a
+//! review is an admission review at a cluster gate.
+//!
+//! | use | of 512 MiB | what counts |
+//! |---|---|---|
+//! | work on large inputs | 256 MiB, with 96 reserved for reviews | the unpacked size, if it's over 4 MiB |
+//! | bodies over 1 MiB | 64 MiB, and 32 for reviews | twice their size, or once for a review |
+//! | the program and its caches | see `docs/operation/performance.md` | 300 MB more if the largest caches are full |
+//! | hashing passwords | up to 76 MiB | 4 at once |
+//!
+//! The large inputs are payloads, their pages, SCIM calls, reviews and Helm releases. A payload counts 16 times its
+//! size. Caches, responses and executors' messages are outside the budget. `script/try-memory` checks the total.
 
 use crate::blocking::blocking;
 use crate::{Error, OrInternal};

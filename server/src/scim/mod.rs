@@ -3,6 +3,17 @@
 //! Providers deviate from the standard and from each other, so parsing is lenient. It accepts names in any case,
 //! booleans as strings, and attributes that Countersign doesn't store. The mapping from users and groups to members is
 //! in `service::accounts::providers::scim`.
+//!
+//! # Details that the manual leaves out
+//!
+//! - `/Users` and `/Groups` take `GET` and `POST`. With an ID, they also take `PUT`, `PATCH` and `DELETE`.
+//! - A list takes `filter` with all operators, `attributes`, `excludedAttributes`, `startIndex` and `count`. A `POST`
+//!   to `.search` takes them, too.
+//! - The stored attributes of a user are `userName`, `externalId`, `displayName`, `name` (`formatted`, `givenName` and
+//!   `familyName`), `emails` and `active`. Those of a group are `displayName`, `externalId` and `members`.
+//! - All other attributes, such as `password`, are ignored, and a filter on one finds nothing. Unknown IDs in `members`
+//!   are ignored, too.
+//! - A member's name is `displayName`, or else the parts of `name`.
 
 mod discovery;
 mod filter;

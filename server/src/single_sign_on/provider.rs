@@ -1,4 +1,7 @@
 //! The OpenID Connect authorization code flow with one provider: login URL, callback verification and logout URL.
+//!
+//! A login is fresh if the ID token's `auth_time` is recent. If it's too old, the person is sent back to the provider
+//! with `prompt=login` and `max_age=60`. Google gets `prompt=select_account` instead of `prompt=login`.
 
 use std::time::Duration;
 

@@ -1,7 +1,30 @@
 //! The in-memory caches of one process.
 //!
 //! Each cache of data that can change checks its entries against the organization's row on every use. So none needs
-//! invalidation, and none is stale after another process writes. `docs/operation/scaling.md` lists their size limits.
+//! invalidation, and none is stale after another process writes.
+//!
+//! # Size limits
+//!
+//! The table also lists the caches of other modules. Sizes in MB are estimates.
+//!
+//! | cache | limit |
+//! |---|---|
+//! | people, resources and policies | 100,000 members, 100 MB |
+//! | unfinished requests | 200,000 requests, 100 MB |
+//! | targets and reasons, for searches | each organization's newest 100,000 requests, 250,000 in all. 25 to 100 MB |
+//! | which requests need which member | 8 MB for each organization |
+//! | who can approve and satisfy a policy | about 22,000 results for each organization |
+//! | progress of quorum checks | one entry for each organization |
+//! | warnings about policies | 32 organizations |
+//! | coverage | 4 actions for each organization, for up to an hour. 20,000 targets and members in all |
+//! | pages of large payloads | the last 8 |
+//! | running requests' manifests and Helm releases, for cluster gates | 64 entries and 32 MiB of each |
+//! | keys and settings of login providers, GitHub and GitLab | 2 MiB for each issuer, for an hour |
+//! | counters of rate limits | idle ones are dropped above 10,000 for each limit |
+//! | pages of the SQLite database | 24 MiB |
+//!
+//! When one of the first three is full, it evicts the least recently used organization. It never evicts the one in use,
+//! so one organization can exceed the first two limits.
 
 mod facts;
 mod lru;

@@ -36,6 +36,8 @@ pub struct ProjectImport {
     pub new_service_accounts: Vec<String>,
     /// One sentence for each way in which an existing project differs from the list. The project stays as it is.
     pub differences: Vec<String>,
+    /// Sentences about ignored columns, and about new projects without a production environment, a team, two approvers
+    /// or a pipeline.
     pub warnings: Vec<String>,
 }
 

@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ScheduleInput {
+    /// The same keys as a schedule in a policy file, except for `environments`.
     pub schedule: ScheduleBody,
     /// All of the schedule's bindings, as in a policy file but without `policy` and `schedule`. Can be empty.
     pub bindings: Vec<BindingEntry>,
@@ -24,7 +25,8 @@ pub struct ScheduleInput {
     /// including later ones. Leave out to keep the limit, and send `[]` for none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub environments: Option<Vec<String>>,
-    /// The version that you edited. Defaults to the current one.
+    /// The version that you edited. If someone has saved another since, the response is 409. Defaults to the current
+    /// one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub base_version: Option<u32>,
     /// The reason for the change. Policies can require one.

@@ -43,7 +43,8 @@ pub struct NewSimulationBody {
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Timestamp>,
-    /// An optional payload, for policies with a `changes` condition. The response includes its digest.
+    /// An optional payload, for policies with a `changes` condition. The response includes its digest. Without a
+    /// payload, every `changes` condition is true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payload: Option<PayloadBody>,
     /// Reviews, in order.
@@ -117,7 +118,8 @@ pub struct SimulationBody {
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Timestamp>,
-    /// An optional payload, for policies with a `changes` condition. The response includes its digest.
+    /// An optional payload, for policies with a `changes` condition. The response includes its digest. Without a
+    /// payload, every `changes` condition is true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payload: Option<PayloadBody>,
     /// Reviews, in order.

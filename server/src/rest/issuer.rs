@@ -17,6 +17,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// Show the issuer of tokens
 ///
 /// Other systems trust this issuer to give a job access once its request is approved. Any API token can call this.
+/// Call it before you open a request whose claim asks for tokens. `GET /session` says if you're a service account.
 #[utoipa::path(get, path = "/issuer", tag = "Organization", responses(
     (status = 200, description = "The issuer", body = IssuerView),
     (status = 404, description = "The server issues no tokens", body = Details, content_type = "application/problem+json")))]

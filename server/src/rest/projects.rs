@@ -57,7 +57,8 @@ async fn create(
 ///
 /// Creates the missing projects, environments, teams and service accounts of a list, all or none. What exists stays as it
 /// is, so a second call changes nothing. Environments such as `prod-eu` count as production. Needs `resources.manage`, and
-/// the permissions for any new team or service account.
+/// the permissions for any new team or service account. An invalid list gets 422, and a name that can't be reused
+/// gets 409.
 #[utoipa::path(post, path = "/project-imports", tag = "Projects",
     responses((status = 200, description = "What was created, or would be", body = ProjectImport)))]
 async fn import(

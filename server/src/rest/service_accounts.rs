@@ -121,6 +121,10 @@ async fn issue(
 /// The pipeline's jobs get an API token for the service account from `POST /session/pipeline`, so you don't store a
 /// secret. To stop trusting the pipeline, revoke the token. Needs `members.manage` and `tokens.manage`, and the
 /// permissions that correspond to the account's scopes.
+///
+/// With `allowMergeQueue`, the jobs of GitHub's merge queue can send `triggeredBy`. That's off by default, and has no
+/// effect for GitLab. `bots` takes up to 10 names. Their jobs can name the commit's author in `triggeredBy`, or in the
+/// header `Countersign-Commit-Author`.
 #[utoipa::path(post, path = "/service-accounts/{id}/pipelines", tag = "Service accounts", params(IdempotencyHeader),
     responses((status = 201, description = "The token, without a secret", body = TokenView)))]
 async fn trust(

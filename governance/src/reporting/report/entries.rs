@@ -1,4 +1,20 @@
 //! Arranges the exceptions for people: the worst first, repeats together, and reviewed emergencies apart.
+//!
+//! Pages, HTML and the terminal list the entries in this order, and otherwise the oldest first:
+//!
+//! 1. A failed check.
+//! 2. Break-glass that was found not justified.
+//! 3. An approval with a new right that was taken back within 30 days.
+//! 4. A release that can include a rejected one, and that only that one's requester approved.
+//! 5. A built-in critical action, such as a deletion, that no one else approved.
+//! 6. Weaker protection.
+//! 7. Break-glass without a review, or with a late one.
+//! 8. A change that is stricter in one way and weaker in another, or only possibly weaker.
+//! 9. Other changes that only their requester approved, and then those that no one approved.
+//! 10. Other approvals with a new right, first those in doubt.
+//!
+//! The requests of one break-glass session share an entry. So do changes without another's approval that have the same
+//! action, target and cause.
 
 use super::details::OverdueReview;
 use super::exceptions::{ExceptionKind, Finding, with_others};

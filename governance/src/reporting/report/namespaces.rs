@@ -1,4 +1,31 @@
 //! Follows the safeguards of moved namespaces, at their former and current targets.
+//!
+//! A cluster's gate maps namespaces to environments. A namespace then has its environment's safeguards: enforced
+//! policies and schedules, a freeze, and a restriction of access.
+//!
+//! # When a move starts a period
+//!
+//! In these examples, Marcus moves the namespace `shop` from `api / production` to `api / staging`.
+//!
+//! - The namespace loses a safeguard, such as a policy that only production has. The period starts with the move.
+//! - It loses one on the way back, as when Marcus moves `shop` back to production while only staging is frozen. The
+//!   period starts with the move back.
+//! - A policy or schedule is missing during the move. Say Marcus unbinds production's policy on Monday. On Tuesday, he
+//!   moves `shop` to staging, which has another policy. On Wednesday, he binds production's policy again. The period
+//!   starts on Wednesday, when the policy returns without `shop`. The unbinding has its own period.
+//! - It leaves an environment, and neither loses nor gains a safeguard, because both environments have the same ones or
+//!   none. The period starts with the move, as "possibly weaker", because production's policies could be unbound only
+//!   for now. It ends when `shop` returns or gains a safeguard.
+//!
+//! # When a move's period ends
+//!
+//! It ends when the former mapping is restored, or when every lost safeguard is settled:
+//!
+//! - A policy or a schedule is settled once any version of it protects the namespace, such as when Marcus binds it to
+//!   staging, too. If it goes again while the period is open, it counts as lost only while production has it.
+//! - A schedule is also settled after the latest end that it had in the former environment. Shortening it there doesn't
+//!   end the period sooner.
+//! - A freeze or a restriction of access is settled once it's lifted in the former environment.
 
 use super::history::History;
 use super::schedule_loss::{ENDLESS, blocks};

@@ -1,5 +1,8 @@
 //! The report at a glance: one figure, one bar, and one list in which each change stands once. The page and the HTML
 //! file both show it.
+//!
+//! The list has a line for each request, and moves all but five of an entry's lines to the end of their group. A new
+//! right that puts nothing in doubt is one line.
 
 use super::entries::Entry;
 use super::exceptions::Finding;

@@ -1,4 +1,13 @@
 //! Judges a lost policy at its place: does an enforced policy at or above that place ask at least as much?
+//!
+//! One such policy replaces the lost one, whatever its `scope`. For example, an equal policy on the project `api` or on
+//! the organization replaces one on `api / production`. If the comparison can't decide which policy requires more, the
+//! loss stays.
+//!
+//! - If the policy was lost at an environment, the two are compared for that environment's current name and labels.
+//! - If it was lost at a project, a cluster or the organization, they're also compared for any environment that could
+//!   be added later. So a policy that is limited to `production` doesn't replace one for all of `api`, even if `api`
+//!   has no other environment yet.
 
 use super::history::{History, PolicyVersion};
 use super::namespaces::matches_conditions;

@@ -1,4 +1,29 @@
 //! Finds the periods in which a policy, a schedule or a cluster's gate protected less than before.
+//!
+//! # When a period ends
+//!
+//! A period ends when the first of these happens:
+//!
+//! - The same policy, gate or schedule protects everything again that it protected before.
+//! - Another policy or schedule replaces the lost one (see `policy_loss` and `schedule_loss`). If the replacement came
+//!   first, or in the same change, no period starts.
+//! - The resources that lost protection are deleted.
+//! - For a schedule, the times that it no longer blocks have passed. If Marcus removes a freeze for next weekend, the
+//!   period ends with that weekend.
+//!
+//! # Special cases
+//!
+//! - Deleting a project ends its bindings. The report lists that as one loss, which ends at once. A new project of the
+//!   same name counts as another project.
+//! - Loosening something while it isn't enforced prolongs the open period, or starts another. Say Marcus unbinds a
+//!   policy, lowers it from two approvals to one, and binds it again. The unbinding's period ends, but the lower
+//!   version has a period of its own.
+//! - Reverting a weaker version of a policy or a schedule starts no period. Say version 2 requires the team security in
+//!   place of SRE, which starts a period. Version 3 goes back to SRE. That ends the period, and dropping security
+//!   starts no new one.
+//! - A gate that has never enforced starts a period only if its mode is lowered. While a new gate is in test mode,
+//!   exempting a namespace starts none, but turning the gate off does.
+//! - `namespaces` has the rules for a namespace that moves to another environment.
 
 use super::gate_loss::GateLoss;
 use super::history::History;

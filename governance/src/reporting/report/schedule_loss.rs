@@ -3,6 +3,9 @@
 //! A schedule blocks each of its actions, at each of its targets, in each closed period. The loss is whatever the
 //! version before the change blocked, and neither the next version nor the newest one does. It ends when no future
 //! time is left in it.
+//!
+//! A schedule is also replaced if each of its targets has another one that blocks the same actions at the same future
+//! times. Nothing replaces a schedule that a policy names in `during`.
 
 use crate::Timestamp;
 use crate::action::Action;

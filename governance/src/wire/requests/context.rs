@@ -63,11 +63,12 @@ pub struct RequestContext {
     /// out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub other_part: Option<RequestRef>,
-    /// Whether Countersign cancelled the request, and not the member in `cancellation.by`. Left out in lists.
+    /// Whether Countersign cancelled the request, and not the member in `cancellation.by`. That member is then the
+    /// requester of the request that caused the cancellation. Left out in lists.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub cancelled_automatically: bool,
     /// Only if `POST /requests` is repeated: whether this request was superseded, and one that resubmits it would now be
-    /// a rollback.
+    /// a rollback. `countersign run --ci` then opens that one.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub resubmit_to_roll_back: bool,
     /// Whether a policy applies only because a danger can't be ruled out.
@@ -83,8 +84,8 @@ pub struct RequestContext {
     /// The approvals of a pending request. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub progress: Option<RequestProgress>,
-    /// The changes since the target's last deployment. It only informs: policies use `payload`. Left out in long
-    /// polls, and in lists unless the request is open.
+    /// The changes since the target's last deployment. It only informs: policies use `payload`, whose fields ignore it.
+    /// Left out in long polls, in lists unless the request is open, and for API tokens without `requests.read`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comparison: Option<Comparison>,
     /// Present if a deployment and its base have different commits of one repository. It only informs. Left out in
@@ -94,22 +95,22 @@ pub struct RequestContext {
     /// Why a release has no `comparison`, although its target has had deployments. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_compared: Option<String>,
-    /// The releases on the target since the base of an open request's `comparison`, Cluster Rollbacks, and the other
-    /// requests that a cluster's gate has passed there, newest first.
+    /// While the request is open, the target's releases that are running or have ended since `comparison.base`, newest
+    /// first. It also has the target's Cluster Rollbacks, and other requests that a cluster's gate has passed there.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub later_runs: Vec<RunView>,
-    /// The artifact's last run in each other environment of the project. Left out in lists and long polls.
+    /// The artifact's last finished run in each other environment of the project. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub runs_elsewhere: Vec<RunView>,
     /// Present if a job with an ID token opened the request. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<Origin>,
-    /// The other requests of the job's run with the same action and target, such as those of a matrix. Left out in
-    /// lists and long polls.
+    /// The other requests of the job's run with the same action and target, such as those of a matrix, in any
+    /// state. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub same_run: Vec<RunView>,
     /// While the request is open, up to 5 others in its environment that are running, or are open and older or rollbacks.
-    /// Left out in lists and long polls.
+    /// It omits those that a newer request supersedes. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unfinished: Vec<RunView>,
     /// After a colleague's re-run, the second person who counts as the requester. Left out in lists and long polls.
@@ -123,13 +124,14 @@ pub struct RequestContext {
     /// same target, repository and leg. This release can include its commit. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub included_rejection: Option<IncludedRejection>,
-    /// Further facts about the enforced policies. Left out in lists and long polls.
+    /// The enforced policies' descriptions, and whether `comparison` hides why one applies. Left out in lists and long
+    /// polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub policy_notes: Vec<PolicyNote>,
     /// Present if the claim returned tokens to a job. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub credentials: Option<IssuedCredentials>,
-    /// The same for a person's access. Its `expiresAt` is the planned end of the access.
+    /// Present if the claim returned tokens for a person's access. Its `expiresAt` is the planned end of the access.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<IssuedCredentials>,
     /// While a job's request is open: whether the job waits, and whether Countersign re-runs it. Left out in lists and
@@ -185,7 +187,7 @@ impl RequestContext {
 #[serde(default, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct JobView {
-    /// Whether the job has polled within the last 75 seconds.
+    /// Whether the job's token has read the request within the last 75 seconds.
     pub waiting: bool,
     /// Whether Countersign re-runs the job if it has ended, or has just done that.
     pub automatic_rerun: bool,

@@ -55,8 +55,9 @@ pub struct RequestView {
     /// The break-glass session that bypassed the request, with the approvals and freezes that it skipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bypass: Option<BypassView>,
-    /// The requester's active break-glass session that can let the request through. It doesn't cover the API token in
-    /// use, or began after the request. Only in the response to the call that opens the request.
+    /// An active break-glass session for this action and target that doesn't cover the pending or waiting request. It
+    /// doesn't name the API token in use, or began after the request. Its holder started the job or owns the token, and
+    /// can let the request through with `POST /requests/{id}/bypass`. Only in the response to `POST /requests`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token_not_covered_by: Option<BreakGlassSessionId>,
     pub state: StateName,
@@ -68,7 +69,7 @@ pub struct RequestView {
     /// Present if the open request has to wait, or would if it were approved now. Left out in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub start: Option<EarliestStart>,
-    /// The planned start.
+    /// The planned start. If you sent `next-window`, this is the time that it stands for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub not_before: Option<Timestamp>,
@@ -226,14 +227,15 @@ pub struct PayloadView {
     /// Present if the payload was removed after the organization's retention period. Left out in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removed: Option<PayloadRemoved>,
-    /// The dangers that were found when the request was opened. They stay after the payload is removed.
+    /// The dangers that were found when the request was opened. An empty list rules them out only if there is no
+    /// `doubt`. They stay after the payload is removed.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::danger::Danger>))]
     pub dangers: Dangers,
     /// The reason why there can be more dangers. Absent if the payload was read in full.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub doubt: Option<Doubt>,
-    /// Left out in lists, and if the payload is missing or wasn't read.
+    /// Left out in lists, if `doubt` is `no-payload` or `not-read`, and after the payload is removed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub summary: Option<ChangeSummary>,
 }

@@ -36,7 +36,7 @@ async fn nudge(
 ///
 /// Notifies one member whose approval a pending request needs. You can ask for your own requests, or for any with
 /// `requests.manage`. Only people can ask. Within 4 hours, you can ask each approver once, and three in all. After
-/// that, the response is 429 with `Retry-After`.
+/// that, the response is 429 with `Retry-After`. If the member's approval wouldn't help, it's 409.
 #[utoipa::path(post, path = "/requests/{id}/asks", tag = "Requests",
     responses((status = 201, description = "The request", body = RequestView)))]
 async fn ask(

@@ -52,6 +52,9 @@ struct JobHeaders {
 /// To request access to a cluster, send the text `{"actions": ["manifest.apply"], "minutes": 30}` with the media type
 /// `application/vnd.countersign.access+json` as the payload. The claim starts it.
 ///
+/// A payload that doesn't match the action's schema gets 422. `errors` then names up to five fields, such as
+/// `payload.json.plan`.
+///
 /// An empty name in `target` counts as omitted, but is rejected if omitting it would skip a policy or a freeze.
 #[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader, JobHeaders), responses(
     (status = 201, description = "The request", body = RequestView),

@@ -48,6 +48,13 @@ struct WaitParams {
 ///
 /// With `wait`, the call returns when the state changes, when a review is added or withdrawn (compared with `reviews`),
 /// when a release that supersedes the request succeeds, or when the wait times out.
+///
+/// This call returns the request's whole context, such as `comparison`, `origin`, `progress` and `warnings`. Each of
+/// these fields is absent if it's empty or `false`, and names other requests only if you can read them.
+///
+/// Other responses have less context. A long poll has only `overtakenBy`, `cancelledAutomatically`, `unclear` and
+/// `accessStopped`. Lists have the `comparison` of an open request in place of `cancelledAutomatically`.
+/// `POST /requests` has all five, and `laterRuns`, `origin`, `coRequester` and `policyNotes`. Other calls have none.
 #[utoipa::path(get, path = "/requests/{id}", tag = "Requests", params(WaitParams),
     responses((status = 200, description = "The request", body = RequestView)))]
 async fn show(

@@ -1,5 +1,5 @@
-//! The reasons for refusing an operation. Clients rely on the messages in docs/reference/rules.md, section 13. HTTP handlers map
-//! a refusal to a status code in one table outside this crate.
+//! The reasons for refusing an operation. Clients rely on the messages in docs/reference/rules.md, section 13. HTTP
+//! handlers map a refusal to a status code in one table outside this crate.
 
 use crate::Timestamp;
 use crate::ids::RequestId;

@@ -1,4 +1,5 @@
-//! Break-glass: time-limited, highly visible sessions that bypass approvals and freezes (docs/reference/rules.md, section 9).
+//! Break-glass: time-limited, highly visible sessions that bypass approvals and freezes (docs/reference/rules.md,
+//! section 9).
 //!
 //! A session is requested like any protected action (`break_glass.initiate`), so it can require approval. Its clock
 //! starts when it becomes active. It covers only the listed actions and resources, for requests that its holder opens

@@ -1,5 +1,5 @@
-//! A restore of the database from a backup (docs/reference/rules.md, section 8). The backup doesn't know what has run or was
-//! cancelled since, so its approvals are held.
+//! A restore of the database from a backup (docs/reference/rules.md, section 8). The backup doesn't know what has run
+//! or was cancelled since, so its approvals are held.
 
 use crate::Timestamp;
 use std::collections::BTreeSet;

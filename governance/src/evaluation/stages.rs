@@ -1,4 +1,4 @@
-//! Stages, which change who is asked when, and never what satisfies a quorum (docs/reference/rules.md, section 17).
+//! Stages, which change who is asked when, and never what satisfies a quorum (docs/reference/timing.md, "Stages").
 
 use super::evaluate;
 use crate::people::{Requesters, Roster};

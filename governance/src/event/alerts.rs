@@ -1,5 +1,5 @@
-//! Selects the recipients of alerts: break-glass events (docs/reference/rules.md, section 9) and a tampered audit log. Members
-//! are alerted because of their permissions, or because the event affects them personally.
+//! Selects the recipients of alerts: break-glass events (docs/reference/rules.md, section 9) and a tampered audit log.
+//! Members are alerted because of their permissions, or because the event affects them personally.
 //!
 //! Unlike a notification, an alert can't be turned off, and is sent regardless of who acted. No one can suppress it.
 //!

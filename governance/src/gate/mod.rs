@@ -1,4 +1,5 @@
-//! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/reference/rules.md, section 6).
+//! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/reference/rules.md,
+//! section 6).
 
 mod decide;
 mod freezing;

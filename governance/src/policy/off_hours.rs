@@ -1,4 +1,7 @@
 //! Warns of days and hours that look like "nights and weekends", but cover only the weekend's nights.
+//!
+//! The answer that saves such a policy has the code `off-hours-gap` under `warnings`, and its status stays the same.
+//! Setting `timeMatch` avoids the warning. An export leaves out `timeMatch: all`.
 
 use super::draft::ConditionsBody;
 use super::{Hours, Weekday};

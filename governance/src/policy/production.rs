@@ -1,4 +1,7 @@
 //! Recognizes production environments by name, for policies that cover "all production environments".
+//!
+//! Policies and schedules for `production` cover a cluster only once it counts as `production`. The cluster's form and
+//! "Close these gaps" offer that, unless it counts as something else.
 
 use super::{Mode, Place, PolicySet};
 use crate::ids::Ref;

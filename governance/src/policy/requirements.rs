@@ -1,5 +1,5 @@
-//! What a policy can require besides approvals: a stage, a cool-off and success in other environments (docs/reference/rules.md,
-//! sections 15 to 17).
+//! What a policy can require besides approvals: a stage, a cool-off and success in other environments
+//! (docs/reference/timing.md).
 
 use super::Template;
 use crate::fields::FieldErrors;

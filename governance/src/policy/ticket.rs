@@ -1,4 +1,4 @@
-//! The condition `requireTicket`: a reference such as `CHG-1234` (docs/reference/rules.md, section 18).
+//! The condition `requireTicket`: a reference such as `CHG-1234` (docs/reference/timing.md, "Tickets").
 
 use crate::fields::FieldErrors;
 use crate::list::join_with_conjunction;

@@ -1,4 +1,5 @@
-//! The approvers that a request waits for, and on whose behalf they can review it (docs/reference/rules.md, sections 5 and 7).
+//! The approvers that a request waits for, and on whose behalf they can review it (docs/reference/rules.md, sections 5
+//! and 7).
 
 use super::{Request, Review, Verdict};
 use crate::Timestamp;

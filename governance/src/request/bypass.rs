@@ -1,5 +1,5 @@
-//! Break-glass bypasses (docs/reference/rules.md, section 9). A bypassed request is approved at once, with a prominent event, and
-//! can be claimed while its session lasts.
+//! Break-glass bypasses (docs/reference/rules.md, section 9). A bypassed request is approved at once, with a prominent
+//! event, and can be claimed while its session lasts.
 //!
 //! The first claim after the session ends is recorded prominently, whether or not the approval's expiry was already
 //! recorded. Later claims are refused without an event, so that a retrying pipeline or an attacker can't flood the

@@ -1,7 +1,38 @@
-//! Deciding in a chat app (docs/reference/rules.md, section 7).
+//! Deciding in a chat app (docs/guides/slack-app.md).
 //!
 //! INVARIANT: a click passes every check of a review. It counts only if all policies that require approvals allow
 //! approving in chat. `Request::chat_obstacle` decides both which buttons a message shows and whether a click counts.
+//!
+//! # Checks
+//!
+//! A click is a review by the member who linked that Slack user. The checks run when the click arrives, whichever
+//! buttons the message has, and use the request's own policy versions. The review and its event have `via: "slack"`.
+//!
+//! Besides the checks of every review, all of these must be true. The service checks the first two, and the click's
+//! age.
+//!
+//! - The member is active, and the message was sent to them for this request and digest.
+//! - The click is newer than the last one that was handled on this message.
+//! - Each enforced policy that requires approvals has `allowChatApproval: true`. The default is `false`.
+//! - The organization doesn't require a second factor.
+//! - The member decides in their own name. If only their review as a delegate would help, they can't use Slack.
+//!
+//! To approve, these must be true, too:
+//!
+//! - The click is at most 5 minutes old.
+//! - No enforced policy has `requireStepUp`.
+//! - No newer request supersedes the request.
+//! - The message shows every danger, any artifact, and in full any command that the approval covers.
+//! - The request has one action and one target.
+//! - Everyone who requested changes has approved.
+//!
+//! # Showing every danger
+//!
+//! - A message has room for eight dangerous lines. That includes dangers that are unchanged since the last deployment,
+//!   because a direct message lists them, too.
+//! - A request can be approved in chat if it has no payload, and its approval covers no files.
+//! - So can a request without a current version (`before`). But its message can say what the request removes only if
+//!   Countersign compares it with the last deployment.
 
 use super::ReviewInput;
 use super::{Outcome, Request, ReviewChannel, Verdict};

@@ -1,4 +1,4 @@
-//! Decides who gets tokens with a claim, and what they say (docs/reference/rules.md, section 8).
+//! Decides who gets tokens with a claim, and what they say (docs/reference/tokens.md).
 //!
 //! INVARIANT: only a claim returns tokens, and only to the API token and the verified pipeline run that opened the
 //! request. No token is stored. A token's subject says `approved` exactly if the audit report finds a counted approval

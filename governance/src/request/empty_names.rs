@@ -1,5 +1,5 @@
-//! Validates target names that were sent empty (docs/reference/rules.md, section 2). An unset variable must not widen a target so
-//! that it escapes a policy or a freeze, but some clients send empty fields for names that they don't have.
+//! Validates target names that were sent empty (docs/reference/rules.md, section 2). An unset variable must not widen a
+//! target so that it escapes a policy or a freeze, but some clients send empty fields for names that they don't have.
 
 use crate::action::Action;
 use crate::facts::Facts;

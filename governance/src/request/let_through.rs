@@ -1,4 +1,13 @@
 //! Using break-glass on a request that waits (docs/reference/rules.md, section 9).
+//!
+//! # Checks
+//!
+//! 1. The caller is logged in without an API token, and has `break_glass.initiate` and the permissions to open the
+//!    request. Otherwise 403.
+//! 2. The request is still blocked, and isn't under break-glass already. Otherwise 409.
+//! 3. The caller's active session covers its action and target. Otherwise 409.
+//! 4. No request has run in its place, or the caller sends `allowOlder`. Otherwise 422 `newer-released`.
+//! 5. The request has the reason and the ticket that newly added policies require. Otherwise 422.
 
 use super::bypass::approved_state;
 use super::{Basis, BypassRecord, Outcome, Request, State, StateName};

@@ -1,4 +1,17 @@
 //! Opening a request (docs/reference/rules.md, section 6).
+//!
+//! # Order of checks
+//!
+//! The first check that fails is the answer, and nothing is opened. The server and the service make the earlier ones.
+//!
+//! 1. The caller is logged in, or their API token is valid. Otherwise 401.
+//! 2. The body is readable, with known fields only. Otherwise 400, or 422 with the wrong field.
+//! 3. The caller has `requests.open`. Otherwise 403.
+//! 4. The target exists in the organization and suits the action, and all fields are valid. Otherwise 422 with every
+//!    wrong field.
+//! 5. The caller has the action's other permissions. Otherwise 403.
+//! 6. The caller has access to the target. Otherwise 403 `no-access`.
+//! 7. The request has no violations. Otherwise 422 `policy violations`, with every violation.
 
 use super::{Admission, Basis, Outcome, Request, State, all_actions, bypass, targets};
 use crate::Timestamp;

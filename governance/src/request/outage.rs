@@ -1,4 +1,5 @@
-//! A recorded outage outdates the open requests that could undo its change (docs/reference/rules.md, "Superseded requests").
+//! A recorded outage outdates the open requests that could undo its change (docs/reference/releases.md, "Superseded
+//! requests").
 
 use super::{Outcome, Request, StateName, Wait};
 use crate::Timestamp;

@@ -1,8 +1,11 @@
-//! Pending releases that are no longer worth deciding, because a newer one has succeeded (docs/reference/rules.md, section 7).
-//! The same holds for an own action that replaces older requests, such as a Terraform plan.
+//! Pending releases that are no longer worth deciding, because a newer one has succeeded (docs/reference/releases.md,
+//! "Superseded requests"). The same holds for an own action that replaces older requests, such as a Terraform plan.
 //!
 //! An overtaken request stays pending, and can still be approved. But it waits for no one: it's in no one's "Needs
 //! you", and causes no notification or reminder. A rollback is never overtaken, because it's meant to go back.
+//!
+//! Such a request is listed under "Decided", and isn't counted in Home, badges or Insights. It sends no escalation or
+//! expiry warning either, and no one can nudge or ask an approver about it.
 
 use super::{Request, StateName};
 use crate::action::Action;

@@ -1,4 +1,4 @@
-//! A plan that is empty or refused is still its stack's newest result (docs/reference/rules.md, "Superseded requests").
+//! A plan that is empty or refused is still its stack's newest result (docs/reference/releases.md, "Terraform plans").
 //!
 //! Its record is a request, so that those it supersedes can name it. It's cancelled from the start, so that nothing can
 //! approve or claim it, and so that it's no success for staging first or the report.

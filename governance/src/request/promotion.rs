@@ -1,5 +1,5 @@
-//! Staging first: whether a request's artifact has succeeded in the environments that its policies name (docs/reference/rules.md,
-//! section 16).
+//! Staging first: whether a request's artifact has succeeded in the environments that its policies name
+//! (docs/reference/timing.md, "Staging first").
 
 use super::Request;
 use crate::Timestamp;

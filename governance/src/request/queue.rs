@@ -1,5 +1,5 @@
-//! The order of the requests that waited together for one target (docs/reference/rules.md, section 15). They run one at a time,
-//! the oldest first. Of those that replace one another, only the newest runs.
+//! The order of the requests that waited together for one target (docs/reference/timing.md, "The queue"). They run one
+//! at a time, the oldest first. Of those that replace one another, only the newest runs.
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;

@@ -1,5 +1,5 @@
-//! Re-evaluating a pending request under the current versions of its policies (docs/reference/rules.md, section 12). A request
-//! keeps the versions that applied when it was opened, until an administrator re-evaluates it.
+//! Re-evaluating a pending request under the current versions of its policies (docs/reference/rules.md, section 12). A
+//! request keeps the versions that applied when it was opened, until an administrator re-evaluates it.
 
 use super::open::job_starter;
 use super::{Outcome, Request, Review, StateName, Verdict};

@@ -1,4 +1,21 @@
 //! Approving, rejecting and retracting an approval (docs/reference/rules.md, section 7).
+//!
+//! # Order of checks
+//!
+//! The first check that fails is the answer.
+//!
+//! 1. The request exists in the organization, and wasn't cancelled. Otherwise 404 `request not found`.
+//! 2. A policy that applies lets the member approve, in their own name or as a delegate. Otherwise 403
+//!    `you are not an eligible approver for this request`.
+//! 3. The member hasn't reviewed it. For a delegate, no one has decided for the absent member either. Otherwise 409
+//!    `already reviewed`.
+//! 4. The request is still pending. Otherwise 409 with its state.
+//! 5. To approve: a policy that lets the member approve is in an open stage, or has none. Otherwise 409
+//!    `not-your-turn`.
+//! 6. To approve: no newer request supersedes it, or the member confirms the older one. Otherwise 409 with the newer
+//!    request.
+//! 7. To approve, if a policy has `requireStepUp`: the member has confirmed who they are. Otherwise 403
+//!    `step-up-required`.
 
 use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};

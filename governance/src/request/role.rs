@@ -1,5 +1,5 @@
-//! Access with audiences: a person gets a role in other systems, through tokens that last minutes (docs/reference/rules.md,
-//! section 8).
+//! Access with audiences: a person gets a role in other systems, through tokens that last minutes
+//! (docs/reference/tokens.md, "Tokens for people").
 //!
 //! Unlike a job, the requester can renew these tokens, and needs a login session for that. They get none without
 //! someone else's approval or break-glass. `service/tests/requests/credentials/people.rs` checks that.

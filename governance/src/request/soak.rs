@@ -1,4 +1,4 @@
-//! Reads an environment's runs as the history of one artifact there (docs/reference/rules.md, section 16).
+//! Reads an environment's runs as the history of one artifact there (docs/reference/timing.md, "Staging first").
 
 use super::{ArtifactHistory, ArtifactRun, State};
 use crate::Timestamp;

@@ -1,5 +1,5 @@
-//! The effects on a request that another one supersedes (docs/reference/rules.md, "Superseded requests"). The rule itself is
-//! [`Contender::supersedes`].
+//! The effects on a request that another one supersedes (docs/reference/releases.md, "Superseded requests"). The rule
+//! itself is [`Contender::supersedes`].
 //!
 //! Approving a pending request then needs a confirmation. An approved one can be claimed until the other
 //! [holds](Contender::holds) it. Its claim is then refused (`newer-released`) until someone allows it.
@@ -10,6 +10,9 @@
 //! Some actions never supersede, because their payload says what they act on, and the rules don't read payloads: policy
 //! changes, manifests, commands, tokens, break-glass sessions, and scaling, restarting, rolling back or deleting in a
 //! cluster.
+//!
+//! The navigation's badge doesn't count a superseded request. Approvers are warned before a request is blocked in this
+//! way.
 
 use super::{Basis, Outcome, Request, State, StateName};
 use crate::Timestamp;

@@ -1,4 +1,7 @@
 //! Predicts the refusals of policies in test mode (docs/reference/rules.md, "Observe mode").
+//!
+//! The request's page predicts a refusal for a missing reason or ticket. It also does so if the person who started the
+//! job is unknown or unproved.
 
 use super::Request;
 use super::open::job_starter;

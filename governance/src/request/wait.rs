@@ -1,5 +1,5 @@
-//! An approved request that has to wait (docs/reference/rules.md, section 15). It stays approved, and the time of its approval
-//! stands still.
+//! An approved request that has to wait (docs/reference/timing.md, "When a request can run"). It stays approved, and
+//! the time of its approval stands still.
 //!
 //! INVARIANT: only `Request::earliest_start` says when a request can run. It builds on [`crate::start`]. The claim, the
 //! pages, chat messages and the simulator all ask it.

@@ -1,4 +1,7 @@
 //! What a request can say besides its action, target, reason and payload: when it starts, its artifact and its tickets.
+//!
+//! If the planned start has passed, the request can run as soon as it's approved. So its page says that, as do Slack
+//! and `countersign request show`.
 
 use crate::Timestamp;
 use crate::action::Action;

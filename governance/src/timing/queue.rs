@@ -1,4 +1,4 @@
-//! A request's place among the requests that waited with it for one target (docs/reference/rules.md, section 15).
+//! A request's place among the requests that waited with it for one target (docs/reference/timing.md, "The queue").
 //! [`Request::queue_position`](crate::Request::queue_position) finds it.
 
 use crate::Timestamp;

@@ -1,5 +1,5 @@
-//! The one answer to "when can this run?" (docs/reference/rules.md, section 15). The gate, the claim, the pages, the simulator
-//! and the gates of clusters all ask `Coverage::earliest_start`.
+//! The one answer to "when can this run?" (docs/reference/timing.md, "When a request can run"). The gate, the claim,
+//! the pages, the simulator and the gates of clusters all ask `Coverage::earliest_start`.
 
 use crate::Timestamp;
 use crate::action::Action;

@@ -1,7 +1,21 @@
-//! Decides whether one request supersedes another (docs/reference/rules.md, "Superseded requests").
+//! Decides whether one request supersedes another (docs/reference/releases.md, "Superseded requests").
 //!
 //! [`Contender::supersedes`] is the whole rule. The other functions say what follows for the superseded request. The
 //! store repeats the rule in SQL to filter lists, and a property test holds that to the function.
+//!
+//! # Details that the manual leaves out
+//!
+//! - A request that needs no approval, has no planned start and never waits is stopped only by a later pipeline run,
+//!   and never if it's a rollback. A request that break-glass let through doesn't stop it either.
+//! - If people approved a request, only a claim after that approval stops it. They have already confirmed the earlier
+//!   ones. A later plan that reads differently is the exception.
+//! - A run that asks after a later run did is superseded from the start. The setting `superseding: cancel` doesn't
+//!   cancel it, and it supersedes nothing until it starts.
+//! - A re-run is a request that resubmits an earlier one, as `countersign run --ci` does, or that repeats its payload
+//!   and reason.
+//! - A success takes a pending request out of the inbox, unless either is a rollback or both come from one run. An
+//!   empty plan does the same, although it's stored as cancelled.
+//! - A request that break-glass let through supersedes open requests even if it's older than they are.
 
 use crate::Timestamp;
 use crate::action::Action;

@@ -1,4 +1,7 @@
 //! The seats of a request's approvals: "Daniel Okafor ✓", "You, for SRE" and "security".
+//!
+//! Above five seats, pages use a phrase such as "SRE: waiting" instead. They also do if a seat has no exact name, as
+//! when a policy requires different teams.
 
 use governance::wire::requests::Seat;
 use leptos::prelude::*;

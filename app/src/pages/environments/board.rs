@@ -1,4 +1,14 @@
 //! `/environments`: the version that each environment last got, and the releases on their way there.
+//!
+//! - A version is faint if the next column has the same one.
+//! - A cell's lines are the releases and rollbacks that wait or run, except superseded ones. The last failure stays
+//!   until a release succeeds. With ID tokens, that must be one of the same leg. A Cluster Rollback that has run stays
+//!   until the next release.
+//! - With several legs, a cell shows the latest. The environment's page marks the latest of each leg among its last 50
+//!   releases.
+//!
+//! The home page has a related list: up to eight requests that ran or skipped approval in production in the last 24
+//! hours. Failures and break-glass are the last to be left out.
 
 use governance::analysis::ApprovalNeed;
 use governance::wire::coverage::CoverageItem;

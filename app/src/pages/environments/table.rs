@@ -1,4 +1,8 @@
 //! `/environments?action=release.deploy`: the tab Protection, which says where an action needs someone else's approval.
+//!
+//! - "No requests yet" ignores policy changes, freezes and starts of break-glass. Such a target isn't green, unless
+//!   it's a cluster whose gate enforces. A private target shows this only to its readers.
+//! - The team filter keeps the targets that are restricted to the team, or whose policies name it.
 
 use governance::resources::{GateMode, Project};
 use governance::wire::coverage::CoverageItem;

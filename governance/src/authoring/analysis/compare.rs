@@ -3,6 +3,19 @@
 //! The edit is weaker if the new version allows a request that the old one doesn't, given the same approvals. It's
 //! stronger in the reverse case. The search covers every possible request, requester and set of approvals, with the
 //! current members. See [`super::implies`].
+//!
+//! # Changes besides the quorum
+//!
+//! - Adding `changes`, or removing a kind from its list, is weaker. The reverse is stronger.
+//! - Adding `during` is weaker, because the policy then applies only at some times. Removing it is stronger. Naming
+//!   another schedule counts as both weaker and stronger, whatever its windows are.
+//! - Adding or lengthening a cool-off or a soak is stronger. So is adding an environment to `requireSuccessIn`.
+//! - Requiring a ticket, or accepting fewer prefixes, is stronger.
+//! - Turning on `allowChatApproval` is weaker, unless the policy has `requireStepUp` or requires no approvals. Turning
+//!   it off is stronger.
+//! - In a policy that requires no approvals, removing `requireStepUp` is weaker. So is removing someone who can stop
+//!   its cool-off.
+//! - Changing `stage` or `reminders` is neither.
 
 use super::coverage::Coverage;
 use super::example::{Example, ExampleBuilder, ExampleScenario};

@@ -1,4 +1,7 @@
 //! The targets that a policy change affects, and the target of the request for that change.
+//!
+//! Deleted environments and clusters count with their last names and labels. For each distinct set of policies that
+//! protects changes there, only the oldest one counts.
 
 use super::schedules::affected_places;
 use crate::action::Action;

@@ -1,4 +1,7 @@
 //! Changes to schedules. A schedule blocks requests or makes policies apply, so they're changes of policy.
+//!
+//! A change is stronger if it closes a schedule at more times in the next two years, for more actions, or enforces it
+//! at more targets.
 
 use super::ChangeError;
 use super::apply::{ChangeEvent, PolicyWorkingCopy};

@@ -3,6 +3,9 @@
 //! The version is evaluated against each request's original action, target and opening time. People and resources are
 //! taken as they are now, because their past state isn't recorded. So a request whose target was deleted is counted but
 //! skipped. The policy versions stored with a request show exactly which approvals it needed at the time.
+//!
+//! A request's difference is `otherRequirements` if it would have needed the same approvals, but another stage, ticket,
+//! earlier success or cool-off. A negative `extraApprovals` means fewer approvals.
 
 mod approvers;
 mod coverage;

@@ -1,6 +1,19 @@
-//! The progress of re-running a request's job (docs/reference/rules.md, "Re-running a job").
+//! The progress of re-running a request's job (docs/reference/releases.md, "Re-running a job").
 //!
 //! A round begins when the request can run, and ends with a claim, a wait or a failure. It has one accepted post at most.
+//!
+//! # Polling
+//!
+//! - Countersign reads the run once after the request opens, and again with a new token, to test that token.
+//! - A round begins only if a token exists at that time. After 15 seconds without a claim, Countersign reads the run.
+//! - After a lost answer or a crash, it reads the run before it posts again.
+//! - It follows the job until the request is claimed or closed. It reads the run every 30 seconds at first, and every 5
+//!   minutes after 50 minutes.
+//! - It keeps trying while the code host is unavailable, but only twice if it could never read the run.
+//! - A rate limit pauses all calls with the token for as long as the code host asks, up to an hour.
+//! - If the request has to wait again, as for another release, the round ends. The job can time out meanwhile, so a new
+//!   round follows.
+//! - A round is given up if it's over 15 minutes late for a planned read, or for the end of a wait.
 
 use crate::Timestamp;
 use crate::people::CodeHost;

@@ -1,4 +1,7 @@
 //! The definitions of the sixteen built-in actions (docs/reference/rules.md, section 2).
+//!
+//! The inbox lists `release.deploy`, `promotion.execute`, `rollback.execute` and `break_glass.initiate` under the types
+//! release, promotion, rollback and security. It lists the others under project or cluster.
 
 use super::definition::{BuiltInDisplay, Definition};
 use super::{Action, ActionType, Risk};

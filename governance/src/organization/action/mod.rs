@@ -1,4 +1,5 @@
-//! Protected actions: sixteen built-in actions, and an organization's custom actions (docs/reference/rules.md, section 2).
+//! Protected actions: sixteen built-in actions, and an organization's custom actions (docs/reference/rules.md, section
+//! 2).
 
 mod body;
 mod built_in;

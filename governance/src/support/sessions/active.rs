@@ -1,4 +1,8 @@
 //! Finds active break-glass sessions and checks what they cover.
+//!
+//! If the server's clock jumps back, the time of the newest audit event counts instead. For example, a session ends at
+//! 14:00, and at 14:05 the clock jumps back to 13:55. If an event was recorded after 14:00, the session stays ended.
+//! Otherwise it can last longer by the jump.
 
 use super::Session;
 use crate::Timestamp;

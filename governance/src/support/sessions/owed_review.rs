@@ -1,4 +1,7 @@
 //! The review that every ended break-glass session requires.
+//!
+//! The review is due soon when a quarter of its time is left, or a day if that is less. With the default of 7 days,
+//! that's the last day.
 
 use super::{Limits, Session};
 use crate::Timestamp;

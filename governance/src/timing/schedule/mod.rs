@@ -1,4 +1,4 @@
-//! Schedules: windows that deny or allow, once or repeated, in a time zone (docs/reference/rules.md, section 14).
+//! Schedules: windows that deny or allow, once or repeated, in a time zone (docs/reference/timing.md, "Schedules").
 //!
 //! Windows are kept as local times and compared with the local clock. So an hour that the clocks skip never comes, and
 //! an hour that they repeat counts both times.

@@ -1,5 +1,8 @@
 //! Validates a new request's payload against its action's schema before the write transaction begins. Validation can be
 //! slow, and on SQLite it would block all writers.
+//!
+//! Each process runs two checks at once, and further requests with a schema wait. If listing a payload's errors would
+//! take more than 16 MB, the refusal names no fields.
 
 use crate::store::database::idempotency::find_created;
 use crate::store::organization::facts;

@@ -1,4 +1,15 @@
 //! Finds the people who started earlier attempts of a job, so that they can't approve a colleague's re-run.
+//!
+//! A request has one co-requester at most. That's the first of these who isn't the requester:
+//!
+//! 1. The member who re-ran a job with an ID token at GitHub. If that person is unknown, the job's starter counts as
+//!    unknown, and the first starter is the co-requester. In an attempt that Countersign started, it's the co-requester
+//!    of the request that it did so for.
+//! 2. The co-requester, and then the starter, of the request in `resubmissionOf`. Both requests must name the same
+//!    `artifact`, and their tokens must have the same owner. `countersign run --ci` names the job's first request
+//!    there.
+//! 3. The starter of the first refused call with the same idempotency key and a token of the same owner, such as an
+//!    attempt during a freeze.
 
 use super::trigger::RequesterAttribution;
 use crate::store::Tx;

@@ -1,4 +1,6 @@
 //! Puts a requested change of policies into words, while the policies that it refers to are still the current ones.
+//!
+//! A change that never ran keeps the description that it had when its request was created.
 
 use crate::Error;
 use crate::blocking::blocking;

@@ -1,4 +1,29 @@
 //! Loads the past that [`choose_base`] needs to pick a release's base.
+//!
+//! # The choice of a base
+//!
+//! Two payloads are the same part if they share a workload. That's a `Deployment`, `StatefulSet`, `DaemonSet`,
+//! `CronJob`, `Rollout`, `HelmRelease` or `Application`, a Compose service, or the `family` of a task definition. If
+//! one payload has no workloads, it's enough that they share a top-level key, or an object other than a `Namespace`. A
+//! shared `Service` is enough if no release has the same workload. So a workload that leaves a release still shows as a
+//! loss.
+//!
+//! A leg that never succeeded follows the deployments without a leg. Such a deployment can have gone to another region.
+//! So if it had the same payload, the base is the one before it, and the page names both.
+//!
+//! A release has no base in these cases:
+//!
+//! - No earlier release is the same part, or the release joins parts that were deployed separately.
+//! - Only other legs have succeeded. Or the release has no leg, and the last deployment had one.
+//! - Since the leg's last success, a release without a leg has deployed another payload, as a rollback by hand does.
+//! - The last deployment had the same payload and no leg, and nothing before it can be the base.
+//! - One pipeline run sent several different payloads for this part and leg, or for the base's. Only ID tokens show
+//!   that. Attempts that failed or were closed don't count, nor does a run's own rollback.
+//! - The two payloads have different media types.
+//!
+//! An open request gets a new base when a release of its part and leg succeeds. If a deployed release has already
+//! superseded a pending one, that gets further bases only when someone reads or approves it. If a cluster gate has
+//! passed another change since the base, the headline no longer says that no other setting changed.
 
 use crate::memory::Reservation;
 use crate::store::requests::comparisons::{Success, last_successes};

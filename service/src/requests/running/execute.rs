@@ -1,5 +1,5 @@
-//! Runs the actions that Countersign executes itself, as soon as they're approved (docs/reference/rules.md, section 8): freezing,
-//! unfreezing, deleting a project, changing policies and bindings, and starting a break-glass session.
+//! Runs the actions that Countersign executes itself, as soon as they're approved (docs/reference/rules.md, section 8):
+//! freezing, unfreezing, deleting a project, changing policies and bindings, and starting a break-glass session.
 //!
 //! Countersign claims the request like any other caller, so all checks run again, and then reports the result. If the
 //! claim is refused, the request stays approved or returns to pending. An event records why, and the requester can

@@ -4,6 +4,17 @@
 //! More policies never need less, so two kinds of change stand for all: one without any danger, and one that meets every
 //! `changes` condition. Time is cut into spans in which the same policies apply. Targets with the same policies and
 //! schedules share one result.
+//!
+//! # Details that the manual leaves out
+//!
+//! - A policy that fails for every possible requester counts as one that no one can satisfy. It still protects.
+//! - The number of approvals is the fewest that satisfy all policies together, outside the gap. If none do, or the
+//!   search reaches its limit, it's a lower bound. A team, role or person is named only if every such request needs
+//!   them.
+//! - A gap's example is its first time, for a change without danger.
+//! - The targets are the environments and clusters on which the action can be requested. An environment without a
+//!   cluster also counts on each cluster whose gate maps a namespace to it. An action for neither has projects or the
+//!   organization instead.
 
 mod describe;
 mod timeline;

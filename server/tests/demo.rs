@@ -51,12 +51,13 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     assert!(requests.iter().any(|request| !request.observed.is_empty()));
     assert!(requests.iter().any(|request| request.resubmission_of.is_some()));
 
-    let first = requests.iter().find(|request| request.state == StateName::Pending).unwrap();
-    let first = requests::show_with_context(system, &owner, first.id).await.unwrap().context;
-    let comparison = first.comparison.unwrap();
+    let mut pending = requests.iter().filter(|request| request.state == StateName::Pending);
+    assert_eq!(pending.next().unwrap().reason, "Encrypt the orders database");
+    let release = requests::show_with_context(system, &owner, pending.next().unwrap().id).await.unwrap().context;
+    let comparison = release.comparison.unwrap();
     assert_eq!((comparison.gist().as_str(), comparison.unchanged_dangers.len()), ("image api:1.4.1 → api:1.5.0", 1));
-    assert!(comparison.compare_url.is_some() && first.origin.unwrap().run_url.is_some());
-    assert_eq!(first.runs_elsewhere[0].environment, "staging");
+    assert!(comparison.compare_url.is_some() && release.origin.unwrap().run_url.is_some());
+    assert_eq!(release.runs_elsewhere[0].environment, "staging");
 
     let board = service::coverage::board(system, &owner, &Default::default()).await.unwrap();
     let cells = || board.rows.iter().flat_map(|row| &row.cells);
@@ -133,7 +134,7 @@ async fn demo_can_be_seeded_at_any_time_of_the_week() {
 }
 
 #[tokio::test]
-async fn job_of_the_first_request_waits_and_deploys_after_the_approval() {
+async fn job_of_the_newest_release_waits_and_deploys_after_the_approval() {
     let site = site().await;
     let system = &site.system;
     let demo = demo::seed(system).await.unwrap();
@@ -144,7 +145,7 @@ async fn job_of_the_first_request_waits_and_deploys_after_the_approval() {
     };
     let priya = log_in("priya@northwind.example").await;
     let all = requests::list(system, &priya, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
-    let id = all.items.iter().find(|request| request.state == StateName::Pending).unwrap().id;
+    let id = all.items.iter().find(|request| request.reason.starts_with("Release 1.5.0")).unwrap().id;
     let read = async || requests::show_with_context(system, &priya, id).await.unwrap();
     let polls = async {
         while !read().await.context.job.unwrap().waiting {

@@ -75,7 +75,7 @@ pub async fn seed(system: &System) -> Result<DemoCredentials, Error> {
     pipeline::trust(&world).await?;
     scenario::run_scenarios(&mut world, scenarios::all(&calendar)).await?;
     mark_all_read(&world, system.now() - TimeDelta::days(1)).await?;
-    let job = WaitingJob::for_newest_pending_request(&world).await?;
+    let job = WaitingJob::for_newest_pending_release(&world).await?;
     Ok(DemoCredentials { logins, token, job })
 }
 

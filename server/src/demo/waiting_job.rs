@@ -3,9 +3,9 @@
 use std::future::pending;
 use std::time::Duration;
 
-use governance::StateName;
 use governance::ids::RequestId;
 use governance::wire::requests::{ClaimBody, ResultBody, ResultStatus};
+use governance::{Action, StateName};
 use service::page::PageRequest;
 use service::requests::{self, KnownState, RequestListFilter, StatusFilter};
 use service::{Caller, Error, System};
@@ -23,11 +23,12 @@ pub struct WaitingJob {
 }
 
 impl WaitingJob {
-    pub(super) async fn for_newest_pending_request(world: &SeedContext) -> Result<Self, Error> {
+    pub(super) async fn for_newest_pending_release(world: &SeedContext) -> Result<Self, Error> {
         let caller = world.caller_for(JOB).await?;
         let pending = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
         let all = requests::list(&world.system, &caller, &pending, &PageRequest::first()).await?;
-        let request = all.items.first().ok_or(Error::NotFound("request"))?.id;
+        let release = all.items.iter().find(|request| request.action == Action::ReleaseDeploy);
+        let request = release.ok_or(Error::NotFound("request"))?.id;
         Ok(Self { caller, request })
     }
 

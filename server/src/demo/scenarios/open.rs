@@ -102,15 +102,6 @@ spec:
         )
         .with_payload(cleanup_manifests())
         .then(4, Comment("tomas", "Careful: this drops the customer-uploads volume.")),
-        DemoScenario::request(
-            calendar.minutes_ago(40),
-            "lena",
-            "terraform.apply",
-            production("checkout"),
-            "Encrypt the orders database",
-        )
-        .with_payload(terraform_plan())
-        .then(6, Comment("jonas", "Is there a snapshot of the database from today?")),
         DemoScenario::freeze(
             calendar.minutes_ago(35),
             "marcus",
@@ -125,6 +116,16 @@ spec:
             "Two more replicas for the campaign that starts tonight",
         )
         .with_payload(replicas("checkout", "5.12.1", 6, 8)),
+        // The newest pending request, so that it's the first in the inbox.
+        DemoScenario::request(
+            calendar.minutes_ago(4),
+            "lena",
+            "terraform.apply",
+            production("checkout"),
+            "Encrypt the orders database",
+        )
+        .with_payload(terraform_plan())
+        .then(2, Comment("jonas", "Is there a snapshot of the database from today?")),
     ]
 }
 

@@ -32,7 +32,7 @@ pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
         release(calendar.workday(1, 16, 40), environment_target("api", "staging"), "1.5.0", NEXT_RUN, next)
             .then(1, Claim(JOB))
             .then(5, Report(JOB, Succeeded, "2/2 pods ready")),
-        // The newest pending request, so that it's the first in the inbox.
+        // The newest pending deployment, so that the demo's job waits for it.
         release(calendar.minutes_ago(6), production("api"), "1.5.0", NEXT_RUN, next)
             .then(2, approve("daniel", "Reviewed with the team."))
             .then(4, Comment("priya", "I look at the memory profile first, then I approve.")),

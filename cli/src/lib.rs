@@ -186,7 +186,8 @@ fn long_version() -> String {
 }
 
 /// Builds the clap command that is used for parsing, help and completions.
-fn command() -> clap::Command {
+#[doc(hidden)]
+pub fn command() -> clap::Command {
     help::shorten(Cli::command().after_help(format!("{}\n\n{}", t!(help.notes), exit::HELP_TABLE)))
 }
 

@@ -21,6 +21,7 @@ mod mail_refusals;
 mod mails;
 mod manual;
 mod manual_examples;
+mod manual_tables;
 mod operation;
 mod outages;
 mod outbox;

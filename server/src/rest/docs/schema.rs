@@ -6,11 +6,12 @@ use serde_json::Value;
 use words::view;
 
 use super::operation::{render_inline_code, str_or_empty};
+use crate::rest::openapi::DOCUMENT;
 
 /// Renders a named schema with a table of its fields.
 pub fn render_component(name: &str, schema: &Value) -> impl IntoView + use<> {
     let parts = schema["allOf"].as_array().map_or_else(|| vec![schema], |parts| parts.iter().collect());
-    let rows: Vec<_> = parts.iter().flat_map(|part| render_field_rows(part)).collect();
+    let rows: Vec<_> = parts.iter().flat_map(|part| render_field_rows(resolve(part))).collect();
     let table = (!rows.is_empty()).then(|| view! { <div class="wide"><table><tbody>{rows}</tbody></table></div> });
     let type_summary = (table.is_none()).then(|| view! { <p>{render_type(schema)}</p> });
     view! {
@@ -23,6 +24,18 @@ pub fn render_component(name: &str, schema: &Value) -> impl IntoView + use<> {
     }
 }
 
+/// Returns the schema that a reference names, or else the schema itself.
+fn resolve(schema: &Value) -> &Value {
+    let named = schema["$ref"].as_str().and_then(|path| DOCUMENT.pointer(path.trim_start_matches('#')));
+    named.unwrap_or(schema)
+}
+
+/// An optional reference has its description on one of its alternatives.
+fn field_description(field: &Value) -> &str {
+    let alternatives = field["oneOf"].as_array().into_iter().flatten();
+    std::iter::once(field).chain(alternatives).find_map(|part| part["description"].as_str()).unwrap_or_default()
+}
+
 fn render_field_rows(schema: &Value) -> Vec<AnyView> {
     let required = |name: &str| schema["required"].as_array().is_some_and(|names| names.iter().any(|one| one == name));
     let fields = schema["properties"].as_object().into_iter().flatten().map(|(name, field)| {
@@ -33,7 +46,7 @@ fn render_field_rows(schema: &Value) -> Vec<AnyView> {
                     {required(name).then(|| view! { <small>{t!(api_docs.required)}</small> })}
                 </th>
                 <td>{render_type(field)}</td>
-                <td>{render_inline_code(str_or_empty(&field["description"]))}</td>
+                <td>{render_inline_code(field_description(field))}</td>
             </tr>
         }
         .into_any()

@@ -102,7 +102,7 @@ async fn page_gives_the_trust_for_the_chosen_target_and_warns_of_gaps() {
     let (acme, account) = issuing_acme().await;
     let owner = acme.owner().await;
     owner.open(&format!("/settings/service-accounts/{account}")).await;
-    owner.follow("Set up a trust").await;
+    owner.follow("Set up trust settings").await;
     owner.assert_contains("This action has no target yet.");
 
     let api = acme.create_api_project().await;
@@ -158,7 +158,7 @@ async fn action_has_a_trust_for_people_and_their_access_shows() {
     acme.rest.post("/actions", json!({ "key": "database.read", "name": "Read", "targets": ["environment"] })).await;
     let owner = acme.owner().await;
     owner.open("/settings/actions/database.read").await;
-    owner.follow("Set up a trust").await;
+    owner.follow("Set up trust settings").await;
     owner.assert_contains("Some requests will be refused");
     let policy = merged(one_approval(), json!({ "actions": ["database.read"] }));
     acme.bind(policy, json!({ "environment": "api/production" })).await;

@@ -63,6 +63,7 @@ pub fn router(state: AppState) -> Router {
         .route(&slack::http::route(), post(slack::http::receive))
         .nest(scim::PATH, scim::router())
         .merge(manual::file_routes())
+        .merge(manual::redirect_routes())
         .nest_service("/pkg", files::serve_built_assets(&state.options))
         .fallback_service(files::serve_public_files(&state.options, get(pages::serve_page).with_state(state.clone())))
         .layer(

@@ -33,10 +33,24 @@ async fn menu_unfolds_the_start_and_the_pages_own_group() {
     let page = dom_query::Document::from(browser.get("/docs/older-releases").await.text());
     let unfolded = page.select(".manual-contents details[open] > summary");
     let unfolded = Vec::from_iter(unfolded.iter().map(|summary| summary.text().trim().to_owned()));
-    assert_eq!(unfolded, ["Start", "Guides: run it"]);
+    assert_eq!(unfolded, ["Start", "Operation"]);
     for (name, is_listed) in [("rules", true), ("changelog", true), ("older-releases", false)] {
         assert_eq!(page.select(&format!(".manual-contents a[href='/docs/{name}']")).exists(), is_listed, "{name}");
     }
+}
+
+#[tokio::test]
+async fn old_links_lead_to_the_new_place() {
+    let site = site().await;
+    let browser = site.browser();
+    let merged = browser.get("/docs/delegation").await;
+    merged.assert_status(StatusCode::PERMANENT_REDIRECT);
+    merged.assert_header(header::LOCATION, "/docs/accounts");
+
+    let rules = dom_query::Document::from(browser.get("/docs/rules").await.text());
+    let note = rules.select("#cool-off.manual-moved");
+    assert_eq!(note.text().trim(), "This section has moved to Timing: Cool-off.");
+    assert_eq!(note.select("a").attr("href").as_deref(), Some("/docs/timing#cool-off"));
 }
 
 #[tokio::test]
@@ -61,7 +75,19 @@ async fn help_links_point_to_the_matching_manual_page() {
     site.owner().await;
     let browser = site.signed_in("di@example.com").await;
     let help = |address| format!(r#"<a href="{address}" aria-label="Help""#);
-    browser.get("/simulator").await.assert_text_contains(help("/docs/policies"));
+    browser.get("/simulator").await.assert_text_contains(help("/docs/protection#try-a-policy"));
     browser.get("/settings/webhooks").await.assert_text_contains(help("/docs/webhooks"));
     browser.get("/account").await.assert_text_contains(help("/docs/accounts"));
+}
+
+#[tokio::test]
+async fn api_docs_describe_the_fields_that_the_manual_leaves_to_them() {
+    let site = site().await;
+    let page = dom_query::Document::from(site.browser().get("/api/docs").await.text());
+    let description_of = |field: &str, rows: &str| {
+        let row = page.select(rows).iter().find(|row| row.select("th code").text().as_ref() == field).expect(field);
+        row.select("td").last().text().trim().to_owned()
+    };
+    assert_ne!(description_of("comparison", "[id^='schema-'] tr"), "");
+    assert_ne!(description_of("label", "#schema-CoverageItem tr"), "");
 }

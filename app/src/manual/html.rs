@@ -1,6 +1,6 @@
 //! Renders Markdown as HTML, and as plain text for search.
 //!
-//! Raw HTML in the Markdown is dropped, except for line breaks and the anchors that moved sections leave behind.
+//! Raw HTML in the Markdown is dropped, except for line breaks.
 
 use std::collections::HashSet;
 use std::mem;
@@ -82,7 +82,6 @@ impl HtmlWriter<'_> {
             Event::SoftBreak => self.push_text("\n"),
             Event::HardBreak => self.line_break(),
             Event::InlineHtml(tag) if tag.starts_with("<br") => self.line_break(),
-            Event::InlineHtml(tag) => self.keep_anchor(&tag),
             Event::Rule => self.push_html("<hr>"),
             _ => {}
         }
@@ -194,12 +193,6 @@ impl HtmlWriter<'_> {
         match &mut self.heading {
             Some((heading, _)) => heading,
             None => &mut self.section.text,
-        }
-    }
-
-    fn keep_anchor(&mut self, tag: &str) {
-        if let Some(id) = tag.strip_prefix(r#"<a id=""#).and_then(|rest| rest.strip_suffix(r#"">"#)) {
-            self.push_html(&format!(r#"<span id="{}"></span>"#, links::anchor(id)));
         }
     }
 

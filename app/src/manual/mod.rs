@@ -7,6 +7,7 @@ mod files;
 mod help;
 mod html;
 mod links;
+mod moved;
 mod search;
 mod search_terms;
 
@@ -14,6 +15,7 @@ use std::sync::LazyLock;
 
 pub use files::{FILES, ManualAsset};
 pub use help::help_url;
+pub use moved::redirects;
 pub use search::{ManualSearchHit, search};
 
 use files::{PageSource, SOURCES, UNLISTED};
@@ -82,6 +84,11 @@ impl DocPage {
     pub fn heading(&self) -> &str {
         self.sections.first().map_or(self.title, |section| &section.heading)
     }
+
+    /// Returns the text of a link to one of the page's sections.
+    pub(crate) fn title_of(&self, section: &Section) -> String {
+        if section.level == 1 { self.title.to_owned() } else { format!("{}: {}", self.title, section.heading) }
+    }
 }
 
 #[cfg(test)]
@@ -127,18 +134,6 @@ mod tests {
             }
         }
         assert!(dead.is_empty(), "{dead:#?}");
-    }
-
-    #[test]
-    fn links_to_a_released_manual_keep_working() {
-        let mut dead = Vec::new();
-        for line in include_str!("released_anchors.txt").lines() {
-            let (name, anchors) = line.split_once(' ').unwrap();
-            let page = page(name).expect(name);
-            let exists = |id: &str| page.sections[0].anchor == id || page.html.contains(&format!(r#" id="{id}""#));
-            dead.extend(anchors.split(' ').filter(|id| !exists(id)).map(|id| format!("{name}#{id}")));
-        }
-        assert!(dead.is_empty(), "put <a id=\"…\"></a> beside a link to the new place: {dead:#?}");
     }
 
     /// Returns whether a link works in the repository, and also in the manual if that includes the target.

@@ -8,7 +8,7 @@ async fn help_opens_the_manual() {
     let owner = acme.owner().await;
     owner.open("/simulator").await;
     owner.find("header.frame-bar").follow("Help").await;
-    assert_eq!((owner.status(), owner.path().as_str()), (200, "/docs/policies"));
+    assert_eq!((owner.status(), owner.path().as_str()), (200, "/docs/protection"));
 }
 
 #[tokio::test]

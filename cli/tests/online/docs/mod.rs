@@ -25,7 +25,7 @@ fn is_deployment(snippet: &DocSnippet) -> bool {
 fn deployment_snippets_deploy_only_after_an_approval() {
     let texts: Vec<DocSnippet> = snippets::all().into_iter().filter(is_deployment).collect();
     // The snippets are in the README, the guides and the integration recipes.
-    assert_eq!(texts.len(), 18, "{:?}", texts.iter().map(|text| &text.location).collect::<Vec<_>>());
+    assert_eq!(texts.len(), 17, "{:?}", texts.iter().map(|text| &text.location).collect::<Vec<_>>());
     thread::scope(|scope| {
         for text in &texts {
             for options in SHELL_OPTIONS {
@@ -70,7 +70,7 @@ fn pages_show_the_recipes_as_they_are() {
     for (page, recipe) in [
         ("start/github-actions.md", "github-actions.yml"),
         ("start/gitlab-ci.md", "gitlab-ci.yml"),
-        ("start/integrations.md", "deploy-gate.sh"),
+        ("guides/pipelines.md", "deploy-gate.sh"),
         ("guides/policies-in-git.md", "policies-gitlab-ci.yml"),
     ] {
         let recipe = snippets::read(&format!("docs/integrations/{recipe}"));

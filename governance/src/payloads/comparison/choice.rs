@@ -1,4 +1,4 @@
-//! Picks the deployment that a release is compared with (docs/reference/rules.md, "Comparing releases").
+//! Picks the deployment that a release is compared with (docs/reference/releases.md, "Comparing releases").
 
 use crate::change_summary::ReleaseOutline;
 use crate::change_summary::outline::Overlap;

@@ -166,7 +166,7 @@ fn render(data: RecipePageData) -> impl IntoView {
     let manual = if kind == RecipeKind::ArgoCd {
         ("/docs/argo-cd", t!(recipe.argocd_manual))
     } else {
-        ("/docs/integrations", t!(recipe.manual))
+        ("/docs/pipelines", t!(recipe.manual))
     };
     let (me, moment) = (viewer.caller.member, viewer.moment);
     let arrival = match newest {

@@ -124,7 +124,7 @@ async fn issue(
 ///
 /// With `allowMergeQueue`, the jobs of GitHub's merge queue can send `triggeredBy`. That's off by default, and has no
 /// effect for GitLab. `bots` takes up to 10 names. Their jobs can name the commit's author in `triggeredBy`, or in the
-/// header `Countersign-Commit-Author`.
+/// header `Countersign-Commit-Author`, which is ignored for other jobs.
 #[utoipa::path(post, path = "/service-accounts/{id}/pipelines", tag = "Service accounts", params(IdempotencyHeader),
     responses((status = 201, description = "The token, without a secret", body = TokenView)))]
 async fn trust(

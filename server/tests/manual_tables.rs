@@ -1,4 +1,6 @@
-//! Writes the manual's tables of commands and settings from clap's definitions. If a test fails, commit the page.
+//! Writes the manual's tables of commands and settings from clap's definitions.
+//!
+//! To update the checkout's pages, run `script/test one http manual_tables`.
 
 use std::fs;
 use std::path::Path;
@@ -66,6 +68,6 @@ fn write_tables(page: &str, tables: &[(&str, String)]) {
 
     if new != old {
         fs::write(&path, new).unwrap();
-        panic!("{page} was out of date, and is now rewritten");
+        panic!("{page} was out of date. To update it, run: script/test one http manual_tables");
     }
 }

@@ -26,10 +26,10 @@ in_test_folder() {
 
 in_checkout() { (cd "$CHECKOUT" && "$@"); }
 
-# copy_snapshots_back FILE: copies the snapshots that are newer than FILE into the checkout.
+# copy_snapshots_back FILE: copies the snapshots and generated pages that are newer than FILE into the checkout.
 copy_snapshots_back() {
   local snapshot
-  find . -name node_modules -prune -o -name '*.snap' -newer "$1" -print | while read -r snapshot; do
+  find . -name node_modules -prune -o \( -name '*.snap' -o -path './docs/*.md' \) -newer "$1" -print | while read -r snapshot; do
     mkdir -p "$CHECKOUT/$(dirname "$snapshot")"
     cp "$snapshot" "$CHECKOUT/$snapshot"
     say "Updated ${snapshot#./}"

@@ -51,9 +51,11 @@ class Site {
     await expect(await (await this.logIn()).post("/api/v1/break-glass-sessions", { data: session })).toBeOK();
   }
 
-  /** Returns the settings page that lists failed emails. */
-  async failures(): Promise<string> {
-    return (await (await this.logIn()).get("/settings/email")).text();
+  /** Waits for the owner's email and the admin's. If a restart cut one off, it would stay leased for ten minutes. */
+  async expectBothToFail(error: string): Promise<void> {
+    const session = await this.logIn();
+    const countFailures = async () => (await (await session.get("/settings/email")).text()).split(error).length - 1;
+    await expect.poll(countFailures, { message: `emails that failed with ${error}` }).toBe(2);
   }
 
   /** Returns the seconds for which the oldest unsent email has waited. The alert rule reads this. */
@@ -91,7 +93,7 @@ test("Exim refuses the server: an alert waits, Prometheus reports that, and it a
   await site.useMailServer(`smtp://127.0.0.1:${port}`);
   const prometheus = await startPrometheus(prometheusPort, site.metricsPort);
   await site.startBreakGlass();
-  await expect.poll(() => site.failures()).toContain("550: relay not permitted");
+  await site.expectBothToFail("550: relay not permitted");
 
   const firing = async () => (await fetch(`http://127.0.0.1:${prometheusPort}/api/v1/query?query=ALERTS{alertstate="firing"}`)).text();
   await expect.poll(firing, { timeout: 17 * MINUTE }).toContain("CountersignMessagesUndelivered");
@@ -117,7 +119,7 @@ test("Postfix doesn't know a mailbox, and the email is given up", async ({ site,
   await site.addAdmin("nobody@acme.example");
   await site.usePostfix(postfix);
   await site.startBreakGlass();
-  await expect.poll(() => site.failures()).toContain("550: 5.1.1");
+  await site.expectBothToFail("550: 5.1.1");
   await expect.poll(() => site.unsentSeconds()).toBe(0);
 });
 
@@ -125,7 +127,7 @@ test("Postfix refuses a client without a login, and the email waits for one", as
   await site.addAdmin("bo@acme.example");
   await site.usePostfix(postfix, "");
   await site.startBreakGlass();
-  await expect.poll(() => site.failures()).toContain("554: 5.7.1");
+  await site.expectBothToFail("554: 5.7.1");
   await expect.poll(() => site.unsentSeconds()).toBeGreaterThan(0);
 
   await site.usePostfix(postfix);
@@ -137,7 +139,7 @@ test("Postfix restarts, and the email arrives at the next attempt", async ({ sit
   await site.usePostfix(postfix);
   await postfix.stop();
   await site.startBreakGlass();
-  await expect.poll(() => site.failures()).toContain("Connection refused");
+  await site.expectBothToFail("Connection refused");
 
   await postfix.start();
   await expect.poll(() => postfix.mail()).toContain("Checkout is down");

@@ -3,7 +3,7 @@ name: countersign
 
 services:
   countersign:
-    image: countersign:0.8.0
+    image: countersign:0.9.0
     container_name: countersign
     restart: unless-stopped
     depends_on:

@@ -1,12 +1,14 @@
 // The verifier in the browser, compared with `countersign audit verify`.
 import type { Page } from "@playwright/test";
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { expect, test } from "../fixtures";
 import { main } from "../support/locators";
 
-const released = (format: number, name: string) => readFileSync(new URL(`../../server/tests/released/${format}/${name}`, import.meta.url), "utf8");
+const archive = (format: number) => fileURLToPath(new URL(`../../server/tests/released/${format}.tar.gz`, import.meta.url));
+const released = (format: number, name: string) => execFileSync("tar", ["-xzOf", archive(format), name], { encoding: "utf8" });
 const file = (name: string, text: string) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
 const result = (page: Page) => main(page).getByRole("status");
 
@@ -39,7 +41,7 @@ test("the browser agrees with the command on each release's export, intact and t
   await visit(owner, "/audit/verify");
   const uploads: string[] = [];
   owner.on("request", (request) => request.method() !== "GET" && uploads.push(request.url()));
-  for (const format of [1, 2, 3, 4, 5, 6, 7]) {
+  for (const format of [1, 2, 3, 4, 5, 6, 7, 8]) {
     const [original, key] = [released(format, "export.jsonl"), released(format, "key.pem")];
     const otherKey = String(generateKeyPairSync("ed25519").publicKey.export({ type: "spki", format: "pem" }));
     const cases = [...Object.entries(variantsOf(original)).map(([name, text]) => ({ name, text, key })), { name: "other key", text: original, key: otherKey }];

@@ -5,6 +5,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use crate::operation::run;
+use crate::released::archive::{LAST_FORMAT, released_file};
 use sea_orm::ConnectionTrait;
 use tempfile::TempDir;
 
@@ -14,8 +15,7 @@ const RELEASE: &str = env!("CARGO_PKG_VERSION");
 pub fn first_release_folder() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("data")).unwrap();
-    let database = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/1/demo.db");
-    fs::copy(database, folder.path().join("data/countersign.db")).unwrap();
+    fs::copy(released_file(1, "demo.db"), folder.path().join("data/countersign.db")).unwrap();
     folder
 }
 
@@ -140,11 +140,9 @@ async fn going_back_names_the_release_and_what_is_set_aside() {
 
 #[test]
 fn each_released_database_is_named_after_its_release() {
-    let formats = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released")).unwrap();
-    let count = formats.filter(|entry| entry.as_ref().unwrap().path().is_dir()).count();
-    for format in 1..=count {
+    for format in 1..=LAST_FORMAT {
         let folder = tempfile::tempdir().unwrap();
-        let backup = format!("{}/tests/released/{format}/demo.db", env!("CARGO_MANIFEST_DIR"));
+        let backup = released_file(format, "demo.db");
         let restored = output_of(folder.path(), &["restore", &backup]);
         assert!(restored.contains(&format!("from release 0.{format}.0.")), "{restored}");
     }

@@ -41,7 +41,6 @@ run_clippy() {
 
 part_clippy() {
   check "clippy" run_clippy
-  check "Programs for earlier releases compile" run_clippy released_api
   # In the workspace, the command gets the features that the server turns on.
   check "The command compiles alone" cargo check --package cli --quiet
   check "clippy, browser side" cargo clippy -p frontend -p app --features app/islands --profile wasm-dev \

@@ -16,7 +16,7 @@ pub(super) struct Demo {
     pub webhook_url: &'static str,
 }
 
-pub(super) const DEMOS: [Demo; 4] = [
+pub(super) const DEMOS: [Demo; RELEASES.len() - 3] = [
     Demo {
         release: &RELEASES[3],
         private_request: "01a2cb3b-cbfd-73b1-b4b8-e6c01e519a58",
@@ -48,6 +48,14 @@ pub(super) const DEMOS: [Demo; 4] = [
         gate_request: "01a2e107-983e-7661-a3ce-8d3da32ade40",
         limited_webhook: "01a2e107-a4d4-75a7-8f17-336b20f29e9d",
         webhook_url: "http://127.0.0.1:51459/api",
+    },
+    Demo {
+        release: &RELEASES[7],
+        private_request: "01a2e59d-642e-7577-b271-91971777e52c",
+        access_request: "01a2e59d-b2e1-759e-9d15-4814737d054d",
+        gate_request: "01a2e59d-a312-7591-b322-7e112fa78892",
+        limited_webhook: "01a2e59d-b22c-761e-a5d5-06f368a13b44",
+        webhook_url: "http://127.0.0.1:40001/api",
     },
 ];
 

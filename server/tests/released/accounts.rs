@@ -21,7 +21,7 @@ const ISSUER: &str = "http://127.0.0.1:36589";
 async fn open_release_2_with_accounts() -> (Site, TestServer) {
     let provider = ["--oidc-issuer", ISSUER, "--oidc-client-id", "id", "--oidc-client-secret", "secret"];
     let flags = [&provider[..], &["--public-url", "https://countersign.example"]].concat();
-    let (site, owner, _) = open_release_with(&RELEASES[1], include_str!("2/accounts.sql"), &flags).await;
+    let (site, owner, _) = open_release_with(&RELEASES[1], &RELEASES[1].read_file("accounts.sql"), &flags).await;
     (site, owner)
 }
 
@@ -38,12 +38,8 @@ async fn passkeys_apps_and_linked_accounts_still_log_in_and_confirm() {
     assert_eq!(login::caller(system, marcus, None).await.unwrap().name, "Marcus Lindqvist");
     assert!(factors::list(system, marcus).await.unwrap().factors.iter().all(|own| own.can_confirm));
 
-    let keys: [&[u8]; 3] = [
-        include_bytes!("2/passkeys/es256.der"),
-        include_bytes!("2/passkeys/ed25519.der"),
-        include_bytes!("2/passkeys/rs256.der"),
-    ];
-    for mut passkey in keys.map(Passkey::from_pkcs8) {
+    let keys = ["es256", "ed25519", "rs256"].map(|name| std::fs::read(RELEASES[1].file_path(&format!("passkeys/{name}.der"))).unwrap());
+    for mut passkey in keys.map(|key| Passkey::from_pkcs8(&key)) {
         passkey.owner = Some(marcus);
         let (signed_in, _) = factors::log_in(system, ("one", &passkey.assertion_response("one")), here).await.unwrap();
         let answer = FactorResponse::Passkey { challenge: "two", signed: &passkey.assertion_response("two") };
@@ -66,7 +62,7 @@ async fn a_linked_account_still_logs_in_and_confirms_with_a_fresh_login() {
     let provider = Provider::start().await;
     let client = ["--oidc-name", "Okta", "--oidc-client-id", "countersign", "--oidc-client-secret", "secret"];
     let flags = [&client[..], &["--oidc-issuer", &provider.issuer, "--oidc-networks", "127.0.0.0/8"]].concat();
-    let rows = include_str!("2/accounts.sql").replace(ISSUER, &provider.issuer);
+    let rows = RELEASES[1].read_file("accounts.sql").replace(ISSUER, &provider.issuer);
     let (site, ..) = open_release_with(&RELEASES[1], &rows, &flags).await;
     let browser = site.browser();
     for (auth_time, is_confirmed) in [(Value::Null, false), (json!(site.system.now().timestamp()), true)] {

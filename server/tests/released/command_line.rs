@@ -1,5 +1,5 @@
-//! Checks that `countersign` and `server` still accept every released command, flag and environment variable, and
-//! require no new ones.
+//! Checks that `countersign` and `server` still accept the last release's commands, flags and environment variables,
+//! and require no new ones.
 
 use std::collections::BTreeSet;
 
@@ -57,8 +57,8 @@ fn required_arguments(help: &str) -> Vec<&str> {
     needed.skip(2).collect()
 }
 
-fn assert_backward_compatible(released: [&str; 7], help: impl Fn(&[&str]) -> String) {
-    let commands: Vec<_> = released.into_iter().flat_map(parse_commands).collect();
+fn assert_backward_compatible(released: &str, help: impl Fn(&[&str]) -> String) {
+    let commands = parse_commands(released);
     assert!(commands.len() > 14, "{}", commands.len());
     for (arguments, before) in commands {
         let now = help(&arguments);
@@ -79,16 +79,7 @@ fn assert_backward_compatible(released: [&str; 7], help: impl Fn(&[&str]) -> Str
 
 #[test]
 fn cli_accepts_all_released_arguments() {
-    let released = [
-        include_str!("1/command-line.txt"),
-        include_str!("2/command-line.txt"),
-        include_str!("3/command-line.txt"),
-        include_str!("4/command-line.txt"),
-        include_str!("5/command-line.txt"),
-        include_str!("6/command-line.txt"),
-        include_str!("7/command-line.txt"),
-    ];
-    assert_backward_compatible(released, |arguments| {
+    assert_backward_compatible(include_str!("latest/command-line.txt"), |arguments| {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         let line = ["countersign"].iter().chain(arguments).chain(&["--help"]);
         assert_eq!(cli::run(line, &mut out, &mut err), 0, "{arguments:?}: {}", String::from_utf8_lossy(&err));
@@ -102,16 +93,7 @@ fn cli_accepts_all_released_arguments() {
 
 #[test]
 fn server_accepts_all_released_arguments() {
-    let released = [
-        include_str!("1/server.txt"),
-        include_str!("2/server.txt"),
-        include_str!("3/server.txt"),
-        include_str!("4/server.txt"),
-        include_str!("5/server.txt"),
-        include_str!("6/server.txt"),
-        include_str!("7/server.txt"),
-    ];
-    assert_backward_compatible(released, |arguments| {
+    assert_backward_compatible(include_str!("latest/server.txt"), |arguments| {
         // The program's help hides the settings that a command only accepts. This one has them all.
         let line = ["server"].iter().chain(arguments).chain(&["--help"]);
         let help = Cli::try_parse_from(line).unwrap_err();

@@ -1,5 +1,6 @@
 //! Databases and exports of earlier releases.
 
+use super::archive::{LAST_FORMAT, released_file};
 use crate::site::database::Database;
 use crate::site::{Site, sign_in, site_with_database, value};
 use axum::http::{StatusCode, header};
@@ -9,9 +10,9 @@ use governance::policy_file::PolicyFile;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 
-/// A release's fixture folder and the expected contents of its databases.
+/// A release's data format and the expected contents of its databases.
 pub(super) struct ReleaseFixture {
-    pub(super) folder: &'static str,
+    pub(super) format: usize,
     /// The offset from the test clock's start to a few hours after the databases were created.
     clock_offset: TimeDelta,
     pub(super) sqlite: DatabaseContents,
@@ -52,9 +53,9 @@ const DEMO_5: DatabaseContents = DatabaseContents { requests: 60, events: 355, .
 const DEMO_6: DatabaseContents = DatabaseContents { requests: 64, events: 373, ..DEMO_5 };
 const DEMO_7: DatabaseContents = DatabaseContents { requests: 66, events: 382, ..DEMO_6 };
 
-pub(super) const RELEASES: [ReleaseFixture; 7] = [
+pub(super) const RELEASES: [ReleaseFixture; LAST_FORMAT] = [
     ReleaseFixture {
-        folder: "1",
+        format: 1,
         clock_offset: TimeDelta::days(345),
         sqlite: DEMO_1,
         postgres: DatabaseContents {
@@ -66,27 +67,34 @@ pub(super) const RELEASES: [ReleaseFixture; 7] = [
             has_evidence: false,
         },
     },
-    ReleaseFixture { folder: "2", clock_offset: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
+    ReleaseFixture { format: 2, clock_offset: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
     ReleaseFixture {
-        folder: "3",
+        format: 3,
         // Within the hour in which the execution in `integrations.sql` is retried.
         clock_offset: TimeDelta::minutes(355 * 24 * 60 + 20),
         sqlite: DEMO_3,
         postgres: DEMO_3,
     },
-    ReleaseFixture { folder: "4", clock_offset: TimeDelta::days(358), sqlite: DEMO_4, postgres: DEMO_4 },
-    ReleaseFixture { folder: "5", clock_offset: TimeDelta::days(359), sqlite: DEMO_5, postgres: DEMO_5 },
+    ReleaseFixture { format: 4, clock_offset: TimeDelta::days(358), sqlite: DEMO_4, postgres: DEMO_4 },
+    ReleaseFixture { format: 5, clock_offset: TimeDelta::days(359), sqlite: DEMO_5, postgres: DEMO_5 },
     ReleaseFixture {
-        folder: "6",
+        format: 6,
         // In the last 17 minutes of the access that has started.
         clock_offset: TimeDelta::hours(361 * 24 + 2),
         sqlite: DEMO_6,
         postgres: DEMO_6,
     },
     ReleaseFixture {
-        folder: "7",
+        format: 7,
         // In the last 17 minutes of the access that has started.
         clock_offset: TimeDelta::minutes((362 * 24 + 2) * 60 + 22),
+        sqlite: DEMO_7,
+        postgres: DEMO_7,
+    },
+    ReleaseFixture {
+        format: 8,
+        // In the last 17 minutes of the access that has started.
+        clock_offset: TimeDelta::minutes(363 * 24 * 60 - 16),
         sqlite: DEMO_7,
         postgres: DEMO_7,
     },
@@ -94,7 +102,7 @@ pub(super) const RELEASES: [ReleaseFixture; 7] = [
 
 impl ReleaseFixture {
     pub(super) fn file_path(&self, name: &str) -> String {
-        format!("{}/tests/released/{}/{name}", env!("CARGO_MANIFEST_DIR"), self.folder)
+        released_file(self.format, name)
     }
 
     pub(super) fn read_file(&self, name: &str) -> String {

@@ -19,6 +19,6 @@ async fn every_released_policy_opens_and_saves_unchanged() {
             owner.press("Save new version").await;
             owner.assert_notice("Nothing was changed.");
         }
-        assert_eq!(owner.rest().get("/approval-policies").await, before, "release {}", release.folder);
+        assert_eq!(owner.rest().get("/approval-policies").await, before, "release {}", release.format);
     }
 }

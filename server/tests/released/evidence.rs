@@ -26,7 +26,7 @@ fn assert_includes(current: &Value, released: &Value, path: &str) {
 fn released_report(release: &ReleaseFixture) -> Value {
     let mut report: Value = serde_json::from_str(&release.read_file("report.json")).unwrap();
     // Release 0.6.0 counted a person's access as a change. Each in its report was approved, and in production.
-    if release.folder == "6" {
+    if release.format == 6 {
         let rows = report["requests"].as_array().unwrap();
         let accesses = rows.iter().filter(|row| row["accessUntil"].is_string()).count();
         for name in ["production", "approved"] {
@@ -86,7 +86,7 @@ async fn every_stored_approval_still_passes() {
         let (_site, owner, _) = open_release(release).await;
         let report = get(&owner, "/audit-events/report").await;
         let mut released = released_report(release);
-        if release.folder == "7" {
+        if release.format == 7 {
             // This database has one event more than its export: the review of request 24's session became overdue.
             let rows = released["requests"].as_array_mut().unwrap();
             let row = rows.iter_mut().find(|row| row["number"] == 24).unwrap();

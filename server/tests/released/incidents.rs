@@ -32,6 +32,14 @@ const INCIDENTS: [Incident; RELEASES.len() - 5] = [
         legs: ["01a2e107-a50e-774d-a9ca-989e37c0e54b", "01a2e107-a51c-764d-b7e3-8e6a48c2408c"],
         leg_state: "approved",
     },
+    Incident {
+        release: &RELEASES[7],
+        access: "01a2e59d-b716-726b-aa4e-82b519f944de",
+        outage_session: "01a2e59d-b7ed-73c1-9e0e-313380ff5241",
+        outage_start: "2027-01-05T11:30:46Z",
+        legs: ["01a2e59d-b40e-7686-8b98-09339225fa24", "01a2e59d-b462-73b2-82c1-4725fb8cb44a"],
+        leg_state: "approved",
+    },
 ];
 const ISSUER_KEY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../service/tests/requests/credentials/first.pem");
 

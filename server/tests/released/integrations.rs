@@ -44,7 +44,7 @@ async fn open_release_3_with_integrations(encrypts: bool) -> (Site, TestServer, 
     let url = format!("http://{}", listener.local_addr().unwrap());
     tokio::spawn(axum::serve(listener, mock).into_future());
 
-    let rows = include_str!("3/integrations.sql").replace(EXECUTOR_URL, &format!("{url}/run"));
+    let rows = RELEASES[2].read_file("integrations.sql").replace(EXECUTOR_URL, &format!("{url}/run"));
     let key = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&key, "7".repeat(64)).unwrap();
     let mut flags = vec!["--slack-api-url", &url, "--webhook-networks", "127.0.0.0/8"];
@@ -141,7 +141,7 @@ async fn click_approve(site: &Site, slack: &TestServer) -> StatusCode {
         "type": "block_actions",
         "user": { "id": "UMARCUS" },
         "container": { "channel_id": "DMARCUS" },
-        "actions": [{ "action_id": "approve", "value": include_str!("3/slack-button.json").trim(), "action_ts": now }],
+        "actions": [{ "action_id": "approve", "value": RELEASES[2].read_file("slack-button.json").trim(), "action_ts": now }],
     });
     let body = serde_urlencoded::to_string([("payload", click.to_string())]).unwrap();
     let key = hmac::Key::new(hmac::HMAC_SHA256, SLACK_SIGNING_SECRET);

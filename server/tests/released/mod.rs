@@ -1,13 +1,15 @@
-//! Backward compatibility: databases of earlier releases still open, and their clients keep working. Each release has a
-//! folder of fixtures (see docs/compatibility.md).
+//! Backward compatibility: databases of earlier releases still open, and their clients keep working. Each release has an
+//! archive with its data, and `latest` has the last release's interfaces.
 
 mod access;
 mod accounts;
+pub mod archive;
 mod command_line;
 mod data;
 mod editor;
 mod encrypted;
 mod evidence;
+mod idempotency;
 mod incidents;
 mod integrations;
 mod releases;

@@ -10,11 +10,13 @@ const COMPARED_REQUESTS: [&str; RELEASES.len() - 4] = [
     "01a2d00e-8e23-7531-bc6f-74448ccdcc2c",
     "01a2dbcc-b41a-7661-837c-f971ca9fad96",
     "01a2e107-91ea-73d9-9141-6a7350c5748d",
+    "01a2e59d-8c86-7273-a539-7ecb7371a4c6",
 ];
 const DOUBTFUL_REQUESTS: [&str; RELEASES.len() - 4] = [
     "01a2d00e-f4c8-7075-933d-e859d4cafb1e",
     "01a2dbcd-373e-73e9-9620-500139370f26",
     "01a2e107-a507-7537-beef-385a9fb12423",
+    "01a2e59d-b3c0-75fc-9d9d-aa10c500c3a9",
 ];
 
 #[tokio::test]

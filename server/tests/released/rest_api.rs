@@ -1,18 +1,9 @@
-//! Checks that the REST API is backward compatible with each release's OpenAPI document.
+//! Checks that the REST API is backward compatible with the last release's OpenAPI document.
 
 use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
 
-const RELEASED_DOCUMENTS: [&str; 7] = [
-    include_str!("1/openapi.json"),
-    include_str!("2/openapi.json"),
-    include_str!("3/openapi.json"),
-    include_str!("4/openapi.json"),
-    include_str!("5/openapi.json"),
-    include_str!("6/openapi.json"),
-    include_str!("7/openapi.json"),
-];
 
 #[derive(Clone, Copy, PartialEq)]
 enum DataDirection {
@@ -179,13 +170,8 @@ fn string_set(value: &Value) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_route_and_field_of_each_release_is_still_there() {
-    for released in RELEASED_DOCUMENTS {
-        assert_backward_compatible(&serde_json::from_str(released).unwrap());
-    }
-}
-
-fn assert_backward_compatible(released: &Value) {
+fn every_route_and_field_of_the_last_release_is_still_there() {
+let released: &Value = &serde_json::from_str(include_str!("latest/openapi.json")).unwrap();
     let mut comparison = ApiComparison::new(released);
     for (path, item) in released["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {

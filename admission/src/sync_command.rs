@@ -14,7 +14,6 @@ const SEPARATORS: [&str; 4] = ["&&", "||", "|", ";"];
 
 /// The arguments of `argocd app sync` that approvers agree to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SyncCommand {
     namespace: Option<String>,
     name: String,

@@ -17,7 +17,6 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct SyncPlan<'a> {
     change: &'a Change,
     payload: &'a Manifest,

@@ -5,7 +5,7 @@ use governance::Permission;
 use governance::wire::Ref;
 use governance::wire::directory::InvitationView;
 use service::accounts::invitations;
-use service::home::{self, ApproverShortage, SetupStatus};
+use service::home::{self, ApproverShortage, SetupProgress};
 
 use crate::AppError;
 use crate::components::requests::hidden_chars::reveal_hidden;
@@ -31,20 +31,20 @@ pub struct StepLink {
 /// Returns the steps, or `None` after the first approval or if the viewer can't do the setup.
 pub async fn load_steps(viewer: &Viewer) -> Result<Option<Vec<SetupStep>>, AppError> {
     let system = system()?;
-    let Some(status) = home::setup_status(&system, &viewer.caller).await? else { return Ok(None) };
-    let invited = match status.progress.has_approvers {
+    let Some(progress) = home::setup_progress(&system, &viewer.caller).await? else { return Ok(None) };
+    let invited = match progress.has_approvers {
         true => Vec::new(),
         false => open_invitations(viewer).await?.into_iter().map(|invitation| invitation.teams).collect(),
     };
     // A project's form and the import can have created the account that a pipeline needs.
     let has_account = !service::service_accounts::names(&system, &viewer.caller).await?.is_empty();
     let account_url = if has_account { "/settings/service-accounts" } else { NEW_ACCOUNT_URL };
-    let to_enforce = match status.progress.is_protected {
+    let to_enforce = match progress.is_protected {
         true => None,
         false => home::policy_to_enforce(&system, &viewer.caller).await?,
     };
     let has_request = viewer.counts.pending > 0;
-    Ok(Some(steps(&status, to_enforce.as_ref(), &invited, has_request, account_url, |needed| viewer.can(needed))))
+    Ok(Some(steps(&progress, to_enforce.as_ref(), &invited, has_request, account_url, |needed| viewer.can(needed))))
 }
 
 /// Returns the invitations that can still be accepted, or none if the viewer can't see them.
@@ -88,7 +88,7 @@ pub async fn link_after_confirmation(viewer: &Viewer, path: &str) -> Option<Step
 
 /// `invited` holds the teams of each open invitation.
 fn steps(
-    status: &SetupStatus,
+    progress: &SetupProgress,
     to_enforce: Option<&Ref>,
     invited: &[Vec<Ref>],
     has_request: bool,
@@ -106,7 +106,6 @@ fn steps(
         description: description.to_owned(),
         links: links.iter().flatten().cloned().collect(),
     };
-    let progress = status.progress;
     let policy = match to_enforce {
         Some(policy) => step(
             false,
@@ -122,7 +121,7 @@ fn steps(
         ),
     };
     let invite = link(INVITE_APPROVER_URL, t!(home.invite_link), &[P::MembersManage]);
-    let approvers = match &status.shortage {
+    let approvers = match &progress.shortage {
         None => step(progress.has_approvers, t!(home.invite_title), t!(home.invite_text), &[invite]),
         Some(shortage) => {
             let to_invite = shortage.missing.saturating_sub(invited.len());
@@ -194,7 +193,7 @@ mod tests {
 
     use super::*;
 
-    fn lacking(missing: usize, teams: &[&str]) -> SetupStatus {
+    fn lacking(missing: usize, teams: &[&str]) -> SetupProgress {
         let shortage = ApproverShortage {
             policy: Ref::new(Uuid::nil(), "Production"),
             required: 2,
@@ -203,12 +202,11 @@ mod tests {
             is_open: true,
             reasons: vec!["needs 1 more member of SRE".to_owned()],
         };
-        let progress = SetupProgress { has_target: true, is_protected: true, has_approvers: false };
-        SetupStatus { progress, shortage: Some(shortage) }
+        SetupProgress { has_target: true, is_protected: true, has_approvers: false, shortage: Some(shortage) }
     }
 
-    fn next(status: &SetupStatus, invited: usize) -> SetupStep {
-        next_step(&steps(status, None, &vec![Vec::new(); invited], false, NEW_ACCOUNT_URL, |_| true)).unwrap().clone()
+    fn next(progress: &SetupProgress, invited: usize) -> SetupStep {
+        next_step(&steps(progress, None, &vec![Vec::new(); invited], false, NEW_ACCOUNT_URL, |_| true)).unwrap().clone()
     }
 
     #[test]
@@ -230,9 +228,9 @@ mod tests {
 
     #[test]
     fn only_an_invitation_to_the_team_fills_it() {
-        let status = lacking(0, &["SRE"]);
-        assert_eq!(next(&status, 1).title, "Add someone else to SRE");
-        let step = &steps(&status, None, &[vec![Ref::new(Uuid::nil(), "SRE")]], false, NEW_ACCOUNT_URL, |_| true)[2];
+        let progress = lacking(0, &["SRE"]);
+        assert_eq!(next(&progress, 1).title, "Add someone else to SRE");
+        let step = &steps(&progress, None, &[vec![Ref::new(Uuid::nil(), "SRE")]], false, NEW_ACCOUNT_URL, |_| true)[2];
         assert_eq!((step.is_waiting, step.title.as_str()), (true, "Wait for the invited approvers to join"));
     }
 }

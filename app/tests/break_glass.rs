@@ -17,7 +17,7 @@ use governance::samples::{BO, EL, facts, noon, request_input};
 use governance::wire::Ref;
 use governance::wire::break_glass::{
     BypassStep, BypassView, BypassedView, Debt, FollowUpView, PlaceView, ReviewView, SessionPayload, SessionState,
-    SessionView, SessionWithContext, SkippedView,
+    SessionView, SkippedView,
 };
 use governance::wire::requests::{RequestView, Viewer};
 use governance::{Action, Payload, Refusal, Request};
@@ -58,6 +58,7 @@ fn session(state: SessionState, debt: Debt) -> SessionView {
         can_revoke: !ended,
         can_review: ended,
         url: String::new(),
+        recorded_later: None,
     }
 }
 
@@ -172,7 +173,7 @@ fn reviewed_session_row_shows_the_verdict_and_open_follow_ups() {
         let review =
             ReviewView { by: Ref::new(EL.0, "El"), at: noon(), account: "A full disk".into(), justified, follow_ups };
         let session = SessionView { review: Some(review), ..session(SessionState::Ended, Debt::Reviewed) };
-        let sessions = vec![SessionWithContext::new(session, None)];
+        let sessions = vec![session];
         html(|| view! { <SessionsTable sessions moment=moment() /> })
     };
     let bad = row(false, vec![follow_up(None, true), follow_up(None, false), follow_up(Some(1), false)]);
@@ -201,7 +202,7 @@ fn sessions_table_lists_each_skipped_policy_once_and_marks_only_bypasses() {
     let busy = SessionView { skipped, ..session(SessionState::Ended, Debt::Owed) };
     let idle = SessionView { bypassed: 0, ..session(SessionState::Ended, Debt::Overdue) };
     let table = |session| {
-        let sessions = vec![SessionWithContext::new(session, None)];
+        let sessions = vec![session];
         html(|| view! { <SessionsTable sessions moment=moment() /> })
     };
     let busy = table(busy);
@@ -257,6 +258,7 @@ fn requested_session_shows_its_actions_scope_duration_and_tokens() {
         scope: vec![PlaceView { level: Scope::Cluster, id: Some(Uuid::from_u128(3)), name: "eu-1".into() }],
         minutes: 90,
         tokens: vec![Ref::new(Uuid::from_u128(4), "ci")],
+        purpose: None,
     };
     let payload = Payload::Json { json: serde_json::to_value(&payload).unwrap().into(), before: None };
     let render = |action| {

@@ -2,7 +2,6 @@
 //!
 //! All modules share one test binary, because linking one per file takes longer than running the tests.
 #![cfg(feature = "ssr")]
-#![allow(deprecated, reason = "the former forms must keep working")]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod accounts;

@@ -19,6 +19,7 @@ use app::session::AvailableFactors;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::MemberId;
+use governance::request::ReviewInput;
 use governance::request::Verdict;
 use governance::samples::{ANA, BO, DI, EL, SRE, facts, noon, request_input};
 use governance::wire::Ref;
@@ -54,14 +55,16 @@ fn with_progress(member: MemberId, approvals: &[MemberId]) -> RequestWithContext
     let facts = facts();
     let mut request = Request::open(request_input(), &facts, noon()).unwrap().request;
     for by in approvals {
-        request =
-            request.review_with_options(&facts, *by, Verdict::Approve, "Read it.", None, None, noon()).unwrap().request;
+        request = request
+            .review(ReviewInput::new(*by, Verdict::Approve).with_comment("Read it."), &facts, noon())
+            .unwrap()
+            .request;
     }
     let viewer = Viewer { member, token: false };
     let view = RequestView::new(&request, None, &facts, viewer, "https://countersign.example", moment().now);
     let mut context = RequestContext::default();
     context.progress = RequestProgress::new(&request, None, &facts.roster);
-    RequestWithContext::new(view, context)
+    RequestWithContext { view, context }
 }
 
 #[test]

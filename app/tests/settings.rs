@@ -15,6 +15,7 @@ use governance::labels::Labels;
 use governance::resources::Freeze;
 use governance::samples::{ANA, BO, noon};
 use governance::wire::Ref;
+use governance::wire::directory::ProjectView;
 use governance::wire::directory::{EnvironmentView, TokenScope, TokenView};
 use leptos::prelude::*;
 use uuid::Uuid;
@@ -34,6 +35,7 @@ fn production_environment(freeze: Option<Freeze>) -> EnvironmentView {
         aliases: Vec::new(),
         labels: Labels::from([("team".into(), "payments".into())]),
         inherited_labels: Labels::from([("tier".into(), "critical".into())]),
+        counts_as: None,
     }
 }
 
@@ -171,7 +173,13 @@ fn labels_are_shown_one_per_line_with_those_inherited_from_the_cluster() {
 
 #[test]
 fn new_environment_errors_link_to_its_own_fields_not_the_projects() {
-    let project = governance::wire::environments::ProjectDetails::default();
+    let project = ProjectView {
+        id: Default::default(),
+        slug: String::new(),
+        name: String::new(),
+        environments: Vec::new(),
+        aliases: Vec::new(),
+    };
     let refusal = RefusedForm {
         form: form::action::<CreateEnvironment>().to_owned(),
         values: Vec::new(),

@@ -11,6 +11,7 @@ use governance::policy::{Mode, Place};
 use governance::replay::Difference;
 use governance::request::Verdict;
 use governance::samples::{CY, DI, EL, STAGING, binding, facts, noon, policy};
+use governance::simulation::dry_run;
 use governance::wire::Ref;
 use governance::wire::replays::{ReplayGroup, ReplayView, ReplayedRequest, WaitingView};
 use governance::wire::requests::TargetBody;
@@ -33,7 +34,8 @@ fn simulate_deployment(facts: &Facts, reviews: &[(&str, Verdict)]) -> Simulation
         reviews: reviews.iter().map(review).collect(),
         ..SimulationBody::default()
     };
-    SimulationView::from_scenario(&body.check(facts, DI, noon()).unwrap(), facts)
+    let scenario = body.check(facts, DI, noon()).unwrap();
+    SimulationView::from_dry_run(dry_run(&scenario.input, &scenario.reviews, facts, scenario.at), &scenario, facts)
 }
 
 fn render_simulation(simulation: SimulationView) -> String {

@@ -39,6 +39,8 @@ fn webhook() -> WebhookView {
         last_delivery: None,
         waiting: 0,
         dead: 0,
+        projects: Vec::new(),
+        clusters: Vec::new(),
     }
 }
 
@@ -163,6 +165,8 @@ fn each_format_shows_its_own_setting_with_the_saved_value() {
             enabled: true,
             cdevents,
             chat,
+            projects: None,
+            clusters: None,
         };
         html(move || view! { <WebhookFields form=FormHandle::new(FormState::default()) stored /> })
     };
@@ -184,6 +188,8 @@ fn webhook_form_expands_selected_events_and_keeps_refused_input() {
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     };
     let fields = html(|| view! { <WebhookFields form=FormHandle::new(FormState::default()) stored=stored.clone() /> });
     assert!(fields.contains(r#"id="events" name="events[]" value="*""#), "{fields}");

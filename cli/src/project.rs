@@ -38,7 +38,7 @@ struct ImportArgs {
 pub fn run(Args { command: Command::Import(args) }: &Args, streams: &mut Streams) -> io::Result<u8> {
     let result = match read_bytes(&args.file) {
         Ok(bytes) => {
-            let body = ProjectListBody::new(decode(&bytes, streams.err)?, args.dry_run);
+            let body = ProjectListBody { list: decode(&bytes, streams.err)?, dry_run: args.dry_run };
             Client::new(&args.server).and_then(|client| client.post::<ProjectImport>("/project-imports", &body))
         }
         Err(error) => Err(CliFailure::InvalidInput(format!("{}: {error}", args.file))),

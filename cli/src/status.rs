@@ -5,7 +5,7 @@ use crate::login::CurrentIdentity;
 use crate::output::{BOLD, DIM, OutputFormat, RED, write_json};
 use crate::request::{list_without_approvers, print_table};
 use crate::{Streams, browser, exit, value_or_status};
-use governance::wire::break_glass::SessionWithContext;
+use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestWithContext;
 use serde::Serialize;
 use std::io::{self, Write};
@@ -37,7 +37,7 @@ struct Status {
     /// Your own pending requests.
     waiting: Vec<RequestWithContext>,
     /// Your active break-glass sessions.
-    break_glass: Vec<SessionWithContext>,
+    break_glass: Vec<SessionView>,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {

@@ -41,9 +41,9 @@ fn request_events(number: u64, facts: &Facts) -> Result<Vec<(Event, Evidence)>, 
     let (id, claim) = (RequestId(Uuid::from_u128(number.into())), ClaimId(Uuid::nil()));
     let (digest, by, now) = (governance::Digest::compute(number.to_be_bytes()), Actor::member(EL), noon());
     let opened = Request::open(RequestInput { id, number, digest, ..samples::request_input() }, facts, now)?;
-    let first = opened.request.clone().add_review(ReviewInput::new(ANA, Verdict::Approve), facts, now)?;
+    let first = opened.request.clone().review(ReviewInput::new(ANA, Verdict::Approve), facts, now)?;
     let second =
-        first.request.clone().add_review(ReviewInput::new(CY, Verdict::Approve).with_comment("Fine"), facts, now)?;
+        first.request.clone().review(ReviewInput::new(CY, Verdict::Approve).with_comment("Fine"), facts, now)?;
     let claimed = second.request.clone().claim(facts, by, claim, digest, now)?.outcome;
     let done = claimed.request.clone().report(facts, by, claim, Ok(String::new()), now)?;
     let all = opened.then(first).then(second).then(claimed).then(done);

@@ -20,13 +20,13 @@
 //!
 //! // El asks to deploy to production, and can't approve that.
 //! let request = Request::open(samples::request_input(), &facts, now)?.request;
-//! let own_review = request.clone().add_review(approval_by(EL), &facts, now);
+//! let own_review = request.clone().review(approval_by(EL), &facts, now);
 //! assert_eq!(own_review, Err(Refusal::NotEligible));
 //!
 //! // Ana is a tech lead in SRE. Cy adds the second approval and the second team.
-//! let request = request.add_review(approval_by(ANA), &facts, now)?.request;
+//! let request = request.review(approval_by(ANA), &facts, now)?.request;
 //! assert_eq!(request.state_at(now), StateName::Pending);
-//! let request = request.add_review(approval_by(CY), &facts, now)?.request;
+//! let request = request.review(approval_by(CY), &facts, now)?.request;
 //! assert_eq!(request.state_at(now), StateName::Approved);
 //!
 //! // El takes the one right to run it, for the payload that was approved.
@@ -87,9 +87,6 @@ words::track!();
 
 pub mod audit;
 pub mod break_glass;
-#[rustfmt::skip]
-#[allow(clippy::disallowed_methods)]
-mod deprecated;
 #[allow(clippy::disallowed_methods, reason = "implements `ApproverPool`")]
 pub mod evaluation;
 pub mod event;

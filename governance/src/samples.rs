@@ -3,7 +3,6 @@
 
 use crate::break_glass::Sessions;
 use crate::ids::{BindingId, ClusterId, EnvironmentId, MemberId, OrgRoleId, ProjectId, RequestId, TeamId, TemplateId};
-use crate::payload;
 use crate::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::draft::QuorumBody;
 use crate::policy::{Binding, Conditions, Mode, Place, Policy, PolicyBody, PolicySet, Quorum, Scope, Template};
@@ -181,21 +180,6 @@ pub const TO_PRODUCTION: Target = Target { project: Some(API), environment: Some
 
 /// Returns El's request to deploy a release to production.
 pub fn request_input() -> RequestInput {
-    RequestInput {
-        id: RequestId(id(301)),
-        number: 42,
-        action: Action::ReleaseDeploy,
-        target: TO_PRODUCTION,
-        touches: BTreeSet::new(),
-        requester: EL,
-        token: None,
-        opened_by: None,
-        triggered_by: None,
-        reason: "Fix checkout".into(),
-        digest: payload::digest(None),
-        resubmission_of: None,
-    }
+    let input = RequestInput::new(RequestId(id(301)), 42, Action::ReleaseDeploy, TO_PRODUCTION, EL);
+    RequestInput { reason: "Fix checkout".into(), ..input }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::samples::*;

@@ -61,8 +61,7 @@ fn build_import_graph(package: &str) -> ImportGraph {
     let mut imports = ImportGraph::new();
     for path in list_modules(&src) {
         let module = path.file_stem().unwrap().to_str().unwrap().to_owned();
-        // `deprecated` holds only aliases, which the modules that they point to re-export.
-        if !matches!(module.as_str(), "lib" | "mod" | "deprecated") {
+        if !matches!(module.as_str(), "lib" | "mod") {
             // A file such as `resources.rs` and its folder `resources` count as one module.
             imports.entry(module).or_default().extend(imported_names(&read_source(&path)));
         }

@@ -1,6 +1,5 @@
 //! The tests share one program, because each program compiles its own copy of generic code.
 #![allow(clippy::disallowed_methods, reason = "calls the functions behind `ApproverPool`")]
-#![allow(deprecated, reason = "the former forms must keep working")]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 #[cfg(feature = "cases")]

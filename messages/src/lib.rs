@@ -19,8 +19,6 @@ words::track!();
 
 mod back_off;
 pub mod brief;
-#[rustfmt::skip]
-mod deprecated;
 pub mod mail;
 pub mod outgoing;
 pub mod slack_app;

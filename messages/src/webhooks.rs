@@ -12,10 +12,9 @@ use serde::{Deserialize, Serialize};
 
 /// The body of `POST /webhooks` and `PUT /webhooks/{id}`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = WebhookBody))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
-pub struct NewWebhookBody {
+pub struct WebhookBody {
     pub name: String,
     /// The event format. Defaults to `standard`. Can't be changed after the webhook is created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,41 +41,6 @@ pub struct NewWebhookBody {
     /// Like `projects`. A cluster includes the environments on it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clusters: Option<Vec<String>>,
-}
-
-impl From<WebhookBody> for NewWebhookBody {
-    fn from(WebhookBody { name, format, url, events, enabled, cdevents, chat }: WebhookBody) -> Self {
-        Self { name, format, url, events, enabled, cdevents, chat, projects: None, clusters: None }
-    }
-}
-
-impl NewWebhookBody {
-    pub fn with_targets(body: WebhookBody, projects: Vec<String>, clusters: Vec<String>) -> Self {
-        Self { projects: Some(projects), clusters: Some(clusters), ..body.into() }
-    }
-
-    pub fn without_targets(&self) -> WebhookBody {
-        let Self { name, format, url, events, enabled, cdevents, chat, .. } = self.clone();
-        WebhookBody { name, format, url, events, enabled, cdevents, chat }
-    }
-}
-
-/// A [`NewWebhookBody`] without projects and clusters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
-pub struct WebhookBody {
-    pub name: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub format: Option<Format>,
-    pub url: String,
-    pub events: Vec<String>,
-    #[serde(default = "yes")]
-    pub enabled: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cdevents: Option<CdEventsVersion>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub chat: Option<Chat>,
 }
 
 /// The serde default for `enabled`.
@@ -115,12 +79,10 @@ impl WebhookBody {
 const MAX_NAME_CHARS: usize = 100;
 
 /// A webhook. Its secret is only returned when it's created.
-// Flattening `WebhookView` would give the schema another name and shape, and so change the types of generated clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = WebhookView))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct NewWebhookView {
+pub struct WebhookView {
     pub id: WebhookId,
     pub name: String,
     pub format: Format,
@@ -156,71 +118,10 @@ pub struct NewWebhookView {
     pub clusters: Vec<String>,
 }
 
-impl From<(WebhookView, TargetNames)> for NewWebhookView {
-    fn from((view, TargetNames { projects, clusters }): (WebhookView, TargetNames)) -> Self {
-        let WebhookView {
-            id,
-            name,
-            format,
-            url,
-            events,
-            cdevents,
-            chat,
-            enabled,
-            disabled_because,
-            created_at,
-            previous_secret_until,
-            last_delivery,
-            waiting,
-            dead,
-        } = view;
-        Self {
-            id,
-            name,
-            format,
-            url,
-            events,
-            cdevents,
-            chat,
-            enabled,
-            disabled_because,
-            created_at,
-            previous_secret_until,
-            last_delivery,
-            waiting,
-            dead,
-            projects,
-            clusters,
-        }
+impl WebhookView {
+    pub fn targets(&self) -> TargetNames {
+        TargetNames { projects: self.projects.clone(), clusters: self.clusters.clone() }
     }
-}
-
-/// A [`NewWebhookView`] without projects and clusters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct WebhookView {
-    pub id: WebhookId,
-    pub name: String,
-    pub format: Format,
-    pub url: String,
-    pub events: Vec<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cdevents: Option<CdEventsVersion>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub chat: Option<Chat>,
-    pub enabled: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub disabled_because: Option<String>,
-    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
-    pub created_at: Timestamp,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
-    pub previous_secret_until: Option<Timestamp>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_delivery: Option<LastDelivery>,
-    pub waiting: u64,
-    pub dead: u64,
 }
 
 /// The result of the most recently attempted delivery.

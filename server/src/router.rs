@@ -22,7 +22,7 @@ use crate::config::Config;
 use crate::security_log::{self, SecurityLog};
 use crate::state::AppState;
 use crate::web::{
-    account, base_path, downloads, files, forms, headers, health, issuer, live, manual, moved, outage, pages, payload,
+    account, base_path, downloads, files, forms, headers, health, issuer, live, manual, outage, pages, payload,
     shortcuts, single_sign_on, theme,
 };
 use crate::{admission, auth, body, metrics, rest, scim, sessions, slack};
@@ -55,15 +55,12 @@ pub fn router(state: AppState) -> Router {
         .route("/download/{name}", get(downloads::serve))
         .route("/issuers/{id}/.well-known/openid-configuration", get(issuer::discovery))
         .route("/issuers/{id}/jwks.json", get(issuer::keys))
-        .route("/settings/projects", get(moved::projects))
-        .route("/settings/invitations", get(moved::invitations))
         .route("/healthz", get(health::liveness))
         .route("/readyz", get(health::readiness))
         .route(&admission::route(), post(admission::review))
         .route(&slack::http::route(), post(slack::http::receive))
         .nest(scim::PATH, scim::router())
         .merge(manual::file_routes())
-        .merge(manual::redirect_routes())
         .nest_service("/pkg", files::serve_built_assets(&state.options))
         .fallback_service(files::serve_public_files(&state.options, get(pages::serve_page).with_state(state.clone())))
         .layer(

@@ -26,7 +26,6 @@ use crate::slack::{SlackApp, SlackClient};
 pub struct AppState(Arc<StateParts>);
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct StateParts {
     pub config: Arc<Config>,
     /// The context that every service operation takes as its first argument.

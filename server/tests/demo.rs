@@ -12,7 +12,7 @@ use server::demo;
 use service::accounts::login;
 use service::break_glass::{self, SessionFilter};
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 use service::{audit, directory, policies, tokens};
 
 #[tokio::test]
@@ -31,7 +31,7 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
         let signed_in = login::login(system, &offered.email, &offered.password.clone().into(), address).await.unwrap();
         let caller = login::caller(system, signed_in.login, None).await.unwrap();
         waiting.push((offered.role.clone(), requests::counts(system, &caller).await.unwrap().waiting_for_me));
-        let private = RequestListFilter { text: Some("batched inserts".into()), ..RequestListFilter::default() };
+        let private = RequestQuery { text: Some("batched inserts".into()), ..RequestQuery::default() };
         sees_private
             .push(!requests::list(system, &caller, &private, &PageRequest::first()).await.unwrap().items.is_empty());
         owner.get_or_insert(caller);
@@ -43,7 +43,7 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     }
 
     let all = PageRequest { after: None, limit: Some(200) };
-    let requests = requests::list(system, &owner, &RequestListFilter::default(), &all).await.unwrap().items;
+    let requests = requests::list(system, &owner, &RequestQuery::default(), &all).await.unwrap().items;
     assert!(requests.len() >= 30, "{}", requests.len());
     let states: BTreeSet<StateName> = requests.iter().map(|request| request.state).collect();
     assert_eq!(states, StateName::ALL.into_iter().collect());
@@ -144,7 +144,7 @@ async fn job_of_the_newest_release_waits_and_deploys_after_the_approval() {
         login::caller(system, signed_in.login, None).await.unwrap()
     };
     let priya = log_in("priya@northwind.example").await;
-    let all = requests::list(system, &priya, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
+    let all = requests::list(system, &priya, &RequestQuery::default(), &PageRequest::first()).await.unwrap();
     let id = all.items.iter().find(|request| request.reason.starts_with("Release 1.5.0")).unwrap().id;
     let read = async || requests::show_with_context(system, &priya, id).await.unwrap();
     let polls = async {

@@ -1,5 +1,6 @@
 //! Executors, tested against a local HTTP receiver: deliveries, responses and callbacks.
 
+use service::directory::projects;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -100,13 +101,16 @@ async fn executor_fixture(path: &str) -> ExecutorFixture {
     let owner = site.owner().await;
     let receiver = start_mock_executor().await;
     let project = ProjectBody { slug: "api".into(), name: "API".into(), aliases: None };
-    directory::projects::create(&site.system, &owner, project, None).await.unwrap();
+    directory::projects::create(&site.system, &owner, &projects::NewProject::new(project, Vec::new()), None)
+        .await
+        .unwrap();
     let environment = EnvironmentBody {
         project: "api".into(),
         name: "production".into(),
         cluster: None,
         aliases: None,
         labels: None,
+        counts_as: None,
     };
     directory::environments::create(&site.system, &owner, environment, None).await.unwrap();
     let body = ExecutorBody {
@@ -134,8 +138,13 @@ impl ExecutorFixture {
             payload: Some(PayloadBody { json: Some(json!({ "image": "api:42" }).into()), ..PayloadBody::default() }),
             resubmission_of: None,
             triggered_by: None,
+            ..OpenBody::default()
         };
-        requests::open(&self.site.system, &self.owner, body, None).await.unwrap().request
+        requests::open(&self.site.system, &self.owner, requests::Submission::new(body), None)
+            .await
+            .unwrap()
+            .request
+            .view
     }
 
     /// Sends all due executions once, as the worker does.
@@ -332,7 +341,7 @@ async fn hanging_executor_does_not_delay_other_executors() {
     let executor = json!({ "cluster": "eu-1", "url": format!("{}/ok", scene.receiver.url) });
     executors::create(system, owner, serde_json::from_value(executor).unwrap(), None).await.unwrap();
     let body = serde_json::from_value(json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } })).unwrap();
-    let request = requests::open(system, owner, body, None).await.unwrap().request;
+    let request = requests::open(system, owner, requests::Submission::new(body), None).await.unwrap().request.view;
     let worker = tokio::spawn(outbox::run(
         Executions,
         HttpSender::new(system.egress()),

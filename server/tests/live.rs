@@ -1,5 +1,6 @@
 //! Live updates for open pages: access control, contents, and resuming without missed events.
 
+use service::directory::projects;
 use std::time::Duration;
 
 use crate::site::{Site, session_cookie, sign_in, site};
@@ -40,10 +41,12 @@ async fn next_update(stream: &mut BodyDataStream) -> Option<(String, LiveUpdate)
 /// Creates a project and opens a request for it that needs no approval.
 async fn open_request(site: &Site, owner: &service::Caller, slug: &str) {
     let body = governance::wire::directory::ProjectBody { slug: slug.into(), name: slug.into(), aliases: None };
-    service::directory::projects::create(&site.system, owner, body, None).await.unwrap();
+    service::directory::projects::create(&site.system, owner, &projects::NewProject::new(body, Vec::new()), None)
+        .await
+        .unwrap();
     let target = TargetBody { project: Some(slug.into()), ..TargetBody::default() };
     let body = OpenBody { action: "project.delete".into(), target, ..OpenBody::default() };
-    requests::open(&site.system, owner, body, None).await.unwrap();
+    requests::open(&site.system, owner, requests::Submission::new(body), None).await.unwrap();
 }
 
 #[tokio::test]

@@ -1,7 +1,6 @@
 //! HTTP tests of the server: pages and forms, REST, logins, live updates, outgoing messages and operations.
 //!
 //! The tests share one binary, because linking one per file takes longer than running them.
-#![allow(deprecated, reason = "the former forms must keep working")]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod accounts;

@@ -40,20 +40,6 @@ async fn menu_unfolds_the_start_and_the_pages_own_group() {
 }
 
 #[tokio::test]
-async fn old_links_lead_to_the_new_place() {
-    let site = site().await;
-    let browser = site.browser();
-    let merged = browser.get("/docs/delegation").await;
-    merged.assert_status(StatusCode::PERMANENT_REDIRECT);
-    merged.assert_header(header::LOCATION, "/docs/accounts");
-
-    let rules = dom_query::Document::from(browser.get("/docs/rules").await.text());
-    let note = rules.select("#cool-off.manual-moved");
-    assert_eq!(note.text().trim(), "This section has moved to Timing: Cool-off.");
-    assert_eq!(note.select("a").attr("href").as_deref(), Some("/docs/timing#cool-off"));
-}
-
-#[tokio::test]
 async fn manual_serves_images_and_example_files() {
     let site = site().await;
     let browser = site.browser();

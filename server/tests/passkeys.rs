@@ -34,7 +34,7 @@ async fn passkey_fixture() -> PasskeyFixture {
 impl PasskeyFixture {
     async fn add_passkey(&self, passkey: &mut Passkey) -> Result<(), Error> {
         passkey.owner = Some(self.login);
-        let (system, made) = (&self.site.system, passkey.legacy_registration_response("challenge"));
+        let (system, made) = (&self.site.system, passkey.registration_response("challenge"));
         let proof = Some(Proof { at: system.now(), by: None });
         factors::add_passkey(system, self.login, proof, "Key", ("challenge", &made)).await.map(drop)
     }
@@ -127,7 +127,7 @@ async fn key_without_pin_works_as_second_factor_but_cannot_confirm_approvals() {
     submit(
         &adding,
         "factors/add-passkey",
-        &[("passkey", &key.legacy_registration_response(options["challenge"].as_str().unwrap()))],
+        &[("passkey", &key.registration_response(options["challenge"].as_str().unwrap()))],
     )
     .await;
 

@@ -9,19 +9,21 @@ use governance::wire::directory::{EnvironmentBody, ProjectBody};
 use governance::wire::requests::{MAX_PAYLOAD_BYTES, OpenBody, PayloadBody, RequestView, TargetBody};
 use serde_json::json;
 use server::router::MAX_PAYLOAD_BODY_BYTES;
+use service::directory::projects;
 use service::{Caller, directory, requests};
 
 /// Opens a deploy request as the owner, creating its project and environment if needed.
 async fn open_request(site: &Site, owner: &Caller, payload: Option<PayloadBody>) -> RequestView {
     let system = &site.system;
     let project = ProjectBody { slug: "api".into(), name: "API".into(), aliases: None };
-    directory::projects::create(system, owner, project, None).await.ok();
+    directory::projects::create(system, owner, &projects::NewProject::new(project, Vec::new()), None).await.ok();
     let environment = EnvironmentBody {
         project: "api".into(),
         name: "production".into(),
         cluster: None,
         aliases: None,
         labels: None,
+        counts_as: None,
     };
     directory::environments::create(system, owner, environment, None).await.ok();
     let body = OpenBody {
@@ -31,8 +33,9 @@ async fn open_request(site: &Site, owner: &Caller, payload: Option<PayloadBody>)
         payload,
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     };
-    requests::open(system, owner, body, None).await.unwrap().request
+    requests::open(system, owner, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 fn text_payload(media_type: &str, text: &str, before: Option<&str>) -> Option<PayloadBody> {
@@ -112,7 +115,11 @@ async fn outsiders_of_a_restricted_project_get_no_secret_on_any_page() {
     directory::clusters::create(system, &owner, cluster, None).await.unwrap();
     let copy = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" }, "resubmissionOf": id,
         "payload": { "mediaType": "application/sql", "text": "SELECT 1;" } });
-    let copy = requests::open(system, &bo, serde_json::from_value(copy).unwrap(), None).await.unwrap().request.id;
+    let copy = requests::open(system, &bo, requests::Submission::new(serde_json::from_value(copy).unwrap()), None)
+        .await
+        .unwrap()
+        .request
+        .id;
     let (outsider, requester) = (site.signed_in("bo@example.com").await, site.signed_in("di@example.com").await);
     for (path, status) in [
         (format!("/approvals/{id}?secrets=show"), 200),

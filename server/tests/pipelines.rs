@@ -102,6 +102,9 @@ async fn site_trusting_issuer(issuer: &str) -> Site {
         repository: "acme/shop".into(),
         branch: Some("main".into()),
         environment: None,
+        allow_outside_events: None,
+        allow_merge_queue: false,
+        bots: Vec::new(),
     };
     service_accounts::trust(&site.system, &owner, account.id.into(), pipeline, None).await.unwrap();
     site

@@ -186,7 +186,7 @@ impl Scene {
         }
         for url in [
             "/approvals?view=decided",
-            "/approvals?view=others",
+            "/approvals?view=pending",
             "/search?q=zebra",
             "/api/v1/calendar?environment=api/production",
         ] {
@@ -323,8 +323,6 @@ fn router_has_no_further_route_that_the_crawl_misses() {
             "/download/{name}",
             "/issuers/{id}/.well-known/openid-configuration",
             "/issuers/{id}/jwks.json",
-            "/settings/projects",
-            "/settings/invitations",
             "/healthz",
             "/readyz"
         ]

@@ -79,6 +79,8 @@ async fn create_webhook(site: &Site, owner: &Caller, url: &str) -> WebhookCreate
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     };
     webhooks::create(&site.system, owner, body, None).await.unwrap()
 }
@@ -186,6 +188,8 @@ async fn slack_gets_unsigned_messages_and_its_errors_are_recognized() {
             enabled: true,
             cdevents: None,
             chat: None,
+            projects: None,
+            clusters: None,
         };
         let hook = webhooks::create(&site.system, &owner, body, None).await.unwrap();
         let delivery = send_test_event(&site, &owner, &hook).await;

@@ -41,12 +41,11 @@ async fn main() {
     for count in (0..=1).cycle().take(2 * CLAIMS) {
         let target = json!({ "project": "api", "environment": "production" });
         let request = body(json!({ "action": "release.deploy", "target": target, "triggeredBy": "cy@example.com" }));
-        let id = requests::open(system, job, request, None).await.unwrap().request.id;
+        let id = requests::open(system, job, requests::Submission::new(request), None).await.unwrap().request.id;
         requests::review(system, &cast.ana, id, body(json!({ "verdict": "approve" }))).await.unwrap();
         let claim = body(json!({ "payloadDigest": Digest::compute(""), "audiences": vec!["vault"; count] }));
         let start = Instant::now();
-        let claimed =
-            requests::claim_with_credentials(system, job, id, ClaimCall::new(claim, Some(&secret)), None).await;
+        let claimed = requests::claim(system, job, id, ClaimCall::new(claim, Some(&secret)), None).await;
         times[count].push(start.elapsed());
         let claimed = claimed.unwrap();
         assert_eq!(claimed.credentials.len(), count);

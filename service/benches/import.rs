@@ -32,7 +32,8 @@ async fn measure(rows: usize) -> Duration {
     for _ in 0..ROUNDS {
         let (world, cast) = support::world_with_cast().await;
         let start = Instant::now();
-        let result = import(&world.system, &cast.di, ProjectListBody::new(list.clone(), false)).await.unwrap();
+        let result =
+            import(&world.system, &cast.di, ProjectListBody { list: list.clone(), dry_run: false }).await.unwrap();
         fastest = fastest.min(start.elapsed());
         assert_eq!(result.projects.len(), rows);
     }

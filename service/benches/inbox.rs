@@ -19,7 +19,7 @@ use history::History;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, Set};
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter, StatusFilter};
+use service::requests::{self, RequestQuery, StatusFilter};
 use service::search::search;
 use service::store::entities::{logins, member_roles, members, org_roles, organizations, team_members};
 use service::store::organization::facts;
@@ -39,7 +39,7 @@ const ROUNDS: usize = 300;
 
 /// An inbox query to measure: a request list, the tab counts, or a global search.
 enum InboxBenchCase {
-    List(RequestListFilter),
+    List(RequestQuery),
     Counts,
     Search(&'static str),
 }
@@ -78,18 +78,17 @@ async fn main() {
 
 fn queries() -> Vec<(&'static str, InboxBenchCase)> {
     let list = InboxBenchCase::List;
-    let pending = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
-    let decided = RequestListFilter { status: Some(StatusFilter::Decided), ..RequestListFilter::default() };
-    let waiting = RequestListFilter { can_approve: Some(true), ..pending.clone() };
-    let narrowed =
-        RequestListFilter { project: Some("api".into()), text: Some("part 13 of".into()), ..pending.clone() };
+    let pending = RequestQuery { status: Some(StatusFilter::Pending), ..RequestQuery::default() };
+    let decided = RequestQuery { status: Some(StatusFilter::Decided), ..RequestQuery::default() };
+    let waiting = RequestQuery { can_approve: Some(true), ..pending.clone() };
+    let narrowed = RequestQuery { project: Some("api".into()), text: Some("part 13 of".into()), ..pending.clone() };
     vec![
         ("waiting for me", list(waiting.clone())),
         ("waiting for me (none)", list(waiting)),
         ("all pending", list(pending)),
         ("decided", list(decided.clone())),
         ("pending, project and text", list(narrowed)),
-        ("decided, project", list(RequestListFilter { project: Some("api".into()), ..decided })),
+        ("decided, project", list(RequestQuery { project: Some("api".into()), ..decided })),
         ("counts", InboxBenchCase::Counts),
         ("counts (none)", InboxBenchCase::Counts),
         ("search", InboxBenchCase::Search("part 13")),
@@ -103,7 +102,7 @@ async fn run_query(world: &World, caller: &Caller, query: &InboxBenchCase) {
             requests::list(&world.system, caller, filter, &PageRequest::default()).await.unwrap();
         }
         InboxBenchCase::Counts => {
-            requests::totals(&world.system, caller).await.unwrap();
+            requests::counts(&world.system, caller).await.unwrap();
         }
         InboxBenchCase::Search(text) => {
             search(&world.system, caller, text).await.unwrap();

@@ -43,6 +43,3 @@ impl Clock for ManualClock {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::clock::*;

@@ -23,6 +23,3 @@ pub async fn copy_installation(from: &Store, to: &Store) -> Result<u64, Error> {
     to.commit().await?;
     Ok(rows)
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::copy::*;

@@ -16,7 +16,7 @@
 //! | [`tokens`] | issue, revoke, authenticate |
 //! | [`service_accounts`] | create, change, issue tokens, trust pipelines, authenticate CI jobs |
 //! | [`credentials`] | the issuer of the tokens that a claim returns, and the subjects to trust |
-//! | [`notifications`] | list, count unread, mark as read, preferences |
+//! | [`notifications`] | list, mark as read, preferences |
 //! | [`break_glass`] | start, revoke, list, show, review, finish follow-ups, limits |
 //! | [`retention`] | set the payload retention period, purge payloads |
 //! | [`audit`] | list, export, verify, public key |
@@ -30,7 +30,7 @@
 //! | [`outbox`] | lease, settle and purge outgoing mails, Slack messages, deliveries, executions and re-runs |
 //! | [`live`] | subscribe to live updates |
 //! | [`search`] | global text search |
-//! | [`home`] | setup steps, recent failures, the caller's follow-ups |
+//! | [`home`] | setup steps, recent runs, the caller's follow-ups |
 //! | [`access`] | the caller's permissions, for navigation |
 //!
 //! Every operation takes the [`System`] (database, clock, ids). Operations that need authentication also take the
@@ -57,7 +57,6 @@ pub mod copy;
 pub mod coverage;
 pub mod credentials;
 pub mod delegations;
-mod deprecated;
 pub mod directory;
 pub mod error;
 pub mod executors;

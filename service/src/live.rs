@@ -135,6 +135,3 @@ impl LiveSubscription {
 pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::live::*;

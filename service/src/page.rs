@@ -38,6 +38,3 @@ impl PageRequest {
         if more { items.last().map(cursor) } else { None }
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::page::*;

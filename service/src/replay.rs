@@ -162,7 +162,7 @@ impl ReplayJob {
                         if row.is_bypassed {
                             replay.add_bypassed(&row.request, assessment);
                         } else {
-                            replay.add_assessed(&row.request, assessment);
+                            replay.add_request(&row.request, assessment);
                         }
                     }
                 }
@@ -229,6 +229,3 @@ async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) ->
         };
     Ok(tally.groups.iter().map(group).collect())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::replay::*;

@@ -153,6 +153,3 @@ pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Er
 pub async fn compact(system: &System) -> Result<(), Error> {
     system.store.try_rebuild_file().await.map_err(|why| Error::Conflict(t!(errors.cannot_compact, why)))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::retention::*;

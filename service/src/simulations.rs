@@ -11,9 +11,9 @@ use governance::break_glass::Sessions;
 use governance::danger::Assessment;
 use governance::ids::RequestId;
 use governance::request::ReadLimit;
-use governance::simulation::dry_run_with_options;
+use governance::simulation::dry_run;
 use governance::wire::directory::TokenScope;
-use governance::wire::simulations::{NewSimulationBody, Scenario, SimulationView};
+use governance::wire::simulations::{Scenario, SimulationBody, SimulationView};
 use governance::{Facts, Permission};
 
 /// Up to this many reviews, a simulation is faster than waking another thread.
@@ -22,13 +22,12 @@ const MAX_INLINE_REVIEWS: usize = 4;
 /// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`. With `assumed`, the payload has
 /// those dangers, and isn't read.
 #[operation]
-pub async fn simulate_with_options(
+pub async fn simulate(
     system: &System,
     caller: &Caller,
-    body: NewSimulationBody,
+    body: SimulationBody,
     assumed: Option<Assessment>,
 ) -> Result<SimulationView, Error> {
-    let (body, options) = body.into_parts();
     let payload = body.payload.as_ref().filter(|_| assumed.is_none());
     let (reading, _) =
         summarize(system, payload, async { authorize(&system.store.read().await?, caller).await }).await?;
@@ -46,13 +45,13 @@ pub async fn simulate_with_options(
     let (member, now, roster) = (caller.member, system.now(), facts.roster.clone());
     let is_light = body.payload.is_none() && body.reviews.len() <= MAX_INLINE_REVIEWS;
     let play = move || -> Result<_, Error> {
-        let scenario = body.check(&facts, member, now)?;
+        let mut scenario = body.check(&facts, member, now)?;
+        scenario.input.assessment = Some(assessment);
         let Scenario { input, reviews, at } = &scenario;
-        let options = options.check(input.action, &input.target, &facts, *at)?;
         let mut own = RequestFacts::default();
         own.ruled_out = ruled_out;
         let facts = facts.with_request(input.id, own);
-        Ok((dry_run_with_options(input, &options, assessment, reviews, &facts, *at), scenario, facts))
+        Ok((dry_run(input, reviews, &facts, *at), scenario, facts))
     };
     let (mut played, scenario, facts) =
         if is_light { blocking_if_many_members(&roster, play).await?? } else { blocking(play).await?? };
@@ -69,15 +68,11 @@ pub async fn simulate_with_options(
 
 /// Builds the input of a simulation from an existing request. Requires the same permissions as a simulation.
 #[operation]
-pub async fn scenario_from_request(
-    system: &System,
-    caller: &Caller,
-    id: RequestId,
-) -> Result<NewSimulationBody, Error> {
+pub async fn scenario_from_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
     let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
-    Ok(NewSimulationBody::from_request(&request, &facts::load(&tx, caller.organization).await?))
+    Ok(SimulationBody::from_request(&request, &facts::load(&tx, caller.organization).await?))
 }
 
 async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
@@ -90,8 +85,3 @@ async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
         Err(Error::Forbidden(Permission::RequestsOpen))
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::simulations::*;
-#[doc(hidden)]
-pub use crate::deprecated::simulations::*;

@@ -1,7 +1,6 @@
 //! Tests of the service's operations against a database: SQLite, or PostgreSQL if `TEST_DATABASE_URL` points to one.
 //!
 //! The tests share one binary, because linking one per file takes longer than running them.
-#![allow(deprecated, reason = "the former forms must keep working")]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod audit;

@@ -7,7 +7,6 @@ mod files;
 mod help;
 mod html;
 mod links;
-mod moved;
 mod search;
 mod search_terms;
 
@@ -15,7 +14,6 @@ use std::sync::LazyLock;
 
 pub use files::{FILES, ManualAsset};
 pub use help::help_url;
-pub use moved::redirects;
 pub use search::{ManualSearchHit, search};
 
 use files::{PageSource, SOURCES, UNLISTED};

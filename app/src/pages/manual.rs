@@ -136,16 +136,8 @@ fn TextPage(page: &'static DocPage) -> impl IntoView {
     });
     let html = session::system().map_or_else(|_| page.html.clone(), |system| page.html_for_server(system.base_url()));
     let anchor = page.sections.first().map(|section| section.anchor.as_str());
-    let moved = page.moved_sections().into_iter().map(|section| {
-        view! {
-            <p id=section.anchor class="manual-moved">
-                {rich!(manual.moved, link = <a class="link" href=section.url>{section.title}</a>)}
-            </p>
-        }
-    });
     view! {
         <Title text=page.heading() />
-        {moved.collect_view()}
         <div id=anchor>
             <PageHeader title=page.heading() breadcrumb=breadcrumbs() />
         </div>

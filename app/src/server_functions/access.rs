@@ -42,7 +42,7 @@ pub async fn set_access(
     let choices = AccessChoices::load(&system, &caller, resource).await?;
     let (grantees, limited) = (append_names(grantees, &more_grantees), append_names(limited, &more_limited));
     let grants = choices.parse(&grantees, &limited, &append_names(readers, &more_readers))?;
-    resource_access::set(&system, &caller, resource, &AccessBody::new(mode, grants), confirmed).await?;
+    resource_access::set(&system, &caller, resource, &AccessBody { mode, grants }, confirmed).await?;
     form::redirect_with_notice(&page, t!(grants.saved));
     Ok(())
 }

@@ -6,6 +6,7 @@ use governance::policy::production::preset_cluster_environment;
 use governance::wire::directory::ClusterBody;
 use leptos::prelude::*;
 use service::Idempotency;
+use service::directory::Consent;
 use service::directory::clusters;
 
 use super::environments::FROM_NAME;
@@ -50,7 +51,8 @@ pub async fn update_cluster(
     #[server(default)] confirmed: String,
 ) -> Result<(), AppError> {
     let body = cluster_body(name, slug, environment, &labels, &aliases);
-    let cluster = clusters::update_confirmed(&system()?, &caller().await?, id, body, confirmed.parse().ok()).await?;
+    let cluster =
+        clusters::update(&system()?, &caller().await?, id, body, Consent::Required(confirmed.parse().ok())).await?;
     form::redirect_with_notice(&format!("/settings/clusters/{id}"), &t!(clusters.saved, name = cluster.name));
     Ok(())
 }

@@ -5,7 +5,7 @@ use governance::ids::{ClusterId, EnvironmentId};
 use governance::labels::parse_labels;
 use governance::policy::production::preset_counts_as;
 use governance::wire::directory::EnvironmentBody;
-use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
+use governance::wire::directory::EnvironmentView;
 use leptos::prelude::*;
 use service::Idempotency;
 use service::directory::{Consent, environments, production};
@@ -31,11 +31,11 @@ pub async fn create_environment(
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let counts_as = if counts_as == FROM_NAME { preset_counts_as(&name).unwrap_or_default() } else { counts_as };
-    let body = environment_body(project, name, cluster, &labels, &aliases).counting_as(counts_as);
+    let body = environment_body(project, name, cluster, &labels, &aliases, counts_as);
     let key = Idempotency::for_form(&once, "environments", &body)?;
-    let created = environments::create_input(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = t!(environments.created, name = created.view.name, warnings = coverage_notes(&created).await?);
-    form::redirect_with_notice(&format!("/settings/projects/{}", created.view.project.id), &notice);
+    let created = environments::create(&system()?, &caller().await?, body, key.as_ref()).await?;
+    let notice = t!(environments.created, name = created.name, warnings = coverage_notes(&created).await?);
+    form::redirect_with_notice(&format!("/settings/projects/{}", created.project.id), &notice);
     Ok(())
 }
 
@@ -58,26 +58,25 @@ pub async fn update_environment(
     #[server(default)] confirmed: String,
 ) -> Result<(), AppError> {
     // An environment can't move to another project, so the project stays empty.
-    let body = environment_body(String::new(), name, cluster, &labels, &aliases).counting_as(counts_as);
+    let body = environment_body(String::new(), name, cluster, &labels, &aliases, counts_as);
     let saved =
-        environments::update_input(&system()?, &caller().await?, id, body, Consent::required(confirmed.parse().ok()))
-            .await?;
+        environments::update(&system()?, &caller().await?, id, body, Consent::Required(confirmed.parse().ok())).await?;
     form::redirect_with_notice(
         &format!("/settings/environments/{id}"),
-        &t!(environments.saved, name = saved.view.name, warnings = coverage_notes(&saved).await?),
+        &t!(environments.saved, name = saved.name, warnings = coverage_notes(&saved).await?),
     );
     Ok(())
 }
 
 /// Says what the environment counts as, and warns of each policy that is meant for production but doesn't cover it.
-async fn coverage_notes(environment: &EnvironmentDetails) -> Result<String, AppError> {
+async fn coverage_notes(environment: &EnvironmentView) -> Result<String, AppError> {
     let note = environment.counts_as.as_ref().map(|counts_as| t!(environments.counts_as_note, counts_as));
     Ok(note.unwrap_or_default() + &coverage_warnings(environment).await?)
 }
 
-pub(super) async fn coverage_warnings(environment: &EnvironmentDetails) -> Result<String, AppError> {
+pub(super) async fn coverage_warnings(environment: &EnvironmentView) -> Result<String, AppError> {
     let policies = production::policies_missing(&system()?, &caller().await?, environment).await?;
-    let name = environment.counts_as.as_ref().unwrap_or(&environment.view.name);
+    let name = environment.counts_as.as_ref().unwrap_or(&environment.name);
     Ok(policies.into_iter().map(|policy| t!(environments.not_covered, policy, name)).collect())
 }
 
@@ -99,7 +98,7 @@ pub async fn count_as_production(
     let mut targets = production::ProductionTargets::default();
     targets.environments.extend(environments);
     targets.clusters.extend(clusters);
-    production::include_targets(&system()?, &caller().await?, &targets).await?;
+    production::include(&system()?, &caller().await?, &targets).await?;
     form::redirect_with_notice(&format!("/environments?action={protected}"), &notice);
     Ok(())
 }
@@ -131,7 +130,21 @@ pub async fn delete_environment(id: EnvironmentId) -> Result<(), AppError> {
     Ok(())
 }
 
-fn environment_body(project: String, name: String, cluster: String, labels: &str, aliases: &str) -> EnvironmentInput {
+fn environment_body(
+    project: String,
+    name: String,
+    cluster: String,
+    labels: &str,
+    aliases: &str,
+    counts_as: String,
+) -> EnvironmentBody {
     let aliases = Some(aliases.lines().map(str::to_owned).collect());
-    EnvironmentBody { project, name, cluster: Some(cluster), aliases, labels: Some(parse_labels(labels)) }.into()
+    EnvironmentBody {
+        project,
+        name,
+        cluster: Some(cluster),
+        aliases,
+        labels: Some(parse_labels(labels)),
+        counts_as: Some(counts_as),
+    }
 }

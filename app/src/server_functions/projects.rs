@@ -36,7 +36,7 @@ pub async fn create_project(
     new.team = team;
     new.service_account = service_account;
     let key = Idempotency::for_form(&once, "projects", &new)?;
-    let project = projects::create_with_team(&system()?, &caller().await?, &new, key.as_ref()).await?;
+    let project = projects::create(&system()?, &caller().await?, &new, key.as_ref()).await?;
     let name = &project.name;
     let mut notice =
         if new.environments.is_empty() { t!(projects.created_empty, name) } else { t!(projects.created, name) };
@@ -60,7 +60,7 @@ pub async fn import_projects(
     if previewed != fingerprint(&list) {
         return Err(AppError::new(PREVIEW_STATUS, ""));
     }
-    let notice = match import(&system, &caller, ProjectListBody::new(list, false)).await?.describe_additions() {
+    let notice = match import(&system, &caller, ProjectListBody { list, dry_run: false }).await?.describe_additions() {
         Some(additions) => t!(projects.imported, additions),
         None => t!(projects.nothing_missing).to_owned(),
     };

@@ -3,7 +3,7 @@
 use governance::CodeHost;
 use governance::ids::MemberId;
 use governance::payload::Digest;
-use governance::pipelines::{NewPipelineBody, PipelineTrustBody};
+use governance::pipelines::TrustedPipelineBody;
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
 use leptos::prelude::*;
@@ -113,18 +113,18 @@ pub async fn trust_pipeline(
     #[server(default)] bots: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let mut body = PipelineTrustBody::from(NewPipelineBody {
+    let body = TrustedPipelineBody {
         host,
         issuer: Some(issuer),
         repository,
         branch: Some(branch),
         environment: Some(environment),
         allow_outside_events: Some(allow_outside_events),
-    });
-    body.allow_merge_queue = allow_merge_queue;
-    body.bots = append_names(Vec::new(), &bots);
+        allow_merge_queue,
+        bots: append_names(Vec::new(), &bots),
+    };
     let key = Idempotency::for_form(&once, &format!("pipelines of service account {id}"), &body)?;
-    let token = service_accounts::add_trust(&system()?, &caller().await?, id, body, key.as_ref()).await?;
+    let token = service_accounts::trust(&system()?, &caller().await?, id, body, key.as_ref()).await?;
     form::redirect_with_notice(
         &format!("{}/pipelines/{}", service_account_url(id), token.id),
         &t!(service_accounts.trusted, account = token.owner.name, pipeline = token.name),

@@ -3,7 +3,7 @@
 use governance::ids::{DeliveryId, WebhookId};
 use leptos::prelude::*;
 use messages::outgoing::{CdEventsVersion, Chat, Format};
-use messages::webhooks::{NewWebhookBody, RotateBody, WebhookBody};
+use messages::webhooks::{RotateBody, WebhookBody};
 use service::Idempotency;
 
 use crate::server_functions::policies::form::append_names;
@@ -31,15 +31,12 @@ pub async fn create_webhook(
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    let body = WebhookBody { name, format, url, events, enabled, cdevents, chat };
-    let body = NewWebhookBody::with_targets(
-        body,
-        append_names(projects, &more_projects),
-        append_names(clusters, &more_clusters),
-    );
+    let projects = Some(append_names(projects, &more_projects));
+    let clusters = Some(append_names(clusters, &more_clusters));
+    let body = WebhookBody { name, format, url, events, enabled, cdevents, chat, projects, clusters };
     let key = Idempotency::for_form(&once, "webhooks", &body)?;
-    let created = match service::webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await {
-        Ok((created, _)) => created,
+    let created = match service::webhooks::create(&system, &caller, body, key.as_ref()).await {
+        Ok(created) => created,
         Err(error) => {
             let id = form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
             form::redirect_with_notice(&webhook_url(WebhookId(id)), "");
@@ -74,13 +71,10 @@ pub async fn update_webhook(
     #[server(rename = "clusters.more")]
     more_clusters: String,
 ) -> Result<(), AppError> {
-    let body = WebhookBody { name, format: None, url, events, enabled, cdevents, chat };
-    let body = NewWebhookBody::with_targets(
-        body,
-        append_names(projects, &more_projects),
-        append_names(clusters, &more_clusters),
-    );
-    let (webhook, _) = service::webhooks::change_with_targets(&system()?, &caller().await?, id, &body).await?;
+    let projects = Some(append_names(projects, &more_projects));
+    let clusters = Some(append_names(clusters, &more_clusters));
+    let body = WebhookBody { name, format: None, url, events, enabled, cdevents, chat, projects, clusters };
+    let webhook = service::webhooks::change(&system()?, &caller().await?, id, &body).await?;
     form::redirect_with_notice(&webhook_url(id), &t!(webhooks.saved, name = webhook.name));
     Ok(())
 }

@@ -27,8 +27,6 @@ pub struct Viewer {
     pub memberships: Vec<Membership>,
     /// The numbers of requests that are waiting for the viewer and for others.
     pub counts: requests::InboxCounts,
-    /// The number of pending requests that don't need the viewer.
-    pub pending_for_others: u64,
     /// The sequence number of the organization's newest event. It's read first, so the page's data is at least this
     /// recent.
     pub sequence: i64,
@@ -60,7 +58,7 @@ impl Viewer {
         let sequence = live::sequence(system, &caller).await?;
         let email = directory::members::show(system, &caller, caller.member).await?.email;
         let permissions = access::permissions(system, &caller).await?;
-        let totals = requests::totals(system, &caller).await?;
+        let counts = requests::counts(system, &caller).await?;
         let NotificationBell { unread, alerts, alerting, latest } = notifications::bell(system, &caller).await?;
         let running = break_glass::active_sessions(system, &caller).await?;
         let alarm =
@@ -74,8 +72,7 @@ impl Viewer {
             email,
             permissions,
             memberships,
-            counts: totals.counts,
-            pending_for_others: totals.others,
+            counts,
             sequence,
             unread_notifications: unread,
             latest_notifications: latest,

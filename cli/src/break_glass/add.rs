@@ -47,7 +47,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 
 fn add(args: &Args, client: &Client) -> Result<Started, CliFailure> {
     let actions = args.actions.iter().map(|action| action.key().to_owned()).collect();
-    let body = AdditionBody::new(args.reason.clone(), actions, args.targets.scope(), args.understood);
+    let body =
+        AdditionBody { reason: args.reason.clone(), actions, scope: args.targets.scope(), understood: args.understood };
     let path = format!("/break-glass-sessions/{}/additions", find_own_session(client)?);
     with_step_up(client, || client.post_idempotent(&path, &random_idempotency_key(), &body))
 }

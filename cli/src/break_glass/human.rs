@@ -2,10 +2,10 @@
 
 use crate::output::{BOLD, DIM, RED, YELLOW, format_duration, join_names, sanitize};
 use governance::Timestamp;
-use governance::wire::break_glass::{Debt, SessionState, SessionWithContext};
+use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use std::io::{self, Write};
 
-pub fn print_session(session: &SessionWithContext, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
+pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
     let holder = sanitize(&session.holder.name);
     let (style, state) = match session.state {
         _ if session.recorded_later.is_some() => (YELLOW, t!(break_glass.recorded_later)),

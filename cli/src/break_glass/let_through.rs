@@ -30,7 +30,7 @@ pub struct Args {
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let result = Client::for_session(&args.connection).and_then(|client| -> Result<RequestView, CliFailure> {
         let path = format!("/requests/{}/bypass", resolve_request_id(&client, args.request)?);
-        client.post(&path, &LetThroughBody::new(args.allow_older))
+        client.post(&path, &LetThroughBody { allow_older: args.allow_older })
     });
     let is_outdated = matches!(&result, Err(CliFailure::Refused(problem)) if problem.violations.iter().any(Violation::is_newer_released));
     match value_or_status(result, streams)? {

@@ -7,7 +7,7 @@ use crate::output::{OutputFormat, write_json};
 use crate::request_args::{ActionParser, random_idempotency_key};
 use crate::{Streams, exit, value_or_status};
 use governance::Action;
-use governance::wire::break_glass::{RecordBody, SessionWithContext};
+use governance::wire::break_glass::{RecordBody, SessionView};
 use std::io;
 
 /// The arguments of `break-glass record`.
@@ -46,9 +46,14 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::SUCCESS)
 }
 
-fn record(args: &Args) -> Result<SessionWithContext, CliFailure> {
+fn record(args: &Args) -> Result<SessionView, CliFailure> {
     let actions = args.actions.iter().map(|action| action.key().to_owned()).collect();
-    let body =
-        RecordBody::new(args.reason.clone(), actions, args.targets.scope(), args.from.clone(), args.until.clone());
+    let body = RecordBody {
+        reason: args.reason.clone(),
+        actions,
+        scope: args.targets.scope(),
+        from: args.from.clone(),
+        until: args.until.clone(),
+    };
     Client::for_session(&args.connection)?.post_idempotent("/break-glass-records", &random_idempotency_key(), &body)
 }

@@ -7,7 +7,7 @@ use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::ids::BreakGlassSessionId;
 use governance::wire::Page;
-use governance::wire::break_glass::{RevokeBody, SessionView, SessionWithContext};
+use governance::wire::break_glass::{RevokeBody, SessionView};
 use std::io;
 
 /// The arguments of `break-glass end`.
@@ -38,7 +38,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::SUCCESS)
 }
 
-fn revoke_session(args: &Args, client: &Client) -> Result<SessionWithContext, CliFailure> {
+fn revoke_session(args: &Args, client: &Client) -> Result<SessionView, CliFailure> {
     let id = args.session.map_or_else(|| find_own_session(client), Ok)?;
     client.post(&format!("/break-glass-sessions/{id}/revocation"), &RevokeBody { reason: args.reason.clone() })
 }

@@ -9,7 +9,7 @@ use crate::output::{BOLD, OutputFormat, YELLOW, write_json};
 use crate::request_args::{ActionParser, random_idempotency_key};
 use crate::{Streams, exit, value_or_status};
 use governance::Action;
-use governance::wire::break_glass::{ScopeBody, SessionWithContext, StartBody, Started};
+use governance::wire::break_glass::{ScopeBody, StartBody, Started};
 use std::io;
 use std::time::Duration;
 
@@ -71,7 +71,7 @@ pub(super) fn print_started(
     match (output, started) {
         (OutputFormat::Json, started) => write_json(streams.out, started)?,
         (OutputFormat::Human, Started::Active { session }) => {
-            print_session(&SessionWithContext::new(*session.clone(), None), client.now(), streams.out)?;
+            print_session(session, client.now(), streams.out)?;
         }
         (OutputFormat::Human, Started::Pending { request, number }) => {
             let url = client.page_url(&format!("/approvals/{request}"));

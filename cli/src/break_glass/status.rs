@@ -6,7 +6,7 @@ use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::ids::BreakGlassSessionId;
-use governance::wire::break_glass::SessionWithContext;
+use governance::wire::break_glass::SessionView;
 use std::io;
 
 /// The arguments of `break-glass list`.
@@ -48,7 +48,7 @@ fn empty_message(args: &Args) -> &'static str {
     if args.owing { t!(break_glass.none_to_review) } else { t!(break_glass.none_active) }
 }
 
-fn fetch_sessions(args: &Args, client: &Client) -> Result<Vec<SessionWithContext>, CliFailure> {
+fn fetch_sessions(args: &Args, client: &Client) -> Result<Vec<SessionView>, CliFailure> {
     if let Some(id) = args.session {
         return Ok(vec![client.get(&format!("/break-glass-sessions/{id}"), &[])?]);
     }

@@ -20,7 +20,7 @@ pub use server::{ConnectionArgs, ServerArgs};
 use clock::ServerClock;
 use governance::Timestamp;
 use governance::wire::Page;
-use governance::wire::requests::SubmissionBody;
+use governance::wire::requests::OpenBody;
 use response::{check_status, parse_response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -169,13 +169,13 @@ impl Client {
     }
 
     /// Opens a request, or finds the one that an earlier call with this key opened. Leaves out the commits if a proxy
-    /// or an older server refuses them.
+    /// refuses a body that large.
     pub fn open_request<T: DeserializeOwned>(
         &self,
         key: &str,
         leg: Option<&str>,
         commit_author: Option<&str>,
-        mut body: SubmissionBody,
+        mut body: OpenBody,
     ) -> Result<T, CliFailure> {
         let headers = [
             (KEY_HEADER, Some(key)),
@@ -188,14 +188,7 @@ impl Client {
                 if response.as_ref().is_ok_and(|response| response.status() == StatusCode::PAYLOAD_TOO_LARGE) {
                     return Ok(None);
                 }
-                match parse_response(response, &self.clock) {
-                    Err(CliFailure::Refused(problem))
-                        if problem.errors.iter().any(|error| error.field == "commits") =>
-                    {
-                        Ok(None)
-                    }
-                    other => other.map(Some),
-                }
+                parse_response(response, &self.clock).map(Some)
             })?;
             if let Some(opened) = opened {
                 return Ok(opened);

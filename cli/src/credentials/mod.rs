@@ -27,8 +27,6 @@ pub struct ServerCredentials {
 pub struct SavedSession {
     /// The cookie as `name=value`.
     pub cookie: String,
-    /// Empty after a login through the browser. Earlier releases need the field.
-    pub email: String,
 }
 
 impl Credentials {

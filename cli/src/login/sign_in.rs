@@ -94,7 +94,7 @@ fn log_in_with_password(args: &Args, email: &str, client: Client) -> Result<(Str
         }
         signed_in => signed_in?,
     };
-    save_session(&client, cookie, email)?;
+    save_session(&client, cookie)?;
     Ok((client.url().to_owned(), identity))
 }
 
@@ -105,16 +105,16 @@ fn log_in_with_browser(
 ) -> Result<(String, CurrentIdentity), CliFailure> {
     let (body, callback) = by_browser::get_code(client, args.no_browser || browser::is_remote(), err)?;
     let signed_in = client.sign_in("/session/command", &body);
-    let saved = signed_in.and_then(|(identity, cookie)| save_session(client, cookie, "").map(|()| identity));
+    let saved = signed_in.and_then(|(identity, cookie)| save_session(client, cookie).map(|()| identity));
     if let Some(callback) = callback {
         callback.answer(saved.is_ok());
     }
     Ok((client.url().to_owned(), saved?))
 }
 
-fn save_session(client: &Client, cookie: Option<String>, email: &str) -> Result<(), CliFailure> {
+fn save_session(client: &Client, cookie: Option<String>) -> Result<(), CliFailure> {
     let missing_cookie = || CliFailure::Unreachable(t!(login.no_session).to_owned());
-    let session = SavedSession { cookie: cookie.ok_or_else(missing_cookie)?, email: email.to_owned() };
+    let session = SavedSession { cookie: cookie.ok_or_else(missing_cookie)? };
     let mut credentials = Credentials::load()?;
     credentials.update(client.url(), |saved| saved.session = Some(session));
     credentials.save()

@@ -3,7 +3,7 @@
 use crate::client::{Client, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
-use governance::policy_file::PolicyDocument;
+use governance::policy_file::PolicyFile;
 use std::io;
 
 /// The arguments of `policy export`.
@@ -18,13 +18,8 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::new(&args.server).and_then(|client| {
-        match client.get::<PolicyDocument>("/policy-set/file", &[("limits", "true")]) {
-            // A server of an earlier release has no schedules, and only this route.
-            Err(failure) if failure.code() == "not-found" => client.get("/policy-set", &[]),
-            result => result,
-        }
-    });
+    let result = Client::new(&args.server)
+        .and_then(|client| client.get::<PolicyFile>("/policy-set/file", &[("limits", "true")]));
     match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok(file) if args.output == OutputFormat::Json => write_json(streams.out, &file)?,

@@ -5,14 +5,14 @@ use crate::client::CliFailure;
 use crate::output::{BOLD, RED, YELLOW};
 use crate::{Streams, exit, value_or_status};
 use anstyle::Style;
-use governance::policy_file::{PolicyDocument, PolicyFile};
+use governance::policy_file::PolicyFile;
 use governance::{FieldError, yaml};
 use std::io::{self, Write};
 
 /// The policy files from the command line, and their merged contents.
 pub struct PolicySources {
     files: Vec<SourceFile>,
-    pub merged: PolicyDocument,
+    pub merged: PolicyFile,
 }
 
 struct SourceFile {
@@ -28,7 +28,7 @@ struct SourceFile {
 impl PolicySources {
     /// Reads the files and prints their warnings and errors. Returns `None` if any file can't be read or parsed.
     pub fn read(files: &[String], err: &mut dyn Write) -> io::Result<Option<Self>> {
-        let mut sources = Self { files: Vec::new(), merged: PolicyDocument::default() };
+        let mut sources = Self { files: Vec::new(), merged: PolicyFile::default() };
         let mut readable = true;
         for file in files {
             let name = display_name(file);
@@ -40,7 +40,7 @@ impl PolicySources {
                     continue;
                 }
             };
-            match PolicyDocument::read(&text) {
+            match PolicyFile::read(&text) {
                 Ok(read) => {
                     for warning in PolicyFile::warnings(&text) {
                         print_diagnostic(WARNING, &name, &warning, err)?;
@@ -56,8 +56,8 @@ impl PolicySources {
         Ok(readable.then_some(sources))
     }
 
-    fn add(&mut self, name: String, text: String, parsed: PolicyDocument) {
-        let PolicyDocument { actions, schedules, policies, bindings, .. } = &mut self.merged;
+    fn add(&mut self, name: String, text: String, parsed: PolicyFile) {
+        let PolicyFile { actions, schedules, policies, bindings, .. } = &mut self.merged;
         let before = actions.as_ref().map_or(0, Vec::len);
         self.files.push(SourceFile {
             name,

@@ -42,16 +42,10 @@ pub fn resolve_request_id(client: &Client, selector: RequestSelector) -> Result<
 pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestWithContext>, CliFailure> {
     let mut without_eligible = query.to_vec();
     without_eligible.push(("eligible", "false"));
-    match client.get("/requests", &without_eligible) {
-        // Servers up to 0.2.0 reject the `eligible` parameter, so retry without it.
-        Err(CliFailure::Refused(problem)) if problem.errors.iter().any(|error| error.field == "eligible") => {
-            client.get("/requests", query)
-        }
-        result => result,
-    }
+    client.get("/requests", &without_eligible)
 }
 
-/// Prints a warning for each name in a list's filters that the server doesn't know. Servers before 0.4.0 can't tell.
+/// Prints a warning for each name in a list's filters that the server doesn't know.
 pub fn warn_of_unknown_names(client: &Client, query: &[(&str, &str)], err: &mut dyn Write) -> io::Result<()> {
     let is_name = |field: &str| ["requester", "project", "environment", "cluster", "policy"].contains(&field);
     let mut names: Vec<_> = query.iter().copied().filter(|(field, _)| is_name(field)).collect();

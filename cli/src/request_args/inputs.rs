@@ -21,7 +21,7 @@ pub struct RecheckResult {
 impl RequestInputs {
     /// Reads the inputs again. `approved` is the digest that the server gave the request.
     pub fn recheck(&self, approved: Digest) -> Result<RecheckResult, CliFailure> {
-        let payload = self.payload.current_digest(approved)?;
+        let payload = self.payload.current_digest()?;
         let is_changed = payload != approved && payload != self.payload.original_digest()?;
         let mut changed: Vec<String> =
             self.payload.file().filter(|_| is_changed).map(str::to_owned).into_iter().collect();

@@ -12,7 +12,7 @@ use crate::client::{CliFailure, Client, present_params};
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use governance::options::NEXT_WINDOW;
 use governance::payload::BoundInputs;
-use governance::wire::requests::{NewRequestBody, RequestView, TargetBody};
+use governance::wire::requests::{OpenBody, RequestView, TargetBody};
 use governance::{Action, Executor};
 use std::ffi::OsStr;
 use std::time::Duration;
@@ -156,13 +156,13 @@ impl RequestArgs {
     }
 
     /// Builds the body for `POST /requests`.
-    pub fn body(&self, inputs: &RequestInputs, client: &Client) -> NewRequestBody {
+    pub fn body(&self, inputs: &RequestInputs, client: &Client) -> OpenBody {
         let explicit_trigger =
             self.triggered_by.as_deref().map(str::trim).filter(|who| !who.is_empty()).map(str::to_owned);
         let author = self.merge_queue_author.clone();
         // An ID token names its starter, and its exchange names who ran the job again.
         let starter = if client.has_token() { ci::rerun_by().or(author).or_else(ci::started_by) } else { author };
-        NewRequestBody {
+        OpenBody {
             action: self.action.key().to_owned(),
             target: TargetBody {
                 project: self.project.clone(),
@@ -178,6 +178,7 @@ impl RequestArgs {
             artifact: self.artifact.clone(),
             ticket: self.ticket.clone(),
             triggered_by: explicit_trigger.or(starter),
+            commits: None,
         }
     }
 

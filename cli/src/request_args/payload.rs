@@ -7,7 +7,7 @@ use crate::client::CliFailure;
 use crate::encoding::{Encoding, decode};
 use governance::Action;
 use governance::difference::is_empty_payload;
-use governance::payload::{Digest, ExactJson, JsonError, digest, digest_to_compare};
+use governance::payload::{Digest, ExactJson, JsonError, digest};
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
 use governance::wire::requests::PayloadBody;
 use std::io::Read;
@@ -97,22 +97,15 @@ impl PayloadInput {
         Ok(Self { body: Some(body), media_type, ..Self::default() })
     }
 
-    /// Returns the payload's current digest, for a claim. An unchanged payload gets the `approved` digest, even if an
-    /// older server rounded large numbers when it computed that digest.
-    pub fn current_digest(&self, approved: Digest) -> Result<Digest, CliFailure> {
-        let (Some(sent), Some(file)) = (&self.body, &self.file) else { return self.original_digest() };
-        let sent = validate(sent)?;
-        let current = match self.piped {
-            Some(_) => sent.digest(),
-            None => match Self::read(Some(file), Some(&self.media_type), None)? {
-                // No text has this byte, so no approval has this digest.
-                current if current.encoding != self.encoding => {
-                    Digest::compute([&[0xff], &read_bytes(file)?[..]].concat())
-                }
-                current => current.original_digest()?,
-            },
-        };
-        Ok(digest_to_compare(approved, current, Some(&sent)))
+    /// Returns the payload's current digest, for a claim.
+    pub fn current_digest(&self) -> Result<Digest, CliFailure> {
+        let (Some(_), Some(file), None) = (&self.body, &self.file, &self.piped) else { return self.original_digest() };
+        let current = Self::read(Some(file), Some(&self.media_type), None)?;
+        if current.encoding != self.encoding {
+            // No text has this byte, so no approval has this digest.
+            return Ok(Digest::compute([&[0xff], &read_bytes(file)?[..]].concat()));
+        }
+        current.original_digest()
     }
 
     /// Returns the payload's digest from when it was first read.
@@ -207,7 +200,6 @@ mod tests {
 
     #[test]
     fn text_is_digested_as_bytes_and_json_in_canonical_form() {
-        let other = Digest::compute("other");
         let table = [
             ("a.yaml", "image: api:1.4.2", "image: api:1.4.2"),
             ("a.yaml", "image: api:1.4.2\n", "image: api:1.4.2\n"),
@@ -219,9 +211,9 @@ mod tests {
         for (name, text, bytes) in table {
             let (_folder, path) = temp_file(name, text);
             let payload = PayloadInput::read(Some(&path), None, None).unwrap();
-            assert_eq!(payload.current_digest(other).unwrap(), Digest::compute(bytes), "{name}");
+            assert_eq!(payload.current_digest().unwrap(), Digest::compute(bytes), "{name}");
         }
-        assert_eq!(PayloadInput::read(None, None, None).unwrap().current_digest(other).unwrap(), Digest::compute(""));
+        assert_eq!(PayloadInput::read(None, None, None).unwrap().current_digest().unwrap(), Digest::compute(""));
     }
 
     #[test]
@@ -229,19 +221,9 @@ mod tests {
         let (_folder, path) = temp_file("a.yaml", "one");
         let payload = PayloadInput::read(Some(&path), None, None).unwrap();
         std::fs::write(&path, "two").unwrap();
-        assert_eq!(payload.current_digest(Digest::compute("one")).unwrap(), Digest::compute("two"));
+        assert_eq!(payload.current_digest().unwrap(), Digest::compute("two"));
         std::fs::remove_file(&path).unwrap();
-        assert!(payload.current_digest(Digest::compute("one")).is_err());
-    }
-
-    #[test]
-    fn rounded_server_digest_is_used_only_if_the_file_is_unchanged() {
-        let (_folder, path) = temp_file("a.json", "{\"id\": 900719925474099301}");
-        let payload = PayloadInput::read(Some(&path), None, None).unwrap();
-        let rounded = Digest::compute("{\"id\":900719925474099300}");
-        assert_eq!(payload.current_digest(rounded).unwrap(), rounded);
-        std::fs::write(&path, "{\"id\": 900719925474099302}").unwrap();
-        assert_eq!(payload.current_digest(rounded).unwrap(), Digest::compute("{\"id\":900719925474099302}"));
+        assert!(payload.current_digest().is_err());
     }
 
     #[test]

@@ -7,8 +7,8 @@ use crate::client::CliFailure;
 use crate::exit;
 use crate::output::{RED, YELLOW};
 use crate::request_args::{RecheckResult, random_idempotency_key};
-use governance::wire::credentials::{ClaimWithCredentials, NewClaimBody};
 use governance::wire::requests::ClaimBody;
+use governance::wire::requests::ClaimView;
 use governance::{StateName, Violation};
 use std::time::{Duration, Instant};
 
@@ -20,16 +20,16 @@ impl RunContext<'_> {
     ///
     /// Retrying is safe: if a response was lost, the idempotency key returns the same claim. The key is unique to this
     /// process, so no other run can get this claim.
-    pub(super) fn claim(&mut self) -> Result<Option<ClaimWithCredentials>, u8> {
+    pub(super) fn claim(&mut self) -> Result<Option<ClaimView>, u8> {
         let Some(request) = &self.request else { return Err(exit::UNREACHABLE) };
         let (id, approved) = (request.id, request.payload.digest);
         let RecheckResult { digest: payload_digest, changed } =
             self.inputs.recheck(approved).map_err(|failure| self.print_failure(&failure))?;
         let ((client, retrier), key) = (self.retrying_client(), random_idempotency_key());
         let path = format!("/requests/{id}/claim");
-        let mut body = NewClaimBody::from(ClaimBody { payload_digest, allow_older: self.args.allow_older });
-        body.audiences = self.args.credential.iter().map(|credential| credential.audience.clone()).collect();
-        let task = self.interrupts.spawn(move || -> Result<ClaimWithCredentials, CliFailure> {
+        let audiences = self.args.credential.iter().map(|credential| credential.audience.clone()).collect();
+        let body = ClaimBody { payload_digest, allow_older: self.args.allow_older, audiences };
+        let task = self.interrupts.spawn(move || -> Result<ClaimView, CliFailure> {
             client.post_retrying_conflicts(&path, Some(&key), &body)
         });
         let (mut signal, mut deadline) = (None, None);

@@ -14,8 +14,8 @@ use crate::request::list_without_approvers;
 use governance::StateName;
 use governance::ids::RequestId;
 use governance::request::ACCESS_MEDIA_TYPE;
-use governance::wire::break_glass::SessionWithContext;
-use governance::wire::requests::{NewRequestBody, RequestView, RequestWithContext, SubmissionBody};
+use governance::wire::break_glass::SessionView;
+use governance::wire::requests::{OpenBody, RequestView, RequestWithContext};
 
 impl RunContext<'_> {
     /// Opens the request, or finds the one with the same idempotency key, and prints its URL.
@@ -55,7 +55,7 @@ impl RunContext<'_> {
 
     /// Whether the requester holds a break-glass session.
     fn has_break_glass(&self, request: &RequestView) -> bool {
-        let sessions: Vec<SessionWithContext> =
+        let sessions: Vec<SessionView> =
             self.client.list("/break-glass-sessions", &[("status", "active")]).unwrap_or_default();
         sessions.iter().any(|session| session.holder.id == request.requester.id)
     }
@@ -97,9 +97,8 @@ impl RunContext<'_> {
         commits: Option<&CommitObjects>,
     ) -> Result<RequestWithContext, u8> {
         let (client, retrier) = self.retrying_client();
-        let body = NewRequestBody { resubmission_of, ..self.args.request.body(&self.inputs, &client) };
-        let mut body = SubmissionBody::from(body);
-        body.commits = commits.map(|commits| commits.encoded.clone());
+        let commits = commits.map(|commits| commits.encoded.clone());
+        let body = OpenBody { resubmission_of, commits, ..self.args.request.body(&self.inputs, &client) };
         let leg = self.args.request.leg.clone();
         let author = self.args.request.commit_author.clone();
         let task = self

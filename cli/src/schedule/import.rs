@@ -3,8 +3,7 @@
 use crate::client::{CliFailure, Client, ServerArgs};
 use crate::policy::read_text;
 use crate::{Streams, exit, value_or_status};
-use governance::policy_file::PolicyFile;
-use governance::schedule::ScheduleBody;
+use governance::policy_file::{PolicyFile, ScheduleEntry};
 use governance::wire::schedules::{CalendarFileBody, ImportedWindows};
 use std::io;
 
@@ -32,7 +31,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     };
     writeln!(streams.err, "{}", t!(schedules.imported, count = windows.len(), skipped))?;
     let schedule =
-        ScheduleBody { name: args.name.clone(), timezone: Some(timezone), windows, ..ScheduleBody::default() };
+        ScheduleEntry { name: args.name.clone(), timezone: Some(timezone), windows, ..ScheduleEntry::default() };
     write!(streams.out, "{}", PolicyFile { schedules: Some(vec![schedule]), ..PolicyFile::default() }.to_yaml())?;
     Ok(exit::SUCCESS)
 }

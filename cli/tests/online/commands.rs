@@ -307,23 +307,6 @@ fn inbox_leaves_out_an_overtaken_request_unless_it_lists_all() {
     sandbox.without_token(&stub, &["inbox", "--all"]).finish().expect(0, &["2 requests"]);
 }
 
-#[test]
-fn inbox_falls_back_if_the_server_lacks_the_eligible_parameter() {
-    let stub = Stub::new(|call| {
-        if query_string(call).contains("eligible=") {
-            let errors = json!([{ "field": "eligible", "message": "is unknown" }]);
-            return Reply::json(
-                "422 Unprocessable Entity",
-                json!({ "type": "/api/docs#problem-invalid-input", "title": "Invalid input", "errors": errors }),
-            );
-        }
-        Reply::json("200 OK", json!({ "items": [request_json()] }))
-    });
-    let sandbox = Sandbox::new();
-    sandbox.with_token(&stub, &["inbox"]).finish().expect(0, &["1 request", "#42 release.deploy"]);
-    assert_eq!(stub.calls().len(), 2);
-}
-
 fn break_glass_session_json() -> Value {
     json!({ "id": "01900000-0000-7000-8000-000000000007",
         "holder": { "id": "01900000-0000-7000-8000-0000000000b1", "name": "Ana" }, "state": "active",

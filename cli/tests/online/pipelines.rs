@@ -100,35 +100,23 @@ fn gitlab_job_authenticates_with_its_id_token() {
 }
 
 #[test]
-fn request_is_opened_without_its_commits_if_they_are_refused() {
-    let refusals: [fn() -> Reply; 2] = [
-        || Reply::json("413 Content Too Large", "<html>nginx</html>"),
-        // The answer of 0.7.0.
-        || {
-            let errors = [json!({ "field": "commits", "message": "is unknown" })];
-            let problem = json!({ "type": "/api/docs#problem-invalid-input", "title": "Invalid input", "status": 422,
-                "detail": "some fields aren't valid", "errors": errors });
-            Reply::json("422 Unprocessable Content", problem)
-        },
-    ];
+fn request_is_opened_without_its_commits_if_a_proxy_refuses_them() {
     let sandbox = Sandbox::new();
     let script = "git init -q && git -c user.name=Ana -c user.email=ana@example.com commit -q --allow-empty -m First
         git rev-parse HEAD";
     let head = Command::new("sh").args(["-c", script]).current_dir(sandbox.path("")).output().unwrap().stdout;
     let head = String::from_utf8(head).unwrap();
 
-    for refusal in refusals {
-        let server = FakeServer::new(move |call, _| {
-            if call.matches_route("POST", "/session/pipeline") {
-                return Some(job_session());
-            }
-            call.body.contains("\"commits\"").then(refusal)
-        });
-        let mut job = sandbox.run(&server, &["--ci", "--no-wait"], "true");
-        job.env_remove("COUNTERSIGN_TOKEN").env("COUNTERSIGN_ID_TOKEN", "id.of.job").env("CI_COMMIT_SHA", head.trim());
-        job.envs([("GITLAB_CI", "true"), ("CI_PROJECT_ID", "3"), ("CI_PIPELINE_ID", "7")]);
-        job.finish().expect(20, &["#42"]);
-        let calls = server.stub.calls_to("POST", "/requests");
-        assert_eq!(Vec::from_iter(calls.iter().map(|call| json_body(call).get("commits").is_some())), [true, false]);
-    }
+    let server = FakeServer::new(move |call, _| {
+        if call.matches_route("POST", "/session/pipeline") {
+            return Some(job_session());
+        }
+        call.body.contains("\"commits\"").then(|| Reply::json("413 Content Too Large", "<html>nginx</html>"))
+    });
+    let mut job = sandbox.run(&server, &["--ci", "--no-wait"], "true");
+    job.env_remove("COUNTERSIGN_TOKEN").env("COUNTERSIGN_ID_TOKEN", "id.of.job").env("CI_COMMIT_SHA", head.trim());
+    job.envs([("GITLAB_CI", "true"), ("CI_PROJECT_ID", "3"), ("CI_PIPELINE_ID", "7")]);
+    job.finish().expect(20, &["#42"]);
+    let calls = server.stub.calls_to("POST", "/requests");
+    assert_eq!(Vec::from_iter(calls.iter().map(|call| json_body(call).get("commits").is_some())), [true, false]);
 }

@@ -60,6 +60,3 @@ pub use seal::{Erasure, RetainedHash, Seal};
 pub use stream::{CheckedExport, ExportStream, MAX_LINE_BYTES, UnreadableExport};
 pub use unique_keys::UniqueValue;
 pub use verify::{VerificationSummary, Verifier};
-
-#[doc(hidden)]
-pub use crate::deprecated::audit::*;

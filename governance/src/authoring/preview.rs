@@ -305,9 +305,6 @@ fn describe_apart(sets: &[&BTreeSet<&String>]) -> Vec<String> {
     texts
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::preview::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

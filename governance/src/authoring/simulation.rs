@@ -1,20 +1,18 @@
 //! Simulates a request and its reviews with the real decision functions ([`crate::gate::decide`], [`Request::open`],
-//! [`Request::add_review`]). Nothing is stored, and no one is notified.
+//! [`Request::review`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;
-use crate::danger::Assessment;
 use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict};
 use crate::factor::{Confirmation, Factor};
 use crate::facts::Facts;
 use crate::gate::{Gate, GateDecision, Proposed};
 use crate::ids::{MemberId, OrgRoleId};
-use crate::options::RequestOptions;
 use crate::people::{OrgRole, Permission, Roster};
 use crate::policy::Approval;
 use crate::policy::approvers::EligibilityReason;
 use crate::policy::{Binding, Mode, Policy};
 use crate::refusal::Refusal;
-use crate::request::{OpenInput, ReviewInput};
+use crate::request::ReviewInput;
 use crate::request::{Request, RequestInput, StateName, Verdict};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -29,27 +27,21 @@ pub struct DryRun {
     pub reviews: Vec<Result<(), Refusal>>,
 }
 
-/// The short form of [`dry_run_with_options`], without options and without reading the payload.
-pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> DryRun {
-    dry_run_with_options(input, &RequestOptions::default(), input.default_assessment(), reviews, facts, at)
-}
-
 /// Opens the request and applies the reviews in order, all at the same instant. Ignores whether the requester is active
 /// and has the permissions to open it: see [`missing_permission`]. Assumes that reviewers confirm with a passkey.
-pub fn dry_run_with_options(
-    input: &RequestInput,
-    options: &RequestOptions,
-    assessment: Assessment,
-    reviews: &[(MemberId, Verdict)],
-    facts: &Facts,
-    at: Timestamp,
-) -> DryRun {
+pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> DryRun {
     let (by, reason) = (&input.actor(), Some(input.reason.as_str()));
-    let decision = Proposed { by, actions: &[input.action], targets: &[input.target], assessment, reason, options }
-        .decide_with(crate::gate::Origin::Caller, facts.for_request(input.id).ruled_out, facts, at);
+    let decision = Proposed {
+        by,
+        actions: &[input.action],
+        targets: &[input.target],
+        assessment: input.assessment(),
+        reason,
+        options: &input.options,
+    }
+    .decide_with(crate::gate::Origin::Caller, facts.for_request(input.id).ruled_out, facts, at);
     let authorized = facts_with_authorized_requester(input, facts);
-    let opening = OpenInput::new(input.clone()).with_options(options.clone()).with_assessment(assessment);
-    let opened = Request::open_with(opening, &authorized, at);
+    let opened = Request::open(input.clone(), &authorized, at);
     let mut opened = opened.map(|outcome| outcome.request);
     let assumed_confirmation = Some(Confirmation { by: Factor::Passkey, at });
     let mut results = Vec::new();
@@ -136,18 +128,7 @@ pub struct SimulatedPolicyStatus {
 
 /// Simulates a request and its reviews, and explains the result for each policy.
 pub fn simulate(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> Simulation {
-    simulate_assessed(input, input.default_assessment(), reviews, facts, at)
-}
-
-/// Like [`simulate`], for a request whose payload was read.
-pub fn simulate_assessed(
-    input: &RequestInput,
-    assessment: Assessment,
-    reviews: &[(MemberId, Verdict)],
-    facts: &Facts,
-    at: Timestamp,
-) -> Simulation {
-    explain(dry_run_with_options(input, &RequestOptions::default(), assessment, reviews, facts, at), input, facts)
+    explain(dry_run(input, reviews, facts, at), input, facts)
 }
 
 /// Explains the result of a dry run for each policy.
@@ -229,6 +210,3 @@ impl PolicySimulation {
         self.standing.as_ref().is_some_and(|standing| standing.verdict.satisfied)
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::simulation::*;

@@ -69,6 +69,3 @@ impl SessionTransition {
         &self.events
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::break_glass::*;

@@ -171,6 +171,3 @@ pub const CHANGES_MEMBERSHIP: [EventKind; 13] = [
     EventKind::OrgRoleChanged,
     EventKind::OrgRoleDeleted,
 ];
-
-#[doc(hidden)]
-pub use crate::deprecated::audience::*;

@@ -17,7 +17,6 @@ const MAX_AUDIENCE_CHARS: usize = 255;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ReviewLevel {
     /// An enforced policy counted an approval by someone other than the requester.
     Approved,
@@ -66,7 +65,6 @@ pub fn target_id(target: &Target, organization: OrganizationId) -> Uuid {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct IssuedCredentials {
     pub subject: String,
     pub review: ReviewLevel,
@@ -115,7 +113,6 @@ pub fn check_audiences(given: &[String]) -> Result<Vec<String>, FieldErrors> {
 
 /// The content of a token. Its own claims are strings, because some verifiers compare nothing else.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct TokenClaims {
     pub iss: String,
     pub sub: String,

@@ -22,9 +22,8 @@ pub use job::{
 };
 pub use origin::{Origin, RunClaims};
 pub use rerun::{JobLink, Rerun, RerunFailure, RerunPost};
-pub use trust_body::PipelineTrustBody;
+pub use trust_body::TrustedPipelineBody;
 
-use crate::fields::{FieldErrors, required_line};
 use crate::glob::matches_glob;
 use crate::letters::lower;
 use crate::people::CodeHost;
@@ -51,84 +50,6 @@ pub struct TrustedPipeline {
     /// if such jobs are allowed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_outside_events: Option<bool>,
-}
-
-/// The fields of a [`PipelineTrustBody`] that select the jobs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = TrustedPipelineBody))]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct NewPipelineBody {
-    pub host: CodeHost,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub issuer: Option<String>,
-    pub repository: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub branch: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub environment: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub allow_outside_events: Option<bool>,
-}
-
-/// A [`NewPipelineBody`] without `allow_outside_events`, for programs that build this type with a struct literal and
-/// would break if it gained the field.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct TrustedPipelineBody {
-    pub host: CodeHost,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub issuer: Option<String>,
-    pub repository: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub branch: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub environment: Option<String>,
-}
-
-impl From<TrustedPipelineBody> for NewPipelineBody {
-    fn from(TrustedPipelineBody { host, issuer, repository, branch, environment }: TrustedPipelineBody) -> Self {
-        Self { host, issuer, repository, branch, environment, allow_outside_events: None }
-    }
-}
-
-impl TrustedPipelineBody {
-    /// Validates the body like [`NewPipelineBody::check`].
-    pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
-        NewPipelineBody::from(self.clone()).check()
-    }
-}
-
-const MAX_PATTERN_CHARS: usize = 255;
-
-impl NewPipelineBody {
-    /// Validates the body and applies defaults. Doesn't check that the issuer is reachable.
-    pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
-        let given =
-            |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
-        let mut errors = FieldErrors::default();
-        let repository = required_line(&mut errors, "repository", &self.repository, MAX_PATTERN_CHARS);
-        // The owner must be exact, because anyone can create a repository with any name.
-        let owner = repository.split_once('/').filter(|(owner, name)| !owner.is_empty() && !name.is_empty());
-        if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains('*')) {
-            errors.add("repository", t!(people.repository_needs_owner));
-        }
-        let (branch, environment) = (given(&self.branch), given(&self.environment));
-        for (field, text) in [("branch", &branch), ("environment", &environment)] {
-            if let Some(text) = text {
-                required_line(&mut errors, field, text, MAX_PATTERN_CHARS);
-            }
-        }
-        let issuer = given(&self.issuer).map(|issuer| issuer.trim_end_matches('/').to_owned());
-        errors.or(TrustedPipeline {
-            host: self.host,
-            issuer: issuer.unwrap_or_else(|| self.host.issuer().to_owned()),
-            repository,
-            branch,
-            environment,
-            allow_outside_events: self.allow_outside_events.filter(|allow| !allow && self.host == CodeHost::GitHub),
-        })
-    }
 }
 
 impl CodeHost {
@@ -219,6 +140,9 @@ mod tests {
             repository: repository.into(),
             branch: branch.map(str::to_owned),
             environment: environment.map(str::to_owned),
+            allow_outside_events: None,
+            allow_merge_queue: false,
+            bots: Vec::new(),
         };
         body.check().unwrap()
     }
@@ -333,6 +257,9 @@ mod tests {
                 repository: repository.into(),
                 branch: None,
                 environment: None,
+                allow_outside_events: None,
+                allow_merge_queue: false,
+                bots: Vec::new(),
             };
             let errors = body.check().unwrap_err();
             assert_eq!(

@@ -5,7 +5,6 @@ use crate::Timestamp;
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Restore {
     pub at: Timestamp,
     /// The numbers of the requests that a person has confirmed since.

@@ -134,6 +134,3 @@ fn meets_all_needs(problem: &CoverProblem, counts: &[usize]) -> bool {
             state.is_solved()
         })
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::evaluation_contributors::*;

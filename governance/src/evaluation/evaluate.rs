@@ -206,6 +206,3 @@ impl QuorumTally<'_> {
         self.missing.extend(by.is_none().then_some(missing));
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::evaluation_evaluate::*;

@@ -103,6 +103,3 @@ pub(crate) fn describe_blocked_requesters(requesters: &[(MemberId, Vec<String>)]
     };
     by_reasons.into_iter().map(sentence).collect()
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::evaluation_feasibility::*;

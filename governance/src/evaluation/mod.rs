@@ -23,6 +23,3 @@ pub use smallest::{BoundedSearchResult, SearchBudget, SmallestApproverSet, find_
 pub use stages::open_stage;
 pub use suggestion::{ApproverSlot, ApproverSuggestion, suggest_approvers};
 pub(crate) use supply::ApproverSupply;
-
-#[doc(hidden)]
-pub use crate::deprecated::evaluation::*;

@@ -216,6 +216,3 @@ impl SlotBuilder<'_> {
         ApproverSlot { count, from, different_teams, says }
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::evaluation_suggestion::*;

@@ -59,6 +59,3 @@ impl Event {
             )
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::event::*;

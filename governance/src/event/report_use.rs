@@ -3,7 +3,6 @@
 use super::Happening;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ReportUse {
     /// Shown on a page. No file left the server.
     Viewed,

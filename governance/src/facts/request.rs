@@ -11,7 +11,6 @@ use crate::superseding::Lineage;
 
 /// The default is right for a plain request: one that a person opened, and that nothing holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RequestFacts {
     /// The dangers that its payload can't have, although it wasn't read in full.
     pub ruled_out: Dangers,

@@ -168,6 +168,3 @@ pub(crate) fn known_triggers_required<'a>(
     };
     enforced.filter_map(violation).collect()
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::gate::*;

@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 
 /// The actions and targets that a member can request in person.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Requestable {
     actions: BTreeSet<Action>,
     /// The restricted targets at which they can request nothing.

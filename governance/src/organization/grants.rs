@@ -7,11 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A resource whose access can be restricted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum Resource {
-    #[non_exhaustive]
     Project(ProjectId),
-    #[non_exhaustive]
     Cluster(ClusterId),
 }
 
@@ -40,7 +37,6 @@ impl Resource {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum AccessMode {
     /// Everyone with `requests.open`.
     #[default]
@@ -55,7 +51,6 @@ pub enum AccessMode {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum GrantLevel {
     /// Opening requests, and approving those whose policies name no approvers.
     #[default]

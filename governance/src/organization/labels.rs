@@ -130,9 +130,6 @@ impl<'a> EffectiveLabels<'a> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::labels::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -367,9 +367,6 @@ pub fn summarize_names<'a>(names: impl IntoIterator<Item = &'a str>, count: u64)
     }
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::people::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

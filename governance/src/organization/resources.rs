@@ -25,7 +25,7 @@ use crate::Timestamp;
 use crate::action::{Action, Actions, Definition};
 use crate::danger::Dangers;
 use crate::fields::FieldErrors;
-use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, RequestId, ScheduleId};
+use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, RequestId};
 use crate::labels::Labels;
 use crate::queue::QueuePosition;
 use crate::restore::Restore;
@@ -117,8 +117,6 @@ struct Resources {
     gates: BTreeMap<ClusterId, GateSettings>,
     counts_as: BTreeMap<EnvironmentId, String>,
     schedules: Shared<Vec<BoundSchedule>>,
-    /// The environment names that each schedule is limited to, from a version on.
-    schedule_limits: BTreeMap<(ScheduleId, u32), Vec<String>>,
     restore: Option<Restore>,
     /// Only for the request that is being decided on.
     queued: Option<(RequestId, QueuePosition)>,
@@ -144,7 +142,6 @@ impl Directory {
             gates: BTreeMap::new(),
             counts_as: BTreeMap::new(),
             schedules: Shared::default(),
-            schedule_limits: BTreeMap::new(),
             restore: None,
             queued: None,
             ruled_out: Shared::default(),

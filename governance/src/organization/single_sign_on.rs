@@ -146,6 +146,3 @@ impl SignOnRules {
         memberships
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::single_sign_on::*;

@@ -213,7 +213,6 @@ impl SummaryLine {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct ImageChange {
     /// The old image, or only its tag if several different images change.
     pub from: String,
@@ -225,7 +224,6 @@ pub struct ImageChange {
 /// The new version of a release, from its images' tags or a setting such as `appVersion`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct VersionChange {
     pub from: String,
     pub to: String,

@@ -23,7 +23,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ReleaseComparison))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Comparison {
     pub base: Base,
     /// The changes, with new dangers first.
@@ -58,7 +57,6 @@ pub struct Comparison {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ComparisonBase))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Base {
     pub id: RequestId,
     pub number: u64,
@@ -72,7 +70,6 @@ pub struct Base {
 
 /// The reader of a comparison.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Recipient(Option<MemberId>);
 
 impl Recipient {

@@ -249,6 +249,3 @@ fn reason_if_named(
     let team = person.teams.intersection(teams).next().copied().map(EligibilityReason::Team);
     team.or_else(|| person.roles.intersection(roles).next().copied().map(EligibilityReason::Role))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_approvers::*;

@@ -61,6 +61,3 @@ impl From<Change> for ChangeSet {
         Self { changes: vec![change] }
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_change::*;

@@ -350,22 +350,16 @@ impl Conditions {
         !environments.is_empty() || !labels.is_empty()
     }
 
-    /// Whether the environment condition matches this environment name. Pass `None` for a target without an
-    /// environment.
-    pub fn matches_environment(&self, environment: Option<&str>) -> bool {
-        self.matches_names(EnvironmentNames { own: environment, counts_as: None })
-    }
-
     pub(crate) fn matches_names(&self, names: EnvironmentNames<'_>) -> bool {
         self.environments.is_empty() || names.find_in(&self.environments).is_some()
     }
 
-    /// Returns the environments' [`crate::names::key`]s, for checking many names without [`Self::matches_environment`].
+    /// Returns the environments' [`crate::names::key`]s, for checking many names without [`Self::matches_names`].
     pub fn environment_keys(&self) -> BTreeSet<String> {
         self.environments.iter().map(|name| crate::names::key(name)).collect()
     }
 
-    /// Returns findings that explain the results of [`Self::matches_environment`] and [`Self::matches_time`]. Labels
+    /// Returns findings that explain the results of [`Self::matches_names`] and [`Self::matches_time`]. Labels
     /// and changes have their own checks: [`RequiredLabels::check`], [`crate::danger::Assessment::check`].
     pub fn check(&self, at: Timestamp, environment: Option<&str>, organization_zone: Tz) -> Vec<Finding> {
         self.check_with_names(at, EnvironmentNames { own: environment, counts_as: None }, organization_zone)
@@ -552,7 +546,11 @@ mod tests {
         // The name appears in both composed and decomposed Unicode form.
         let only = Conditions { environments: BTreeSet::from(["Pre\u{301}-prod".to_owned()]), ..Conditions::default() };
         for name in ["Pré-prod", "PRÉ-PROD", "pre\u{301}-prod", "Pre-prod"] {
-            assert_eq!(only.matches_environment(Some(name)), name != "Pre-prod", "{name}");
+            assert_eq!(
+                only.matches_names(EnvironmentNames { own: Some(name), counts_as: None }),
+                name != "Pre-prod",
+                "{name}"
+            );
         }
     }
 

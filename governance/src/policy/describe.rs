@@ -197,9 +197,6 @@ fn yes_no(yes: bool) -> String {
     if yes { t!(policy.yes) } else { t!(policy.no) }.to_owned()
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::policy_describe::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -280,6 +280,3 @@ fn unhosted_environment_targets(directory: &Directory) -> impl Iterator<Item = T
             .map(move |cluster| Target { cluster: Some(cluster.id), ..Target::for_environment(environment) })
     })
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_guard::*;

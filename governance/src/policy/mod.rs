@@ -45,6 +45,3 @@ pub use resolve::{PolicyMatch, Resolution, ResolveInput, resolve};
 pub use template::{Policy, Template};
 pub use ticket::TicketRule;
 pub use week::Week;
-
-#[doc(hidden)]
-pub use crate::deprecated::policy::*;

@@ -117,6 +117,3 @@ fn cluster_actions() -> Vec<String> {
 fn action_keys(actions: &[Action]) -> Vec<String> {
     actions.iter().map(ToString::to_string).collect()
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_presets::*;

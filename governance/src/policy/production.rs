@@ -20,14 +20,9 @@ pub fn production_names<'a>(known: impl IntoIterator<Item = &'a str>) -> Vec<Str
     if found.is_empty() { vec![PRODUCTION.to_owned()] } else { found }
 }
 
-/// Returns the names of the organization-wide production policies that don't cover `environment`, although its name
-/// means production.
-pub fn not_covering<'a>(set: &'a PolicySet, environment: &str) -> Vec<&'a str> {
-    not_covering_any(set, &[environment])
-}
-
-/// Like [`not_covering`], given an environment's name and the one that it counts as.
-pub fn not_covering_any<'a>(set: &'a PolicySet, own_names: &[&str]) -> Vec<&'a str> {
+/// Returns the names of the policies that are meant for all production environments, but miss one with these names: its
+/// own, and the one that it counts as.
+pub fn not_covering<'a>(set: &'a PolicySet, own_names: &[&str]) -> Vec<&'a str> {
     let everywhere =
         set.bindings.iter().filter(|binding| binding.place == Place::Organization && binding.mode == Mode::Enforce);
     let templates = everywhere.filter_map(|binding| set.policy(binding.policy)).map(|policy| &policy.template);

@@ -59,6 +59,3 @@ pub fn every_action_but(keys: &[String], actions: &Actions) -> String {
 fn action_phrase(action: Action, actions: &Actions) -> Cow<'static, str> {
     actions.definition(action).map_or_else(|| action.to_string().into(), Definition::except_phrase)
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_protects::*;

@@ -68,6 +68,3 @@ pub fn with_article(name: &str) -> String {
     let article = if lower(name).starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
     format!("{article} {name}")
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_quorum::*;

@@ -81,7 +81,6 @@ impl Resolution {
 
 /// The parts of a request that decide which policies apply to it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ResolveInput<'a> {
     /// Usually one. A change at a cluster's gate can hold several, and must satisfy the policies of all.
     pub actions: &'a [Action],
@@ -352,6 +351,3 @@ fn action_finding(policy: &Policy, action: Action, directory: &Directory) -> Fin
     };
     Finding::new(Rule::Protects, template.protects(action), message)
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::policy_resolve::*;

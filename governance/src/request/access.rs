@@ -2,7 +2,6 @@
 //! (docs/guides/kubernetes.md). It's for tools that can't repeat themselves. With audiences, it gives a person a role in other
 //! systems (`role.rs`).
 
-use super::OpenInput;
 use super::{Admission, Outcome, Request, RequestInput, State};
 use crate::Timestamp;
 use crate::action::{Action, Definition, Risk};
@@ -15,7 +14,6 @@ use crate::fields::FieldErrors;
 use crate::gate::{CLUSTER_ACTIONS, Origin};
 use crate::ids::{ClusterId, MemberId};
 use crate::list::join_with_conjunction;
-use crate::options::RequestOptions;
 use crate::payload::Payload;
 use crate::people::Permission;
 use crate::refusal::{Refusal, Violation};
@@ -34,7 +32,6 @@ const MAX_TEXT_BYTES: usize = 8_000;
 /// The payload of a request for access.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Access {
     pub actions: BTreeSet<Action>,
     /// Counts from the claim.
@@ -183,13 +180,7 @@ impl Access {
 
     /// Opens the request, whose target is from [`Self::place`]. It needs the policies of the actions and of
     /// `token.issue`, and on a whole cluster those of all its environments.
-    pub fn open(
-        &self,
-        mut input: RequestInput,
-        options: RequestOptions,
-        facts: &Facts,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
+    pub fn open(&self, mut input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         if let Target { cluster: Some(cluster), environment: None, .. } = input.target {
             input.touches = Some(facts.directory.gate_targets(cluster)).filter(|all| all.len() > 1).unwrap_or_default();
         }
@@ -200,8 +191,8 @@ impl Access {
             return Err(Refusal::Violations(vec![Violation::not_the_opener(t!(credentials.needs_session))]));
         }
         let origin = if self.is_role() { Origin::Role } else { Origin::Caller };
-        let input = OpenInput { request: input, options, assessment, admission: Some(admission), origin };
-        let outcome = Request::open_with(input, facts, now)?;
+        let input = RequestInput { assessment: Some(assessment), admission: Some(admission), ..input };
+        let outcome = Request::open_from(origin, input, facts, now)?;
         // Every list and message takes a request's headline from its definition.
         let mut definition = Definition::clone(&outcome.request.definition);
         definition.verb = match self.is_role() {

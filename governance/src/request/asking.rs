@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 /// The reason why a pending request asks no one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Unasked {
     TooFewApprovers,
     /// Everyone who can approve has turned the notification off.

@@ -145,7 +145,7 @@ impl Request {
             || self.options.artifact.is_some() && self.options.artifact_for_chat().is_none()
     }
 
-    /// Like [`Request::add_review`], for a review that a member submits in Slack, in their own name.
+    /// Like [`Request::review`], for a review that a member submits in Slack, in their own name.
     pub fn review_in_chat(
         self,
         facts: &Facts,
@@ -157,7 +157,7 @@ impl Request {
     ) -> Result<Outcome, ChatRefusal> {
         let obstacle = self.chat_obstacle(by, verdict, context, &facts.roster);
         let input = ReviewInput::new(by, verdict).with_comment(comment);
-        match (self.add_review(input, facts, now), obstacle) {
+        match (self.review(input, facts, now), obstacle) {
             (Ok(outcome), None) => Ok(outcome.reviewed_via(ReviewChannel::Slack)),
             // Opening the request helps only if it's still the member's to review.
             (Err(refusal @ (Refusal::RequestNotFound | Refusal::AlreadyReviewed | Refusal::Closed(_))), _)

@@ -23,14 +23,12 @@ pub struct ClaimDecision {
 
 /// The reason why a request is someone else's to claim.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum WrongClaimant {
     /// Only its requester can start timed access.
     OthersAccess,
     /// A cluster's gate claims its own request, when the command runs again.
     ClusterGate,
     /// Countersign claims it for an executor.
-    #[non_exhaustive]
     Executor { refusal: Refusal },
 }
 

@@ -26,7 +26,6 @@ pub(super) const CLOCK_TOLERANCE: TimeDelta = TimeDelta::minutes(1);
 
 /// A caller's demand for tokens.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CredentialDemand {
     pub organization: OrganizationId,
     pub by: Actor,

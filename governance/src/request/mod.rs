@@ -56,7 +56,7 @@ pub use claim::{ClaimDecision, WrongClaimant};
 pub use credentials::CredentialDemand;
 pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
-pub use open::{OpenInput, RequestInput};
+pub use open::RequestInput;
 pub use outcome::Outcome;
 pub use promotion::{ArtifactHistory, ArtifactRun, PromotionStep, RELEASE_ACTIONS};
 pub use readers::ReadLimit;
@@ -382,6 +382,3 @@ impl Request {
 pub(crate) fn targets(target: Target, touches: &BTreeSet<Target>) -> Vec<Target> {
     if touches.is_empty() { vec![target] } else { touches.iter().copied().collect() }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::request::*;

@@ -30,17 +30,23 @@ use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Request {
-    /// The short form of [`Self::open_with`].
-    pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
-        Self::open_with(OpenInput::new(input), facts, now)
-    }
-
     /// Opens a request as allowed, bypassed or pending. Fails with [`Refusal::MayNot`] if a permission is missing, and
     /// otherwise with all violations at once.
-    pub fn open_with(input: OpenInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+    pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        let origin = if input.admission.is_some() { Origin::ClusterGate } else { Origin::Caller };
+        Self::open_from(origin, input, facts, now)
+    }
+
+    /// The origin decides which grant the requester needs.
+    pub(super) fn open_from(
+        origin: Origin,
+        input: RequestInput,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Outcome, Refusal> {
         input.check_permissions(facts, now)?;
 
-        let decision = input.ask_gate(facts, now);
+        let decision = input.ask_gate(origin, facts, now);
         let unknown_starter = input.unknown_starter_violations(&decision, facts);
         if decision.gate == Gate::Blocked || !unknown_starter.is_empty() {
             return Err(Refusal::Violations([decision.violations, unknown_starter].concat()));
@@ -79,9 +85,36 @@ pub struct RequestInput {
     pub reason: String,
     pub digest: Digest,
     pub resubmission_of: Option<(RequestId, u64)>,
+    /// The planned start, the artifact and the tickets.
+    pub options: RequestOptions,
+    /// The dangers in the payload. If it wasn't read, every `changes` condition holds.
+    pub assessment: Option<Assessment>,
+    /// Set if a cluster's gate opens the request.
+    pub admission: Option<Admission>,
 }
 
 impl RequestInput {
+    /// Describes a member's own request, without a reason, a payload or options.
+    pub fn new(id: RequestId, number: u64, action: Action, target: Target, requester: MemberId) -> Self {
+        Self {
+            id,
+            number,
+            action,
+            target,
+            touches: BTreeSet::new(),
+            requester,
+            token: None,
+            opened_by: None,
+            triggered_by: None,
+            reason: String::new(),
+            digest: payload::digest(None),
+            resubmission_of: None,
+            options: RequestOptions::default(),
+            assessment: None,
+            admission: None,
+        }
+    }
+
     /// Returns the actor who opens the request: the requester, or the owner of the API token used.
     pub fn actor(&self) -> Actor {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
@@ -96,13 +129,14 @@ impl RequestInput {
         ApproverPool::for_targets(self.action, &self.targets(), facts).requested_by(self.requester)
     }
 
-    /// Returns the assessment of a request whose payload, if it has one, isn't read.
-    pub fn default_assessment(&self) -> Assessment {
-        if self.digest == payload::digest(None) { Assessment::NO_PAYLOAD } else { Assessment::NOT_READ }
+    pub(crate) fn assessment(&self) -> Assessment {
+        let has_payload = self.digest != payload::digest(None);
+        self.assessment.unwrap_or(if has_payload { Assessment::NOT_READ } else { Assessment::NO_PAYLOAD })
     }
 
-    /// Builds the request before any decision: without policies, options or a payload.
+    /// Builds the request before any decision, so without policies.
     pub(super) fn into_request(self, state: State, facts: &Facts, now: Timestamp) -> Request {
+        let assessment = self.assessment().for_action(self.action);
         Request {
             id: self.id,
             number: self.number,
@@ -118,7 +152,7 @@ impl RequestInput {
             opened_by: self.opened_by,
             reason: self.reason.trim().to_owned(),
             digest: self.digest,
-            assessment: Assessment::NO_PAYLOAD,
+            assessment,
             gate: Gate::Allowed,
             session: None,
             bypassed: Vec::new(),
@@ -132,62 +166,23 @@ impl RequestInput {
             nudged_at: None,
             reopened_at: None,
             reminded: BTreeMap::new(),
-            admission: None,
-            options: RequestOptions::default(),
+            admission: self.admission,
+            options: self.options,
             wait: None,
             history: None,
         }
     }
-}
-
-/// The input to [`Request::open_with`].
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct OpenInput {
-    pub request: RequestInput,
-    /// The planned start, the artifact and the tickets.
-    pub options: RequestOptions,
-    /// The dangers in the payload.
-    pub assessment: Assessment,
-    pub(super) admission: Option<Admission>,
-    pub(super) origin: Origin,
-}
-
-impl OpenInput {
-    /// Has no options, and takes a payload as unread, so that every `changes` condition holds.
-    pub fn new(request: RequestInput) -> Self {
-        let assessment = request.default_assessment();
-        Self { request, options: RequestOptions::default(), assessment, admission: None, origin: Origin::Caller }
-    }
-
-    #[must_use]
-    pub fn with_options(self, options: RequestOptions) -> Self {
-        Self { options, ..self }
-    }
-
-    #[must_use]
-    pub fn with_assessment(self, assessment: Assessment) -> Self {
-        Self { assessment, ..self }
-    }
-
-    /// `admission` is set if a cluster's gate opens the request.
-    #[must_use]
-    pub fn with_admission(self, admission: Option<Admission>) -> Self {
-        let origin = if admission.is_some() { Origin::ClusterGate } else { Origin::Caller };
-        Self { admission, origin, ..self }
-    }
 
     /// Some actions need a permission of their own, as freezing does. A break-glass session can supply one.
     fn check_permissions(&self, facts: &Facts, now: Timestamp) -> Result<(), Refusal> {
-        let request = &self.request;
-        let actor = request.actor();
+        let actor = self.actor();
         let supplied = match self.options.future_start(now) {
-            None => gate::supplied_permission(&actor, request.action, &request.targets(), facts, now),
+            None => gate::supplied_permission(&actor, self.action, &self.targets(), facts, now),
             // Break-glass covers no planned request.
             Some(_) => None,
         };
 
-        for needed in request.action.required_permissions() {
+        for needed in self.action.required_permissions() {
             let has_own = actor.member_id().is_some_and(|id| facts.roster.has_permission(id, *needed));
             if !has_own && supplied != Some(*needed) {
                 return Err(Refusal::MayNot(*needed));
@@ -196,18 +191,17 @@ impl OpenInput {
         Ok(())
     }
 
-    fn ask_gate(&self, facts: &Facts, now: Timestamp) -> GateDecision {
-        let request = &self.request;
-        let own_facts = facts.for_request(request.id);
+    fn ask_gate(&self, origin: Origin, facts: &Facts, now: Timestamp) -> GateDecision {
+        let own_facts = facts.for_request(self.id);
         let proposed = Proposed {
-            by: &request.actor(),
-            actions: &all_actions(request.action, self.admission.as_ref()),
-            targets: &request.targets(),
-            assessment: self.assessment,
-            reason: Some(&request.reason),
+            by: &self.actor(),
+            actions: &all_actions(self.action, self.admission.as_ref()),
+            targets: &self.targets(),
+            assessment: self.assessment(),
+            reason: Some(&self.reason),
             options: &self.options,
         };
-        let mut decision = proposed.decide_with(self.origin, own_facts.ruled_out, facts, now);
+        let mut decision = proposed.decide_with(origin, own_facts.ruled_out, facts, now);
 
         // In an incident, a pipeline can ask despite a freeze, so that a break-glass session can then approve it by hand.
         if own_facts.awaited_session.is_some() {
@@ -218,25 +212,24 @@ impl OpenInput {
 
     /// The person who started a job can't approve its request, so policies can refuse a job that doesn't name them.
     fn unknown_starter_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
-        let request = &self.request;
         // Someone who can't request here learns nothing about the policies.
         if decision.violations.iter().any(Violation::is_no_access) {
             return Vec::new();
         }
 
         // A cluster's gate knows only the Kubernetes user, which can be a machine.
-        let is_from_cluster_gate = self.admission.is_some() && request.token.is_none();
+        let is_from_cluster_gate = self.admission.is_some() && self.token.is_none();
         if is_from_cluster_gate {
-            return decision.unattended_violations(request.requester, facts);
+            return decision.unattended_violations(self.requester, facts);
         }
 
         // Otherwise, a request without a token is a person's own. Under break-glass, no one approves.
-        if request.token.is_none() || decision.bypass.is_some() {
+        if self.token.is_none() || decision.bypass.is_some() {
             return Vec::new();
         }
 
-        let starter = job_starter(request.opened_by, request.triggered_by.as_ref());
-        let by_account = facts.roster.service_account(request.requester).is_some();
+        let starter = job_starter(self.opened_by, self.triggered_by.as_ref());
+        let by_account = facts.roster.service_account(self.requester).is_some();
         gate::known_triggers_required(decision.enforced(), by_account, starter)
     }
 
@@ -249,15 +242,12 @@ impl OpenInput {
         };
         self.add_tickets_from_reason(&decision.matched);
 
-        let triggered_by = self.request.triggered_by.clone();
+        let triggered_by = self.triggered_by.clone();
         let request = Request {
-            assessment: self.assessment.for_action(self.request.action),
             gate: decision.gate,
             session: decision.bypass.map(|bypass| bypass.session.id),
             matched: decision.matched,
-            admission: self.admission,
-            options: self.options,
-            ..self.request.into_request(state, facts, now)
+            ..self.into_request(state, facts, now)
         };
 
         let observed = request.matched.iter().filter(|matched| !matched.enforced());
@@ -278,7 +268,7 @@ impl OpenInput {
     /// A reason such as "Fix OPS-12" gives the ticket that a policy requires.
     fn add_tickets_from_reason(&mut self, matched: &[PolicyMatch]) {
         let rules = matched.iter().filter_map(|matched| matched.policy.template.conditions.require_ticket.as_ref());
-        let found = rules.filter_map(|rule| self.options.ticket_for(rule, &self.request.reason));
+        let found = rules.filter_map(|rule| self.options.ticket_for(rule, &self.reason));
         let new: BTreeSet<String> = found.filter(|ticket| !self.options.tickets.contains(ticket)).collect();
         self.options.tickets.extend(new);
     }

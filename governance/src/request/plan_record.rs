@@ -5,7 +5,6 @@
 
 use super::{Outcome, Request, RequestInput, State};
 use crate::Timestamp;
-use crate::danger::Assessment;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::gate::{Gate, MissingGrant, Origin};
@@ -14,29 +13,17 @@ use crate::refusal::Refusal;
 impl Request {
     /// Needs only the right to request this. No policy or freeze applies, because nothing runs.
     pub fn open_empty_plan(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
-        input.open_record(Gate::Allowed, Assessment::NO_PAYLOAD, t!(requests.empty_plan_comment), facts, now)
+        input.open_record(Gate::Allowed, t!(requests.empty_plan_comment), facts, now)
     }
 
     /// Like [`Self::open_empty_plan`], for a plan whose request was refused.
-    pub fn open_refused_plan(
-        input: RequestInput,
-        assessment: Assessment,
-        facts: &Facts,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
-        input.open_record(Gate::Blocked, assessment, t!(requests.refused_plan_comment), facts, now)
+    pub fn open_refused_plan(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        input.open_record(Gate::Blocked, t!(requests.refused_plan_comment), facts, now)
     }
 }
 
 impl RequestInput {
-    fn open_record(
-        self,
-        gate: Gate,
-        assessment: Assessment,
-        comment: &str,
-        facts: &Facts,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
+    fn open_record(self, gate: Gate, comment: &str, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         let actor = self.actor();
         let opener = self.opened_by.unwrap_or(self.requester);
         for needed in self.action.required_permissions() {
@@ -50,7 +37,7 @@ impl RequestInput {
 
         let triggered_by = self.triggered_by.clone();
         let state = State::Cancelled { at: now, by: self.requester };
-        let request = Request { gate, assessment, ..self.into_request(state, facts, now) };
+        let request = Request { gate, ..self.into_request(state, facts, now) };
         let opened = Happening::RequestOpened {
             gate,
             policies: Vec::new(),

@@ -28,9 +28,8 @@ use crate::people::Roster;
 use crate::policy::Approval;
 use crate::refusal::Refusal;
 
-/// The input to [`Request::add_review`].
+/// The input to [`Request::review`].
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct ReviewInput<'a> {
     /// The member who submits the review, and the one for whom it counts. They differ only for a delegate.
     pub reviewer: Approval,
@@ -66,7 +65,7 @@ impl<'a> ReviewInput<'a> {
 impl Request {
     /// Records a review that a member submits in person, for themselves or as a delegate. One rejection rejects the
     /// request. An approval that completes every quorum approves it.
-    pub fn add_review(self, input: ReviewInput<'_>, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+    pub fn review(self, input: ReviewInput<'_>, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         let confirmed = self.check_review(&input, facts, now)?;
         Ok(self.record_review(&input, confirmed, facts, now))
     }

@@ -8,7 +8,6 @@ use chrono::TimeDelta;
 
 /// A request that was claimed in an environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EnvironmentRun {
     pub request: RequestId,
     pub number: u64,

@@ -91,9 +91,6 @@ fn replace_lone_surrogates(string: &str) -> String {
     out + rest
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::machine_text::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -138,9 +138,6 @@ impl<'a> PlainTextWriter<'a> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::markdown::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -135,9 +135,6 @@ pub fn spellings(text: &str) -> BTreeSet<String> {
     cases.iter().flat_map(|text| [text.clone(), composed(text), decomposed(text)]).collect()
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::names::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

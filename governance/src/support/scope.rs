@@ -36,16 +36,6 @@ impl Scope {
             level => format!("{} {name}", level.word()),
         }
     }
-
-    /// Describes what a binding at this scope applies to.
-    pub const fn applies_to(self) -> &'static str {
-        match self {
-            Self::Organization => t!(resources.scope_organization),
-            Self::Project => t!(resources.scope_project),
-            Self::Cluster => t!(resources.scope_cluster),
-            Self::Environment => t!(resources.scope_environment),
-        }
-    }
 }
 
 impl FromStr for Scope {

@@ -156,9 +156,6 @@ fn extended_colour(numbers: &mut impl Iterator<Item = u16>) -> Option<Colour> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::terminal::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -138,9 +138,6 @@ fn track_bidi_pair(open: &mut Vec<(usize, char)>, at: usize, c: char, offsets: &
     !empty
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::visible::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

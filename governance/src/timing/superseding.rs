@@ -29,7 +29,6 @@ use std::collections::BTreeMap;
 
 /// The place of a verified run among the runs of its branch.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RunRank {
     /// The repository's URL, which follows from the issuer, and the ref. All tags have `refs/tags`.
     pub branch: String,
@@ -38,10 +37,6 @@ pub struct RunRank {
 }
 
 impl RunRank {
-    pub const fn new(branch: String, run_id: i64) -> Self {
-        Self { branch, run_id }
-    }
-
     /// Returns `None` unless both runs are known, and of one branch.
     pub(crate) fn compare(one: Option<&Self>, other: Option<&Self>) -> Option<Ordering> {
         let (one, other) = one.zip(other)?;
@@ -51,7 +46,6 @@ impl RunRank {
 
 /// The verified run that opened a request. The default is that of a request without one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Lineage {
     /// The run's URL.
     pub run: Option<String>,
@@ -104,7 +98,6 @@ impl Lineage {
 
 /// The facts of a request that decide what it supersedes, and what supersedes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Contender {
     pub id: RequestId,
     pub number: u64,
@@ -119,7 +112,6 @@ pub struct Contender {
 
 /// Says which runs of other requests an approval didn't know of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Cutoff {
     /// Claims count from this time on. `None` for a request that runs as soon as it opens.
     pub since: Option<Timestamp>,

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 mod input;
 
-pub use input::{ClusterGateDetails, ClusterGateInput};
+pub use input::ClusterGateInput;
 
 /// The limit on each list and map of a gate's settings.
 pub const MAX_GATE_ENTRIES: usize = 1000;
@@ -250,6 +250,9 @@ pub struct ClusterGateView {
     /// The Kubernetes users of the last 30 days who would have been asked, were unknown, or would be stopped by an
     /// outage. The most recent come first. Empty unless you have `policies.manage`.
     pub users: Vec<ObservedUser>,
+    /// The names of the service accounts whose approved releases cover a sync in Argo CD.
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub sync_accounts: Vec<String>,
 }
 
 /// A Kubernetes user who has made a change where something is protected.
@@ -304,7 +307,6 @@ pub struct ConnectionView {
 /// A change that passed under a request whose payload doesn't show it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct PassedChange {
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
@@ -316,17 +318,10 @@ pub struct PassedChange {
     pub dangers: Dangers,
 }
 
-impl PassedChange {
-    pub const fn new(at: Timestamp, text: String, dangers: Dangers) -> Self {
-        Self { at, text, dangers }
-    }
-}
-
 /// `GET /requests/{id}/passed`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PassedChanges {
     /// The oldest first.
     pub items: Vec<PassedChange>,
@@ -341,7 +336,7 @@ pub struct PassedChanges {
 impl PassedChanges {
     pub fn new(items: impl IntoIterator<Item = (Timestamp, String)>) -> Self {
         Self {
-            items: items.into_iter().map(|(at, text)| PassedChange::new(at, text, Dangers::NONE)).collect(),
+            items: items.into_iter().map(|(at, text)| PassedChange { at, text, dangers: Dangers::NONE }).collect(),
             ..Self::default()
         }
     }

@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 /// The protection of one action, on each of its targets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct CoverageView {
     pub action: Action,
     /// The environments by project, then the clusters. Those with a gap in production come first.
@@ -24,7 +23,6 @@ pub struct CoverageView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CoverageItem {
     pub target: TargetView,
     /// Whether the target has or counts as a name that means production, or is a cluster that hosts production.
@@ -44,7 +42,6 @@ pub struct CoverageItem {
 /// The deployment, promotion or rollback that last succeeded in an environment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct Deployment {
     pub request: RequestRef,
     /// Absent if the request named none.
@@ -52,12 +49,6 @@ pub struct Deployment {
     pub artifact: Option<String>,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
-}
-
-impl CoverageView {
-    pub const fn new(action: Action, items: Vec<CoverageItem>) -> Self {
-        Self { action, items }
-    }
 }
 
 impl CoverageItem {
@@ -130,11 +121,5 @@ impl CoverageItem {
 
     pub fn is_gap_in_production(&self) -> bool {
         self.production && self.has_gap()
-    }
-}
-
-impl Deployment {
-    pub const fn new(request: RequestRef, artifact: Option<String>, at: Timestamp) -> Self {
-        Self { request, artifact, at }
     }
 }

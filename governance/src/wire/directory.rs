@@ -175,6 +175,9 @@ pub struct EnvironmentView {
     /// The labels inherited from the cluster.
     #[serde(default, rename = "inheritedLabels", skip_serializing_if = "BTreeMap::is_empty")]
     pub inherited_labels: BTreeMap<String, String>,
+    /// A second name that conditions, schedules and filters match.
+    #[serde(default, rename = "countsAs", skip_serializing_if = "Option::is_none")]
+    pub counts_as: Option<String>,
 }
 
 /// Deserializes `null` as an empty name, to distinguish it from an absent field.
@@ -182,10 +185,10 @@ pub(super) fn null_as_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -
     Option::deserialize(deserializer).map(|name| Some(name.unwrap_or_default()))
 }
 
-/// `POST /environments`, `PUT /environments/{id}`. Name the project and the cluster by slug or id.
+/// `POST /environments`, `PUT /environments/{id}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields, default)]
+#[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct EnvironmentBody {
     pub project: String,
     pub name: String,
@@ -199,6 +202,10 @@ pub struct EnvironmentBody {
     /// All of the environment's labels, such as `{"tier": "critical"}`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labels: Option<BTreeMap<String, String>>,
+    /// A second name that conditions, schedules and filters match, such as `production`. Leave out to keep it, and send
+    /// `null` for none.
+    #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
+    pub counts_as: Option<String>,
 }
 
 /// A cluster.

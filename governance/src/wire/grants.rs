@@ -15,7 +15,6 @@ const MAX_GRANTS: usize = 200;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct AccessBody {
     pub mode: AccessMode,
     /// At most 200. They have no effect while `mode` is `open`.
@@ -26,7 +25,6 @@ pub struct AccessBody {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct GrantBody {
     /// A team's name or id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -41,10 +39,6 @@ pub struct GrantBody {
 }
 
 impl AccessBody {
-    pub const fn new(mode: AccessMode, grants: Vec<GrantBody>) -> Self {
-        Self { mode, grants }
-    }
-
     /// Leaves out the grants whose team or environments were all deleted, because they grant nothing.
     pub fn from_access(access: &ResourceAccess, roster: &Roster, directory: &Directory) -> Self {
         let grants = access.grants.iter().filter_map(|grant| GrantBody::from_grant(grant, roster, directory));

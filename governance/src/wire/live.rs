@@ -50,6 +50,3 @@ pub struct LiveCounts {
     /// The number of unread notifications and alerts. Each of the two is capped at 100.
     pub unread: u64,
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::wire_live::*;

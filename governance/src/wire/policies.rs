@@ -176,9 +176,6 @@ impl Gated {
     }
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::wire_policies::*;
-
 impl PolicyView {
     /// Returns `conditions_say` with the bound resources: "in production of api, on Saturday".
     pub fn describe_conditions_in_place(&self) -> String {

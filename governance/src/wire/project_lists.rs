@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ProjectListBody {
     /// The text of a CSV file with at most 2,000 rows. Its columns are `project`, and optionally `name`, `team`,
     /// `environments` and `service account`.
@@ -16,17 +15,10 @@ pub struct ProjectListBody {
     pub dry_run: bool,
 }
 
-impl ProjectListBody {
-    pub const fn new(list: String, dry_run: bool) -> Self {
-        Self { list, dry_run }
-    }
-}
-
 /// What an import creates, and what it leaves alone.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ProjectImport {
     /// The projects that are new or get new environments, in the list's order.
     pub projects: Vec<ImportedProject>,
@@ -45,7 +37,6 @@ pub struct ProjectImport {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ImportedProject {
     pub slug: String,
     pub name: String,
@@ -64,7 +55,6 @@ pub struct ImportedProject {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ImportedEnvironment {
     pub name: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -97,11 +87,5 @@ impl ImportedProject {
             None => name.clone(),
         };
         Vec::from_iter(self.environments.iter().map(describe)).join(", ")
-    }
-}
-
-impl ImportedEnvironment {
-    pub const fn new(name: String, counts_as: Option<String>) -> Self {
-        Self { name, counts_as }
     }
 }

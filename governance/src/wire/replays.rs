@@ -167,6 +167,3 @@ impl ReplayView {
         self.differences.iter().find(|group| group.difference == difference).map_or(0, |group| group.count)
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::wire_replays::*;

@@ -24,11 +24,17 @@ const LISTED_PERIODS: usize = 5;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SaveScheduleBody {
+    /// The same keys as a schedule in a policy file, except for `environments`.
     pub schedule: ScheduleBody,
     /// All of the schedule's bindings, as in a policy file but without `policy` and `schedule`. Can be empty.
     pub bindings: Vec<BindingEntry>,
-    /// The version that you edited. Defaults to the current one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// Limits the binding to the organization to the environments and clusters that have or count as one of these names,
+    /// including later ones. Leave out to keep the limit, and send `[]` for none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub environments: Option<Vec<String>>,
+    /// The version that you edited. If someone has saved another since, the response is 409. Defaults to the current
+    /// one.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub base_version: Option<u32>,
     /// The reason for the change. Policies can require one.
     #[serde(default, deserialize_with = "crate::machine_text::reason")]
@@ -51,7 +57,10 @@ impl SaveScheduleBody {
         }
         errors.or(())?;
         let base = directory.schedule(id).map_or(0, |current| self.base_version.unwrap_or(current.version));
-        Ok(BoundSchedule { id, version: base.saturating_add(1), schedule: schedule?, bindings })
+        let version = base.saturating_add(1);
+        let mut next = BoundSchedule { id, version, schedule: schedule?, bindings, environments: Vec::new() };
+        next.set_limit(self.environments.as_deref(), directory)?;
+        Ok(next)
     }
 }
 
@@ -88,6 +97,9 @@ pub struct ScheduleView {
     pub warning: Option<String>,
     /// The policies that apply while the schedule is closed.
     pub policies: Vec<Ref>,
+    /// The environment names that the binding to the organization is limited to.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub environments: Vec<String>,
 }
 
 /// A place that a schedule is bound to.
@@ -125,7 +137,7 @@ impl ScheduleView {
         let (schedule, directory) = (&bound.schedule, &facts.directory);
         let places = bound.live_bindings(directory).into_iter().map(|binding| SchedulePlace {
             level: binding.place.scope(),
-            name: match (binding.place, bound.environments(directory)) {
+            name: match (binding.place, bound.environments.as_slice()) {
                 (Place::Organization, names @ [_, ..]) => {
                     t!(schedules.all_named, names = join_with_conjunction(names, t!(policy.and)))
                 }
@@ -137,6 +149,7 @@ impl ScheduleView {
         Self {
             id: bound.id,
             version: bound.version,
+            environments: bound.environments.clone(),
             schedule: schedule.into(),
             bindings: BindingEntry::for_schedule(bound, directory),
             places: places.collect(),

@@ -128,7 +128,6 @@ pub struct CodeHostNames {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CodeHostTokenView {
     pub host: CodeHost,
     pub issuer: String,

@@ -3,21 +3,20 @@
 use super::Ref;
 use super::requests::{BindingRef, FinishView, PayloadBody, TargetBody, TargetView, check_text, target_body};
 use crate::action::Action;
-use crate::danger::Assessment;
 use crate::evaluation::Finding;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::gate::Gate;
 use crate::ids::{MemberId, RequestId};
 use crate::names::sort_key;
-use crate::options::{OptionsBody, RequestOptions};
+use crate::options::OptionsBody;
 use crate::payload::{self, Digest};
 use crate::people::{Permission, Roster};
 use crate::policy::{Mode, Policy};
 use crate::refusal::{Refusal, Violation};
 use crate::request::{RequestInput, StateName, Verdict};
 use crate::schedule::format_local;
-use crate::simulation::{DryRun, PolicySimulation, SimulatedPolicyStatus, Simulation, dry_run_with_options, explain};
+use crate::simulation::{DryRun, PolicySimulation, SimulatedPolicyStatus, Simulation, explain};
 use crate::start::EarliestStart;
 use crate::{Request, Timestamp};
 use chrono::Datelike;
@@ -26,10 +25,9 @@ use uuid::Uuid;
 
 /// `POST /simulations`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = SimulationBody))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
-pub struct NewSimulationBody {
+pub struct SimulationBody {
     /// The requester, by id, email address or name. Defaults to you.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<String>,
@@ -63,70 +61,6 @@ pub struct NewSimulationBody {
     pub ticket: Option<String>,
 }
 
-impl NewSimulationBody {
-    pub fn new(body: SimulationBody, options: OptionsBody) -> Self {
-        let SimulationBody { actor, action, target, reason, at, payload, reviews } = body;
-        let OptionsBody { not_before, not_after, artifact, ticket } = options;
-        Self { actor, action, target, reason, at, payload, reviews, not_before, not_after, artifact, ticket }
-    }
-
-    pub fn into_parts(self) -> (SimulationBody, OptionsBody) {
-        let Self { actor, action, target, reason, at, payload, reviews, not_before, not_after, artifact, ticket } =
-            self;
-        let options = OptionsBody { not_before, not_after, artifact, ticket };
-        (SimulationBody { actor, action, target, reason, at, payload, reviews }, options)
-    }
-
-    /// Builds a simulation of an earlier request, with its requester, time, reviews and options.
-    pub fn from_request(request: &Request, facts: &Facts) -> Self {
-        let local = |at: Timestamp| format_local(at.with_timezone(&facts.settings.timezone).naive_local());
-        let options = OptionsBody {
-            not_before: request.options.not_before.map(local),
-            not_after: request.options.not_after.map(local),
-            artifact: request
-                .options
-                .artifact
-                .clone()
-                .or_else(|| request.promotion_rules().next().and(request.artifact())),
-            ticket: Some(request.options.tickets.join(", ")).filter(|tickets| !tickets.is_empty()),
-        };
-        Self::new(SimulationBody::from_request(request, facts), options)
-    }
-}
-
-impl From<SimulationBody> for NewSimulationBody {
-    fn from(body: SimulationBody) -> Self {
-        Self::new(body, OptionsBody::default())
-    }
-}
-
-/// A [`NewSimulationBody`] without its options.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
-pub struct SimulationBody {
-    /// The requester, by id, email address or name. Defaults to you.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub actor: Option<String>,
-    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
-    pub action: String,
-    #[serde(default)]
-    pub target: TargetBody,
-    #[serde(default, deserialize_with = "crate::machine_text::reason")]
-    pub reason: String,
-    /// The time of the request. Defaults to now.
-    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub at: Option<Timestamp>,
-    /// An optional payload, for policies with a `changes` condition. The response includes its digest. Without a
-    /// payload, every `changes` condition is true.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub payload: Option<PayloadBody>,
-    /// Reviews, in order.
-    #[serde(default)]
-    pub reviews: Vec<SimulatedReview>,
-}
-
 /// A hypothetical review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -152,6 +86,20 @@ const MAX_SIMULATED_REVIEWS: usize = 100;
 const SUPPORTED_YEARS: std::ops::RangeInclusive<i32> = 1970..=9999;
 
 impl SimulationBody {
+    pub fn options(&self) -> OptionsBody {
+        OptionsBody {
+            not_before: self.not_before.clone(),
+            not_after: self.not_after.clone(),
+            artifact: self.artifact.clone(),
+            ticket: self.ticket.clone(),
+        }
+    }
+
+    #[must_use]
+    pub fn with_options(self, OptionsBody { not_before, not_after, artifact, ticket }: OptionsBody) -> Self {
+        Self { not_before, not_after, artifact, ticket, ..self }
+    }
+
     /// Validates the body, with an error for each invalid field. `caller` and `now` are the defaults for `actor` and
     /// `at`.
     pub fn check(self, facts: &Facts, caller: MemberId, now: Timestamp) -> Result<Scenario, FieldErrors> {
@@ -159,6 +107,7 @@ impl SimulationBody {
             // Return before looking up the reviewers, because each lookup scans all members.
             return Err(FieldErrors::one("reviews", t!(requests.too_many_reviews, max = MAX_SIMULATED_REVIEWS)));
         }
+        let options = self.options();
         let mut errors = FieldErrors::default();
         let mut member = |field: String, text: &str| {
             let found = facts.roster.find_member(text).map(|member| member.id);
@@ -193,20 +142,15 @@ impl SimulationBody {
         let reason = check_text("reason", &self.reason).map_err(&mut keep);
         let payload = self.payload.map(PayloadBody::check).transpose().map_err(&mut keep);
         errors.or(())?;
+
+        // All errors were returned above, so these fallbacks are never used.
+        let action = action.unwrap_or(Action::ReleaseDeploy);
+        let target = target.unwrap_or_default();
         let input = RequestInput {
-            id: RequestId(Uuid::nil()),
-            number: 0,
-            // All errors were returned above, so these fallbacks are never used.
-            action: action.unwrap_or(Action::ReleaseDeploy),
-            target: target.unwrap_or_default(),
-            touches: Default::default(),
-            requester,
-            token: None,
-            opened_by: None,
-            triggered_by: None,
             reason: reason.unwrap_or_default(),
             digest: payload::digest(payload.unwrap_or_default().as_ref()),
-            resubmission_of: None,
+            options: options.check(action, &target, facts, at)?,
+            ..RequestInput::new(RequestId(Uuid::nil()), 0, action, target, requester)
         };
         Ok(Scenario { input, reviews, at })
     }
@@ -315,18 +259,6 @@ pub struct ReceivedReview {
 }
 
 impl SimulationView {
-    /// Simulates the scenario and builds the view of its result.
-    pub fn from_scenario(scenario: &Scenario, facts: &Facts) -> Self {
-        Self::from_assessed_scenario(scenario, scenario.input.default_assessment(), facts)
-    }
-
-    /// Like [`Self::from_scenario`], for a request whose payload was read.
-    pub fn from_assessed_scenario(scenario: &Scenario, assessment: Assessment, facts: &Facts) -> Self {
-        let Scenario { input, reviews, at } = scenario;
-        let played = dry_run_with_options(input, &RequestOptions::default(), assessment, reviews, facts, *at);
-        Self::from_dry_run(played, scenario, facts)
-    }
-
     /// Builds the view of a scenario that was played. Its request needs its [`Request::history`].
     pub fn from_dry_run(played: DryRun, scenario: &Scenario, facts: &Facts) -> Self {
         let Scenario { input, reviews, at } = scenario;
@@ -425,8 +357,10 @@ impl SimulatedStanding {
 }
 
 impl SimulationBody {
-    /// Builds a simulation of an earlier request, with its requester, time and reviews.
+    /// Builds a simulation of an earlier request, with its requester, time, reviews and options.
     pub fn from_request(request: &Request, facts: &Facts) -> Self {
+        let local = |at: Timestamp| format_local(at.with_timezone(&facts.settings.timezone).naive_local());
+        let promoted = || request.promotion_rules().next().and(request.artifact());
         Self {
             actor: Some(request.requester.to_string()),
             action: request.action.key().to_owned(),
@@ -437,6 +371,10 @@ impl SimulationBody {
             reviews: (request.reviews.iter())
                 .map(|review| SimulatedReview { by: review.attribution().of.to_string(), verdict: review.verdict })
                 .collect(),
+            not_before: request.options.not_before.map(local),
+            not_after: request.options.not_after.map(local),
+            artifact: request.options.artifact.clone().or_else(promoted),
+            ticket: Some(request.options.tickets.join(", ")).filter(|tickets| !tickets.is_empty()),
         }
     }
 }

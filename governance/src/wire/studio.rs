@@ -105,12 +105,6 @@ impl StudioFacts {
         Self { reader: Some(reader), ..self }
     }
 
-    /// Returns the roster with these teams added, each with the editing member as its first member. Existing teams stay
-    /// unchanged.
-    pub fn roster_with(&self, new_teams: &[String]) -> Roster {
-        with_teams(self.roster(), new_teams, self.reader)
-    }
-
     /// Returns the actions that can be requested.
     pub fn actions(&self) -> Actions {
         with_built_in_actions(&self.actions)
@@ -160,7 +154,6 @@ impl StudioFacts {
 
 /// The same data as [`StudioFacts`], for the server. It shares the organization's members and their caches.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct EditorData {
     pub roster: Roster,
     pub actions: Actions,
@@ -177,7 +170,6 @@ pub struct EditorData {
 
 /// The content of the policy editor's form.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Draft {
     pub body: PolicyBody,
     /// The teams to create with the policy.
@@ -213,27 +205,12 @@ impl EditorData {
         }
     }
 
-    /// Previews a policy that isn't bound.
-    pub fn preview(&self, body: &PolicyBody, new_teams: &[String]) -> DraftPreview {
-        self.preview_draft(&Draft::new(body.clone(), new_teams.to_vec()))
-    }
-
-    /// Copies the members only if one of the new teams doesn't exist yet.
-    pub fn preview_draft(&self, draft: &Draft) -> DraftPreview {
-        self.preview_with_clocks(draft, &ZoneDatabase, self.now)
-    }
-
-    /// Like [`Self::preview_draft`], for a browser, which has no time zone database.
-    pub fn preview_with_clocks(&self, draft: &Draft, clocks: &impl Clocks, now: Timestamp) -> DraftPreview {
-        self.summarize_with_clocks(draft, clocks, now).preview
-    }
-
-    /// Like [`Self::preview_draft`], with a summary of each part of the policy.
+    /// Previews a draft, and summarizes each of its parts. Copies the members only if a new team doesn't exist yet.
     pub fn summarize(&self, draft: &Draft) -> SummarizedDraft {
         self.summarize_with_clocks(draft, &ZoneDatabase, self.now)
     }
 
-    /// Like [`Self::summarize`], for a browser.
+    /// Like [`Self::summarize`], for a browser, which has no time zone database.
     pub fn summarize_with_clocks(&self, draft: &Draft, clocks: &impl Clocks, now: Timestamp) -> SummarizedDraft {
         let roster = with_teams(self.roster.clone(), &draft.new_teams, self.editor);
         let (template, problems) = check_for_preview(&draft.body, &roster, &self.actions);
@@ -258,11 +235,6 @@ impl EditorData {
     pub fn production_names(&self) -> Vec<String> {
         self.directory.production_names()
     }
-}
-
-/// Computes on the server the same preview that a browser computes from [`StudioFacts`].
-pub fn draft(facts: &Facts, editor: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> DraftPreview {
-    EditorData::new(facts, editor, now).preview(body, new_teams)
 }
 
 fn environment_names(Facts { directory, .. }: &Facts) -> BTreeSet<String> {

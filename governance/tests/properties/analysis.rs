@@ -124,7 +124,9 @@ fn implied_cells(cell: &Cell, facts: &Facts) -> Vec<Cell> {
 /// neither has label conditions.
 fn conditions_cover(conditions: &Conditions, others: &Conditions) -> bool {
     let holds = |conditions: &Conditions, name: &str, labels: &Labels| {
-        conditions.matches_environment(Some(name)) && conditions.labels.matches(&EffectiveLabels::merged([labels]))
+        (conditions.environments.is_empty()
+            || conditions.environments.iter().any(|listed| governance::names::same(listed, name)))
+            && conditions.labels.matches(&EffectiveLabels::merged([labels]))
     };
     let mut covers = true;
     for name in ["production", "staging", "dev", "other"] {

@@ -5,7 +5,7 @@ use crate::properties::world::{any_binding, any_policy, any_world};
 use governance::danger::Assessment;
 use governance::gate::Proposed;
 use governance::ids::BindingId;
-use governance::policy::{Change, ChangeSet, resolve, resolve_assessed};
+use governance::policy::{Change, ChangeSet, ResolveInput, resolve};
 use governance::{Action, Facts, Mode, Target};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
@@ -117,7 +117,7 @@ proptest! {
         }).collect();
         let zone = facts.settings.timezone;
         let resolve_for = |targets: &[Target]| {
-            resolve_assessed(&facts.policies, world.action, targets, Assessment::NO_PAYLOAD, &facts.directory, zone, world.at)
+            facts.policies.resolve(&ResolveInput::new(&[world.action], targets, world.at), &facts.directory, zone)
         };
         let together = resolve_for(&all);
         let apart: Vec<_> = all.iter().map(|target| resolve_for(std::slice::from_ref(target))).collect();

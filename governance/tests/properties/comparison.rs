@@ -8,6 +8,8 @@ use governance::event::Actor;
 use governance::ids::MemberId;
 use governance::options::RequestOptions;
 use governance::policy::{Approvers, Quorum, TicketRule};
+use governance::request::RequestInput;
+use governance::request::ReviewInput;
 use governance::request::{ChatContext, Verdict};
 use governance::samples::{ANA, BO, CY, DI, PLATFORM, SRE, facts_with, noon, policy, request_input};
 use governance::{Confirmation, Factor, Place, Policy, Request, Scope, StateName};
@@ -70,8 +72,11 @@ fn runs(policies: [&Policy; 2], attempt: &Attempt) -> bool {
     let (facts, now) = (facts_with(policies.map(|policy| (policy.clone(), Place::Organization))), noon());
     let options =
         RequestOptions { tickets: Vec::from_iter(attempt.has_ticket.then(|| "OPS-1".into())), ..Default::default() };
-    let Ok(opened) = Request::open_with_options(request_input(), options, None, Assessment::NO_PAYLOAD, &facts, now)
-    else {
+    let Ok(opened) = Request::open(
+        RequestInput { options, assessment: Some(Assessment::NO_PAYLOAD), ..request_input() },
+        &facts,
+        now,
+    ) else {
         return false;
     };
     let context = ChatContext {
@@ -87,7 +92,10 @@ fn runs(policies: [&Policy; 2], attempt: &Attempt) -> bool {
             matches!(channel, Channel::PageWithPasskey).then_some(Confirmation { by: Factor::Passkey, at: now });
         let reviewed = match channel {
             Channel::Slack => request.clone().review_in_chat(&facts, *by, Verdict::Approve, "", context, now).ok(),
-            _ => request.clone().review_with_options(&facts, *by, Verdict::Approve, "", None, passkey, now).ok(),
+            _ => request
+                .clone()
+                .review(ReviewInput::new(*by, Verdict::Approve).with_confirmation(passkey), &facts, now)
+                .ok(),
         };
         request = reviewed.map_or(request, |outcome| outcome.request);
     }

@@ -9,6 +9,7 @@ use governance::evaluation::evaluate;
 use governance::ids::{DelegationId, MemberId};
 use governance::people::Delegation;
 use governance::policy::Approval;
+use governance::request::ReviewInput;
 use governance::request::{Review, Verdict};
 use governance::wire::requests::{RequestView, Viewer};
 use governance::{Confirmation, Factor, Roster, StateName};
@@ -110,7 +111,7 @@ proptest! {
         let confirmed = Some(Confirmation { by: Factor::Code, at: run.now });
         // Start with one approval, which the member gives for themselves or as a delegate.
         if let Some(name) = request.review_options(MEMBERS[first], &facts.roster).first()
-            && let Ok(outcome) = request.clone().review_with_options(facts, *name, Verdict::Approve, "", None, confirmed, run.now)
+            && let Ok(outcome) = request.clone().review(ReviewInput::new(*name, Verdict::Approve).with_confirmation(confirmed), facts, run.now)
         {
             request = outcome.request;
         }
@@ -121,7 +122,7 @@ proptest! {
             if waits.contains(&member) || request.needs_member(member, &facts.roster) {
                 let before = request.verdicts(&facts.roster);
                 let approve = Verdict::Approve;
-                let approved = request.clone().review_with_options(facts, names[0], approve, "", None, confirmed, run.now);
+                let approved = request.clone().review(ReviewInput::new(names[0], approve).with_confirmation(confirmed), facts, run.now);
                 let after = approved.unwrap().request.verdicts(&facts.roster);
                 let counted = before.iter().zip(&after).any(|(before, after)| before.counted.len() < after.counted.len());
                 prop_assert!(counted, "{:?} in {:?}", names, request);

@@ -8,6 +8,7 @@ use chrono::TimeDelta;
 use governance::event::Actor;
 use governance::ids::{BindingId, ClaimId, MemberId, RequestId};
 use governance::payload::{self, Digest};
+use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
 use governance::{Binding, Confirmation, Factor, Mode, Place, Refusal, Request, Timestamp};
 use proptest::collection::vec;
@@ -142,22 +143,22 @@ impl HistoryRun {
         match step {
             HistoryStep::Review(by, verdict) => {
                 let confirmation = Some(Confirmation { by: Factor::Passkey, at: now });
-                to_step_result(request.review_with_options(facts, by, verdict, "", None, confirmation, now))
+                to_step_result(request.review(
+                    ReviewInput::new(by, verdict).with_confirmation(confirmation),
+                    facts,
+                    now,
+                ))
             }
             HistoryStep::ApproveDespiteNewer(by, newer) => {
                 let confirmation = Some(Confirmation { by: Factor::Code, at: now });
-                to_step_result(request.review_with_options(
+                to_step_result(request.review(
+                    ReviewInput::new(by, Verdict::Approve).despite_newer(Some(newer)).with_confirmation(confirmation),
                     facts,
-                    by,
-                    Verdict::Approve,
-                    "",
-                    Some(newer),
-                    confirmation,
                     now,
                 ))
             }
             HistoryStep::ApproveUnconfirmed(by) => {
-                to_step_result(request.review_with_options(facts, by, Verdict::Approve, "", None, None, now))
+                to_step_result(request.review(ReviewInput::new(by, Verdict::Approve), facts, now))
             }
             HistoryStep::SetSupersededBy(number) => {
                 self.request.superseded_by =

@@ -39,7 +39,8 @@ fn any_varied_world() -> impl Strategy<Value = World> {
             let bindings = Vec::from_iter(
                 is_enforced.then_some(ScheduleBinding { place: Place::Organization, mode: Mode::Enforce }),
             );
-            let bound = BoundSchedule { id: ScheduleId(Uuid::nil()), version: 1, schedule, bindings };
+            let bound =
+                BoundSchedule { id: ScheduleId(Uuid::nil()), version: 1, schedule, bindings, environments: Vec::new() };
             world.facts.directory = world.facts.directory.clone().with_schedules(vec![bound]);
             world
         },

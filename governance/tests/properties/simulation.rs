@@ -2,9 +2,11 @@
 
 use crate::properties::config;
 use crate::properties::world::{MEMBERS, World, any_gated_world, any_policy, any_world, with_changed_member};
+use governance::danger::Assessment;
 use governance::people::Permission;
 use governance::policy::resolve;
 use governance::replay::{Coverage, PastEnforcement, PastRequest, Replay};
+use governance::request::ReviewInput;
 use governance::request::Verdict;
 use governance::simulation::{missing_permission, simulate};
 use governance::{Confirmation, Factor, Mode, Place, Request};
@@ -54,7 +56,7 @@ proptest! {
         let mut received = Vec::new();
         for (by, verdict) in reviews {
             let confirmation = Some(Confirmation { by: Factor::Passkey, at: world.at });
-            let review = |request: Request| request.review_with_options(facts, by, verdict, "", None, confirmation, world.at);
+            let review = |request: Request| request.review(ReviewInput::new(by, verdict).with_confirmation(confirmation), facts, world.at);
             let next = actual.clone().and_then(review);
             received.push(next.map(|outcome| actual = Ok(outcome.request)));
         }
@@ -108,7 +110,7 @@ proptest! {
         for policy in &facts.policies.policies {
             let places = enforced_places(&world, policy.id);
             let mut replay = Replay::new(policy, &places, &facts);
-            prop_assert_eq!(replay.add_request(&to_past_request(&outcome.request, policy.id)), None);
+            prop_assert_eq!(replay.add_request(&to_past_request(&outcome.request, policy.id), Assessment::NOT_READ), None);
         }
     }
 
@@ -126,7 +128,7 @@ proptest! {
         new.template.quorum = other.template.quorum;
         let ids = |policy| eligible(policy, requester, roster).map(|(member, _)| member.id).collect::<Vec<_>>();
         let differ = ids(old) != ids(&new) || old.template.quorum != new.template.quorum;
-        let found = Replay::new(&new, &[Place::Organization], &world.facts).add_request(&to_past_request(&outcome.request, old.id));
+        let found = Replay::new(&new, &[Place::Organization], &world.facts).add_request(&to_past_request(&outcome.request, old.id), Assessment::NOT_READ);
         prop_assert_eq!(found, differ.then_some(Difference::AsksOthers));
     }
 }

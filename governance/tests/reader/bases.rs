@@ -24,8 +24,9 @@ fn release(words: &str) -> ReleaseOutline {
 
 /// `past` has the oldest first. Returns the indexes of the base and of a later deployment of the same payload.
 fn choose(past: Vec<ReleaseOutline>, release: &ReleaseOutline) -> Result<(u128, Option<u128>), BaseDoubt> {
-    let mut past =
-        Vec::from_iter((0..).zip(past).map(|(id, outline)| PastRelease::new(RequestId(Uuid::from_u128(id)), outline)));
+    let mut past = Vec::from_iter(
+        (0..).zip(past).map(|(id, outline)| PastRelease { id: RequestId(Uuid::from_u128(id)), outline }),
+    );
     past.reverse();
     choose_base(release, &past).map(|base| (base.id.0.as_u128(), base.same_as.map(|id| id.0.as_u128())))
 }

@@ -10,6 +10,7 @@ use governance::event::{Actor, AttributedEvent, EventKind, Happening, Notice, No
 use governance::ids::{ClaimId, MemberId};
 use governance::payload;
 use governance::policy::Quorum;
+use governance::request::ReviewInput;
 use governance::request::{Basis, Outcome, Verdict};
 use governance::samples::{ANA, BO, CY, DI, EL, SRE, facts, noon, request_input};
 use governance::{Digest, Facts, Request};
@@ -119,7 +120,7 @@ fn deactivated_members_are_not_notified() {
     deactivate(&mut facts, ANA);
     deactivate(&mut facts, EL);
     assert_eq!(before.awaited_approvers(&facts.roster), member_set(&[BO, CY]));
-    let outcome = before.clone().review_with_options(&facts, BO, Verdict::Reject, "", None, None, noon()).unwrap();
+    let outcome = before.clone().review(ReviewInput::new(BO, Verdict::Reject), &facts, noon()).unwrap();
     assert_eq!(audience_of(Some(&before), &outcome, &facts).news, [], "its requester and its reviewer are gone");
 }
 
@@ -133,7 +134,7 @@ fn decision_notifies_requester_and_reviewers_but_not_the_decider() {
     assert_eq!(notifications(&notified, &outcome), [(decided, EventKind::RequestApproved, member_set(&[ANA, EL]))]);
     assert_eq!(awaited_members(&notified), &Members::new(), "nor does it wait for Cy");
 
-    let outcome = before.clone().review_with_options(&facts, BO, Verdict::Reject, "", None, None, noon()).unwrap();
+    let outcome = before.clone().review(ReviewInput::new(BO, Verdict::Reject), &facts, noon()).unwrap();
     let notified = audience_of(Some(&before), &outcome, &facts);
     assert_eq!(notifications(&notified, &outcome), [(decided, EventKind::RequestRejected, member_set(&[ANA, EL]))]);
 

@@ -6,6 +6,7 @@ use governance::changes::ChangeError;
 use governance::event::{Actor, EventKind};
 use governance::ids::{BindingId, TemplateId};
 use governance::policy::{Change, ChangeSet, Conditions};
+use governance::request::ReviewInput;
 use governance::request::Verdict;
 use governance::resources::Environment;
 use governance::samples::{
@@ -140,10 +141,7 @@ fn planned_change_describes_the_edit_and_the_previous_state() {
 #[test]
 fn reevaluated_request_uses_the_newer_version_and_keeps_its_reviews() {
     let facts = org_facts([policy_needing(3)]);
-    let request = open_request(&facts)
-        .review_with_options(&facts, ANA, Verdict::Approve, "", None, None, noon())
-        .unwrap()
-        .request;
+    let request = open_request(&facts).review(ReviewInput::new(ANA, Verdict::Approve), &facts, noon()).unwrap().request;
     let gate = request.matched[0].policy.id;
     assert_eq!(request.newer_version(gate, &facts), None);
     let later = facts_after_save(&facts, |gate| gate.template.quorum.min_approvals = 2);
@@ -154,17 +152,14 @@ fn reevaluated_request_uses_the_newer_version_and_keeps_its_reviews() {
     let sentence = outcome.events()[0].happening.sentence();
     assert_eq!(sentence, "updated the policies of the request: version 2 of Gate applies");
     assert_eq!((outcome.request.matched[0].policy.version, outcome.request.reviews.len()), (2, 1));
-    let done = outcome.request.review_with_options(&later, BO, Verdict::Approve, "", None, None, noon()).unwrap();
+    let done = outcome.request.review(ReviewInput::new(BO, Verdict::Approve), &later, noon()).unwrap();
     assert_eq!(done.request.state.name(), StateName::Approved);
 }
 
 #[test]
 fn reevaluation_approves_if_the_new_version_is_satisfied_or_inapplicable() {
     let facts = org_facts([policy_needing(2)]);
-    let request = open_request(&facts)
-        .review_with_options(&facts, ANA, Verdict::Approve, "", None, None, noon())
-        .unwrap()
-        .request;
+    let request = open_request(&facts).review(ReviewInput::new(ANA, Verdict::Approve), &facts, noon()).unwrap().request;
     let weaker = facts_after_save(&facts, |gate| gate.template.quorum.min_approvals = 1);
     let outcome = request.clone().reevaluate(&weaker, Actor::member(DI), noon()).unwrap();
     assert_eq!(outcome.request.state.name(), StateName::Approved);
@@ -212,7 +207,7 @@ fn claim_of_a_change_detects_new_policies_at_any_affected_environment() {
         ..request_input()
     };
     let request = Request::open(input, &facts, noon()).unwrap().request;
-    let request = request.review_with_options(&facts, ANA, Verdict::Approve, "", None, None, noon()).unwrap().request;
+    let request = request.review(ReviewInput::new(ANA, Verdict::Approve), &facts, noon()).unwrap().request;
     let new = policy(9, "Staging", Scope::Environment, approvals(1));
     bind(&mut facts, 9, &new, Place::Environment(STAGING), Mode::Enforce);
     let claim = Uuid::from_u128(1).into();

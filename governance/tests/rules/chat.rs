@@ -6,6 +6,7 @@ use governance::danger::{Danger, Dangers, Doubt};
 use governance::event::Actor;
 use governance::ids::{MemberId, TemplateId};
 use governance::options::RequestOptions;
+use governance::request::ReviewInput;
 use governance::request::{Admission, ChatContext, ChatObstacle, ChatRefusal, Outcome, ReviewChannel, Verdict};
 use governance::samples::{ANA, BO, DI, noon};
 use governance::{Facts, Policy, Refusal, Request, StateName};
@@ -126,7 +127,7 @@ fn further_actions_or_targets_and_a_secret_artifact_stop_approving() {
 fn approvals_from_slack_end_if_a_newer_version_forbids_them() {
     let facts = org_facts([chat_policy(3)]);
     let request = approve(open_request(&facts), &facts, ANA).unwrap().request;
-    let request = request.review_with_options(&facts, BO, Verdict::Approve, "", None, None, noon()).unwrap().request;
+    let request = request.review(ReviewInput::new(BO, Verdict::Approve), &facts, noon()).unwrap().request;
     let mut later = facts.clone();
     let policy = &mut later.policies.policies[0];
     (policy.version, policy.template.allow_chat_approval) = (2, false);

@@ -10,6 +10,7 @@ use governance::event::{Actor, EventKind, Happening};
 use governance::ids::ClaimId;
 use governance::payload::Digest;
 use governance::policy::{Hours, Quorum};
+use governance::request::ReviewInput;
 use governance::request::{ClaimDecision, State};
 use governance::samples::{
     ANA, BO, CY, DI, EL, PLATFORM, PRODUCTION, SRE, TECH_LEAD, facts_with, noon, policy, production_gate, request_input,
@@ -72,15 +73,8 @@ fn only_an_approved_request_can_be_claimed() {
     assert_eq!(claim(open_request(&facts), &facts), Err(Refusal::NotApproved(StateName::Pending)));
     let cancelled = approved_by(&facts, &[ANA]).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(claim(cancelled, &facts), Err(Refusal::NotApproved(StateName::Cancelled)));
-    let reject = open_request(&facts).review_with_options(
-        &facts,
-        ANA,
-        governance::request::Verdict::Reject,
-        "",
-        None,
-        None,
-        noon(),
-    );
+    let reject =
+        open_request(&facts).review(ReviewInput::new(ANA, governance::request::Verdict::Reject), &facts, noon());
     assert_eq!(claim(reject.unwrap().request, &facts), Err(Refusal::NotApproved(StateName::Rejected)));
 }
 

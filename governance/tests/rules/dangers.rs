@@ -4,6 +4,7 @@ use governance::analysis::{Change, PolicyFlaw, compare, findings};
 use governance::danger::Danger::{Destroy, Exposure, Privilege};
 use governance::danger::{Assessment, Danger, Dangers, Doubt};
 use governance::policy::{PolicyBody, Quorum};
+use governance::request::RequestInput;
 use governance::samples::{PRODUCTION, facts_with, noon, policy, request_input, roster};
 use governance::zone::Tz;
 use governance::{Place, Policy, Request, Scope};
@@ -44,11 +45,8 @@ fn the_condition_fails_closed_and_says_why() {
 fn a_claim_uses_the_dangers_that_were_kept_with_the_request() {
     let later = bound(&[policy_for(1, &[Destroy])]);
     let violations = |dangers: Dangers| {
-        let opened = Request::open_with_options(
-            request_input(),
-            Default::default(),
-            None,
-            Assessment::certain(dangers),
+        let opened = Request::open(
+            RequestInput { assessment: Some(Assessment::certain(dangers)), ..request_input() },
             &bound(&[]),
             noon(),
         );

@@ -9,6 +9,7 @@ use governance::fields::FieldErrors;
 use governance::ids::{DelegationId, MemberId};
 use governance::people::Delegation;
 use governance::policy::{Approval, Policy};
+use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
 use governance::samples::{ANA, BO, CY, DI, EL, PLATFORM, SRE, TECH_LEAD, noon, roster};
 use governance::wire::delegations::Absence;
@@ -51,7 +52,7 @@ fn review_for(
     delegator: MemberId,
     verdict: Verdict,
 ) -> Result<Outcome, Refusal> {
-    request.review_with_options(facts, Approval { of: delegator, by: delegate }, verdict, "", None, None, noon())
+    request.review(ReviewInput::new(Approval { of: delegator, by: delegate }, verdict), facts, noon())
 }
 
 pub fn approve_for(
@@ -153,7 +154,7 @@ fn delegation_is_not_transitive_and_ends_if_either_member_is_deactivated() {
     assert_eq!(approve_for(open_request(&facts), &facts, DI, ANA).unwrap_err(), Refusal::NotEligible, "no delegate");
     let name = Approval { of: ANA, by: BO };
     let late = noon() + TimeDelta::days(3);
-    let over = open_request(&facts).review_with_options(&facts, name, Verdict::Approve, "", None, None, late);
+    let over = open_request(&facts).review(ReviewInput::new(name, Verdict::Approve), &facts, late);
     assert_eq!(over.unwrap_err(), Refusal::NotEligible, "no one has written down yet that it is over");
     let request = approve_for(open_request(&facts), &facts, BO, ANA).unwrap().request;
     assert!(request.quorum_holds(&facts.roster));

@@ -5,9 +5,12 @@ use governance::ids::{BindingId, EnvironmentId, MemberId, TeamId};
 use governance::people::Member;
 use governance::policy::Approvers;
 use governance::policy::Quorum;
+use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
 use governance::resources::{Environment, Freeze};
 use governance::samples::{BO, PRODUCTION, binding, directory, facts_with, noon, policy, request_input};
+use governance::simulation::dry_run;
+use governance::wire::simulations::{Scenario, SimulationView};
 use governance::{
     Action, Binding, Confirmation, Directory, Factor, Facts, Mode, Permission, Place, Policy, Refusal, Request, Roster,
     Scope, StateName, Target, Timestamp, Violation,
@@ -93,7 +96,7 @@ pub fn approved_by(facts: &Facts, members: &[MemberId]) -> Request {
 /// Approves the request at noon, confirmed with a passkey and without a comment.
 pub fn approve(request: Request, facts: &Facts, by: MemberId) -> Result<Outcome, Refusal> {
     let confirmation = Some(Confirmation { by: Factor::Passkey, at: noon() });
-    request.review_with_options(facts, by, Verdict::Approve, "", None, confirmation, noon())
+    request.review(ReviewInput::new(by, Verdict::Approve).with_confirmation(confirmation), facts, noon())
 }
 
 pub fn event_kinds(outcome: &Outcome) -> Vec<EventKind> {
@@ -150,4 +153,8 @@ pub fn directory_with_cluster_environment(label: Option<&str>) -> Directory {
         cluster
     });
     Directory::new(directory.projects().cloned(), directory.environments().cloned(), clusters.collect::<Vec<_>>())
+}
+
+pub fn simulation_view(scenario: &Scenario, facts: &Facts) -> SimulationView {
+    SimulationView::from_dry_run(dry_run(&scenario.input, &scenario.reviews, facts, scenario.at), scenario, facts)
 }

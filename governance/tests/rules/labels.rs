@@ -3,6 +3,7 @@
 use crate::rules::fixtures::{custom_policy, deactivate, matched_names, org_facts};
 use governance::action::Actions;
 use governance::analysis::{Change, PolicyFlaw, compare, findings};
+use governance::danger::Assessment;
 use governance::event::Actor;
 use governance::gate::decide;
 use governance::impact::{LockoutAudience, lockout};
@@ -202,8 +203,9 @@ fn replay_and_lockout_consider_only_resources_with_the_labels() {
         gated: false,
         then: None,
     };
-    let difference =
-        |facts: &Facts| Replay::new(&critical_tier_policy(), &[Place::Organization], facts).add_request(&past);
+    let difference = |facts: &Facts| {
+        Replay::new(&critical_tier_policy(), &[Place::Organization], facts).add_request(&past, Assessment::NOT_READ)
+    };
     assert_eq!((difference(&unlabelled), difference(&facts)), (None, Some(Difference::NewlyGated)));
 
     // Di is the only active member, and can't approve their own requests.

@@ -8,7 +8,18 @@ const COMMIT: &str = "4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e";
 
 fn origin(host: CodeHost, issuer: Option<&str>, mut claims: Value) -> Option<Origin> {
     let (issuer, repository) = (issuer.map(str::to_owned), "acme/*".to_owned());
-    let pipeline = TrustedPipelineBody { host, issuer, repository, branch: None, environment: None }.check().unwrap();
+    let pipeline = TrustedPipelineBody {
+        host,
+        issuer,
+        repository,
+        branch: None,
+        environment: None,
+        allow_outside_events: None,
+        allow_merge_queue: false,
+        bots: Vec::new(),
+    }
+    .check()
+    .unwrap();
     (claims["iss"], claims["jti"]) = (json!(pipeline.issuer), json!("1"));
     let job = serde_json::from_value(claims.clone()).unwrap();
     Origin::from_claims(&pipeline, &job, &serde_json::from_value(claims).unwrap())

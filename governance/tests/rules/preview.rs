@@ -126,10 +126,14 @@ fn browser_and_server_compute_the_same_preview() {
 #[test]
 fn a_team_that_is_created_with_the_policy_has_its_creator_as_first_member() {
     let facts = StudioFacts::from_facts(&facts(), noon()).with_editor(ANA);
-    let roster = facts.roster_with(&["on-call".to_owned(), "sre".to_owned()]);
-    assert_eq!(roster.teams().count(), facts.roster().teams().count() + 1, "SRE is there already");
-    let team = roster.find_team("on-call").unwrap().id;
-    assert_eq!(roster.in_team(team), [ANA]);
+    let approvers_in = |team: &str| {
+        let approvers = Some(ApproversBody { teams: vec![team.to_owned()], ..ApproversBody::default() });
+        let body = PolicyBody { approvers, quorum: QuorumBody::default(), ..production_gate_body() };
+        let draft = Draft::new(body, vec!["on-call".to_owned(), "sre".to_owned()]);
+        facts.to_editor_data().summarize(&draft).preview.preview.unwrap().approvers.remove(0).names
+    };
+    assert_eq!(approvers_in("on-call"), ["Ana"]);
+    assert_eq!(approvers_in("sre"), ["Ana", "Bo"], "SRE is there already");
 }
 
 #[test]
@@ -145,8 +149,8 @@ fn browser_and_server_agree_on_the_approvers_of_a_restricted_project() {
 
     let sent = serde_json::to_string(&StudioFacts::from_facts(&server, noon())).unwrap();
     let browser: StudioFacts = serde_json::from_str(&sent).unwrap();
-    let shown = browser.to_editor_data().preview_with_clocks(&draft, &browser.clocks, browser.now);
-    assert_eq!(shown, EditorData::new(&server, ANA, noon()).preview_draft(&draft));
+    let shown = browser.to_editor_data().summarize_with_clocks(&draft, &browser.clocks, browser.now).preview;
+    assert_eq!(shown, EditorData::new(&server, ANA, noon()).summarize(&draft).preview);
     let preview = shown.preview.unwrap();
     assert_eq!(preview.supply, "1 person can approve.");
     assert!(preview.infeasible[0].ends_with(" in api"), "{preview:?}");

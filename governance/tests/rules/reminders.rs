@@ -11,6 +11,7 @@ use governance::event::{EventKind, NotificationKind};
 use governance::ids::MemberId;
 use governance::policy::reminders::{RemindersBody, Stage};
 use governance::policy::{Escalation, PolicyBody, Reminders};
+use governance::request::ReviewInput;
 use governance::request::{DueReminder, Outcome, UpcomingReminder};
 use governance::samples::{ANA, BO, CY, DATA, DI, EL, PLATFORM, SECURITY, SRE, noon, production_gate_body, roster};
 use governance::{Facts, Policy, Request, StateName, Timestamp};
@@ -237,7 +238,7 @@ fn reopening_restarts_the_timer_but_does_not_repeat_a_stage() {
     let mut facts = org_facts([reminder_policy()]);
     let reminded = open_request(&facts).remind(&facts.roster, hours_after_noon(4)).unwrap().request;
     let approved = reminded
-        .review_with_options(&facts, ANA, governance::request::Verdict::Approve, "", None, None, hours_after_noon(5))
+        .review(ReviewInput::new(ANA, governance::request::Verdict::Approve), &facts, hours_after_noon(5))
         .unwrap()
         .request;
     assert_eq!(approved.next_reminder_check(), None);

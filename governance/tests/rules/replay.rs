@@ -28,7 +28,7 @@ fn past_request(facts: &Facts, policy: &Policy) -> PastRequest {
 
 /// Returns what `version` would have changed for the past request if it had been bound to the organization.
 fn replay_difference(version: &Policy, past: &PastRequest, facts: &Facts) -> Option<Difference> {
-    Replay::new(version, &[Place::Organization], facts).add_request(past)
+    Replay::new(version, &[Place::Organization], facts).add_request(past, Assessment::NOT_READ)
 }
 
 fn staging_policy(count: u32) -> Policy {
@@ -76,7 +76,7 @@ fn replaying_the_enforced_version_changes_nothing() {
     let places = [Place::Organization];
     let version = policy_needing(2);
     let mut replay = Replay::new(&version, &places, &facts);
-    assert_eq!(replay.add_request(&past_request(&facts, &policy_needing(2))), None);
+    assert_eq!(replay.add_request(&past_request(&facts, &policy_needing(2)), Assessment::NOT_READ), None);
     assert!(replay.tally.groups.values().all(|group| group.count == 0));
     assert_eq!((replay.tally.seen, replay.tally.gated_then, replay.tally.gated_now), (1, 1, 1));
 }
@@ -91,7 +91,7 @@ fn changed_approvers_or_quorum_are_reported_with_gained_and_lost_members() {
     });
     let places = [Place::Organization];
     let mut replay = Replay::new(&version, &places, &facts);
-    assert_eq!(replay.add_request(&past), Some(Difference::AsksOthers));
+    assert_eq!(replay.add_request(&past, Assessment::NOT_READ), Some(Difference::AsksOthers));
     let listed = &replay.tally.groups[&Difference::AsksOthers].listed[0];
     let lost: Vec<&str> = listed.lost.iter().map(|id| facts.roster.member_name(*id)).collect();
     assert_eq!((listed.gained.as_slice(), lost, listed.quorum), (&[][..], vec!["Cy", "Di"], false));
@@ -120,7 +120,7 @@ fn the_requester_is_listed_only_if_their_own_approval_changes() {
     let listed = |then: &Policy, version: &Policy| {
         let facts = org_facts([then.clone()]);
         let mut replay = Replay::new(version, &[Place::Organization], &facts);
-        replay.add_request(&past_request(&facts, then));
+        replay.add_request(&past_request(&facts, then), Assessment::NOT_READ);
         replay.tally.groups[&Difference::AsksOthers].listed[0].clone()
     };
     assert_eq!(listed(&policy_needing(1), &own).gained, [EL]);
@@ -168,7 +168,7 @@ fn request_for_a_deleted_target_is_counted_and_skipped() {
     change_environments(&mut facts, |environments| environments.retain(|environment| environment.id != PRODUCTION));
     let version = staging_policy(1);
     let mut replay = Replay::new(&version, &[Place::Organization], &facts);
-    assert_eq!(replay.add_request(&past), None);
+    assert_eq!(replay.add_request(&past, Assessment::NOT_READ), None);
     assert_eq!((replay.tally.seen, replay.tally.gone), (1, 1));
 }
 
@@ -184,7 +184,7 @@ fn change_to_several_environments_needs_approval_if_any_of_them_matches() {
         ..past_request(&facts, &gate)
     };
     let places = [Place::Environment(PRODUCTION)];
-    let see = |past: PastRequest| Replay::new(&gate, &places, &facts).add_request(&past);
+    let see = |past: PastRequest| Replay::new(&gate, &places, &facts).add_request(&past, Assessment::NOT_READ);
     assert_eq!(see(touches(&[STAGING, PRODUCTION])), Some(Difference::NewlyGated));
     assert_eq!(see(touches(&[STAGING])), None);
 }
@@ -195,7 +195,7 @@ fn all_differences_are_counted_but_only_the_first_few_are_listed() {
     let (past, version) = (past_request(&facts, &policy_needing(1)), policy_needing(1));
     let mut replay = Replay::new(&version, &[Place::Organization], &facts);
     for _ in 0..MAX_LISTED_REQUESTS + 5 {
-        replay.add_request(&past);
+        replay.add_request(&past, Assessment::NOT_READ);
     }
     let group = &replay.tally.groups[&Difference::NewlyGated];
     assert_eq!((group.count, group.listed.len()), (MAX_LISTED_REQUESTS as u64 + 5, MAX_LISTED_REQUESTS));
@@ -220,7 +220,7 @@ fn group_names_the_extra_approvals_only_if_all_its_requests_share_them() {
     let (version, facts) = (policy_needing(3), org_facts([]));
     let describe = |earlier: &[u32]| {
         let mut replay = Replay::new(&version, &[Place::Organization], &facts);
-        earlier.iter().for_each(|count| _ = replay.add_request(&past(*count)));
+        earlier.iter().for_each(|count| _ = replay.add_request(&past(*count), Assessment::NOT_READ));
         replay.tally.groups[&Difference::AsksOthers].describe(Difference::AsksOthers)
     };
     assert_eq!(describe(&[2, 2]), "2 requests would have needed 1 more approval.");

@@ -7,6 +7,7 @@ use crate::rules::fixtures::{
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::MemberId;
+use governance::request::ReviewInput;
 use governance::request::{Basis, Outcome, State, Verdict};
 use governance::samples::{ANA, BO, CY, DI, EL, PLATFORM, SRE, facts, noon};
 use governance::{Facts, Refusal, Request, StateName};
@@ -14,7 +15,7 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 fn reject(request: Request, facts: &Facts, by: MemberId) -> Result<Outcome, Refusal> {
-    request.review_with_options(facts, by, Verdict::Reject, "too risky", None, None, noon())
+    request.review(ReviewInput::new(by, Verdict::Reject).with_comment("too risky"), facts, noon())
 }
 
 fn cancelled_request(facts: &Facts) -> Request {
@@ -116,15 +117,7 @@ fn review_of_a_closed_request_is_refused_with_its_state() {
     let facts = org_facts([policy_needing(1)]);
     let rejected = reject(open_request(&facts), &facts, CY).unwrap().request;
     assert_eq!(approve(rejected, &facts, BO), Err(Refusal::Closed(StateName::Rejected)));
-    let late = open_request(&facts).review_with_options(
-        &facts,
-        BO,
-        Verdict::Approve,
-        "",
-        None,
-        None,
-        noon() + TimeDelta::days(7),
-    );
+    let late = open_request(&facts).review(ReviewInput::new(BO, Verdict::Approve), &facts, noon() + TimeDelta::days(7));
     assert_eq!(late, Err(Refusal::Closed(StateName::Expired)), "though nobody recorded it yet");
 }
 
@@ -213,7 +206,11 @@ fn reviews_use_the_policy_version_that_the_request_was_opened_under() {
 fn review_comment_is_trimmed() {
     let facts = org_facts([policy_needing(2)]);
     let outcome = open_request(&facts)
-        .review_with_options(&facts, ANA, Verdict::Approve, "  fine \n", None, None, timestamp("2026-01-07T13:00:00Z"))
+        .review(
+            ReviewInput::new(ANA, Verdict::Approve).with_comment("  fine \n"),
+            &facts,
+            timestamp("2026-01-07T13:00:00Z"),
+        )
         .unwrap();
     assert_eq!(outcome.request.reviews[0].comment, "fine");
     let Happening::RequestReviewed { comment, .. } = &outcome.events()[0].happening else { panic!() };

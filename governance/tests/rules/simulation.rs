@@ -1,5 +1,6 @@
 //! Tests of the simulator, which predicts the outcome of a request and its reviews.
 
+use crate::rules::fixtures::simulation_view;
 use crate::rules::fixtures::{
     bind, change_member, custom_policy, deactivate, freeze, only_approvers, org_facts, policy_needing, timestamp,
 };
@@ -10,7 +11,7 @@ use governance::samples::{
 };
 use governance::simulation::{Simulation, simulate};
 use governance::wire::requests::TargetBody;
-use governance::wire::simulations::{SimulatedReview, SimulationBody, SimulationView};
+use governance::wire::simulations::{SimulatedReview, SimulationBody};
 use governance::{Action, Facts, Gate, Mode, Permission, Place, Scope, StateName};
 
 fn simulate_reviews(facts: &Facts, reviews: &[(governance::ids::MemberId, Verdict)]) -> Simulation {
@@ -123,7 +124,7 @@ fn members_resolve_by_name_or_email_and_actor_and_time_have_defaults() {
     assert_eq!(scenario.reviews, [(BO, Verdict::Approve)]);
     let scenario = SimulationBody { actor: None, ..simulation_body() }.check(&facts, DI, noon()).unwrap();
     assert_eq!(scenario.input.requester, DI);
-    let view = SimulationView::from_scenario(&simulation_body().check(&facts, DI, noon()).unwrap(), &facts);
+    let view = simulation_view(&simulation_body().check(&facts, DI, noon()).unwrap(), &facts);
     assert_eq!(view.finish.unwrap().says, "Ana");
     assert_eq!(view.policies[0].standing.as_ref().unwrap().eligible[0].ground, "member of SRE");
     assert_eq!(view.target.name, "api / production");
@@ -132,7 +133,7 @@ fn members_resolve_by_name_or_email_and_actor_and_time_have_defaults() {
 #[test]
 fn missing_approval_names_the_member_who_can_give_it() {
     let facts = org_facts([custom_policy(1, |policy| policy.template.approvers = only_approvers(&[CY]))]);
-    let view = SimulationView::from_scenario(&simulation_body().check(&facts, DI, noon()).unwrap(), &facts);
+    let view = simulation_view(&simulation_body().check(&facts, DI, noon()).unwrap(), &facts);
     assert_eq!(view.policies[0].standing.as_ref().unwrap().missing, ["1 approval from Cy"]);
 }
 
@@ -175,7 +176,7 @@ fn simulation_time_must_be_in_the_years_1970_to_9999() {
         assert_eq!(checked(wrong).unwrap_err().message_for("at"), Some("must be in the years 1970 to 9999"), "{wrong}");
     }
     for right in [timestamp("1970-01-01T00:00:00Z"), timestamp("9999-12-31T23:59:59Z")] {
-        let view = SimulationView::from_scenario(&checked(right).unwrap(), &facts());
+        let view = simulation_view(&checked(right).unwrap(), &facts());
         assert_eq!((view.at, view.state), (right, Some(StateName::Pending)));
     }
 }

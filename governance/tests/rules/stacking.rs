@@ -7,6 +7,7 @@ use crate::rules::fixtures::{
 use governance::event::{EventKind, Happening};
 use governance::gate::Gate;
 use governance::ids::MemberId;
+use governance::request::ReviewInput;
 use governance::request::{Basis, State, Verdict};
 use governance::samples::{ANA, API, BO, CY, DI, PRODUCTION, SRE, facts_with, noon, policy};
 use governance::{Mode, Place, Refusal, Request, Scope, StateName};
@@ -81,7 +82,7 @@ fn observed_policy_makes_no_one_eligible_to_review() {
     enforced.template.approvers = only_approvers(&[ANA]);
     let mut facts = org_facts([enforced]);
     bind(&mut facts, 9, &observed, Place::Organization, Mode::Observe);
-    let rejected = open_request(&facts).review_with_options(&facts, CY, Verdict::Reject, "", None, None, noon());
+    let rejected = open_request(&facts).review(ReviewInput::new(CY, Verdict::Reject), &facts, noon());
     assert_eq!(rejected, Err(Refusal::NotEligible));
     assert_eq!(state(&approve(open_request(&facts), &facts, ANA).unwrap().request), StateName::Approved);
 }

@@ -9,6 +9,7 @@ use governance::break_glass::Limits;
 use governance::event::{Actor, Happening};
 use governance::ids::MemberId;
 use governance::policy::Approval;
+use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
 use governance::samples::{ANA, BO, DI, noon, policy};
 use governance::{Confirmation, Factor, Facts, Mode, Policy, Refusal, Request, Scope, StateName};
@@ -28,7 +29,7 @@ fn approve_with(
     by: MemberId,
     confirmation: Option<Confirmation>,
 ) -> Result<Outcome, Refusal> {
-    request.review_with_options(facts, by, Verdict::Approve, "", None, confirmation, noon())
+    request.review(ReviewInput::new(by, Verdict::Approve).with_confirmation(confirmation), facts, noon())
 }
 
 #[test]
@@ -59,8 +60,7 @@ fn approval_event_names_the_confirming_factor() {
 #[test]
 fn rejecting_needs_no_confirmation() {
     let facts = org_facts([step_up_policy(1)]);
-    let rejected =
-        open_request(&facts).review_with_options(&facts, ANA, Verdict::Reject, "", None, None, noon()).unwrap();
+    let rejected = open_request(&facts).review(ReviewInput::new(ANA, Verdict::Reject), &facts, noon()).unwrap();
     assert_eq!(state(&rejected.request), StateName::Rejected);
 }
 
@@ -84,8 +84,11 @@ fn delegated_approval_is_confirmed_by_the_delegate() {
     ];
     for (case, is_required, of, confirmation, expected) in cases {
         let (facts, name) = (required(is_required), Approval { of, by: BO });
-        let result =
-            open_request(&facts).review_with_options(&facts, name, Verdict::Approve, "", None, confirmation, noon());
+        let result = open_request(&facts).review(
+            ReviewInput::new(name, Verdict::Approve).with_confirmation(confirmation),
+            &facts,
+            noon(),
+        );
         let sentence = result.map(|outcome| outcome.events()[0].happening.sentence());
         assert_eq!(sentence, expected.map(str::to_owned), "{case}");
     }
@@ -144,12 +147,4 @@ fn factor_added_sentence_does_not_repeat_a_default_device_name() {
     assert_eq!(sentence_for(Factor::Code, "Phone"), "added the authenticator app Phone");
     assert_eq!(sentence_for(Factor::Code, "Authenticator app"), "added an authenticator app");
     assert_eq!(sentence_for(Factor::Passkey, "Passkey"), "added a passkey");
-}
-
-#[test]
-#[expect(deprecated)]
-fn the_released_short_form_of_a_review_counts_as_confirmed() {
-    let facts = org_facts([step_up_policy(1)]);
-    let approved = open_request(&facts).review(&facts, ANA, Verdict::Approve, "", noon()).unwrap();
-    assert_eq!(approved.request.reviews[0].confirmed, Some(Factor::Passkey));
 }

@@ -8,6 +8,7 @@ use governance::action::Definition;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::{ClaimId, RequestId};
 use governance::policy::Quorum;
+use governance::request::ReviewInput;
 use governance::request::{RequestInput, State, Verdict};
 use governance::samples::{ANA, API, BO, CY, DI, EL, EU_1, PRODUCTION, STAGING, noon, request_input};
 use governance::wire::requests::{RequestView, Viewer};
@@ -37,7 +38,7 @@ fn review_acknowledging(
     verdict: Verdict,
     newer: Option<u64>,
 ) -> Result<Request, Refusal> {
-    request.review_with_options(facts, ANA, verdict, "", newer, None, noon()).map(|outcome| outcome.request)
+    request.review(ReviewInput::new(ANA, verdict).despite_newer(newer), facts, noon()).map(|outcome| outcome.request)
 }
 
 fn superseding_key(action: Action, target: Target) -> Option<String> {
@@ -98,15 +99,13 @@ fn cancelled_rejected_or_expired_newer_request_supersedes_nothing() {
         Request { target: Target { project: Some(API), environment: Some(STAGING), cluster: None }, ..newer.clone() };
     assert!(!elsewhere.supersedes(&older, noon()));
 
-    let approved =
-        newer.clone().review_with_options(&facts, ANA, Verdict::Approve, "", None, None, noon()).unwrap().request;
+    let approved = newer.clone().review(ReviewInput::new(ANA, Verdict::Approve), &facts, noon()).unwrap().request;
     let executing = approved.clone().claim(&facts, Actor::member(BO), CLAIM, payload::digest(None), noon());
     for stands in [approved.clone(), executing.unwrap().outcome.request] {
         assert!(stands.supersedes(&older, noon()), "{:?}", stands.state);
     }
     let cancelled = newer.clone().cancel(&facts, Actor::member(BO), "", noon()).unwrap().request;
-    let rejected =
-        newer.clone().review_with_options(&facts, ANA, Verdict::Reject, "", None, None, noon()).unwrap().request;
+    let rejected = newer.clone().review(ReviewInput::new(ANA, Verdict::Reject), &facts, noon()).unwrap().request;
     for gone in [cancelled, rejected] {
         assert!(!gone.supersedes(&older, noon()), "{:?}", gone.state);
     }
@@ -163,9 +162,8 @@ fn rejecting_a_superseded_request_does_not_need_the_newer_request_number() {
 #[test]
 fn other_refusals_come_before_the_superseded_refusal() {
     let facts = org_facts([policy_needing(2)]);
-    let review = |request: Request, by, now| {
-        request.review_with_options(&facts, by, Verdict::Approve, "", None, None, now).map(|_| ())
-    };
+    let review =
+        |request: Request, by, now| request.review(ReviewInput::new(by, Verdict::Approve), &facts, now).map(|_| ());
     let cancelled = superseded_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(review(cancelled, ANA, noon()), Err(Refusal::RequestNotFound));
     assert_eq!(review(superseded_request(&facts), EL, noon()), Err(Refusal::NotEligible));

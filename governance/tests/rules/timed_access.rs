@@ -31,7 +31,7 @@ fn role_gives_tokens_only_for_its_approved_audiences() {
     let facts = org_facts([policy_needing(1)]);
     let input = RequestInput { action: Action::CommandExecute, ..samples::request_input() };
     let role = Access::with_audiences([Action::CommandExecute], 30, &["vault".to_owned()]).unwrap();
-    let pending = role.open(input, Default::default(), &facts, noon()).unwrap().request;
+    let pending = role.open(input, &facts, noon()).unwrap().request;
     let approved = approve(pending, &facts, ANA).unwrap().request;
 
     for (audience, is_issued) in [("vault", true), ("sts.amazonaws.com", false)] {
@@ -48,7 +48,7 @@ fn access_cannot_be_ended_before_it_runs() {
     let facts = org_facts([policy_needing(1)]);
     let input = RequestInput { action: Action::CommandExecute, ..samples::request_input() };
     let access = Access::new([Action::CommandExecute], 30).unwrap();
-    let pending = access.open(input, Default::default(), &facts, noon()).unwrap().request;
+    let pending = access.open(input, &facts, noon()).unwrap().request;
     assert!(pending.is_access());
     assert!(!pending.can_end_access(EL, &facts));
 }

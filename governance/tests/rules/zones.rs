@@ -1,11 +1,12 @@
 //! Tests of time zone names, and of time zone rules now and far in the future.
 
+use crate::rules::fixtures::simulation_view;
 use crate::rules::fixtures::{custom_policy, org_facts, timestamp};
 use chrono::{NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone};
 use governance::policy::{Conditions, Hours};
 use governance::samples::{DI, noon};
 use governance::wire::requests::TargetBody;
-use governance::wire::simulations::{SimulationBody, SimulationView};
+use governance::wire::simulations::SimulationBody;
 use governance::zone::Tz;
 use std::collections::BTreeSet;
 
@@ -43,7 +44,7 @@ fn simulator_follows_recently_changed_time_zone_rules() {
             at: Some(timestamp(when)),
             ..SimulationBody::default()
         };
-        let view = SimulationView::from_scenario(&body.check(&facts, DI, noon()).unwrap(), &facts);
+        let view = simulation_view(&body.check(&facts, DI, noon()).unwrap(), &facts);
         assert_eq!(view.policies[0].matched, inside, "{zone}: {}", view.says);
     }
 }

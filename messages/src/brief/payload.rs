@@ -93,7 +93,6 @@ impl PayloadBrief {
             return Some(Self::Session(RequestedSession::from_payload(session)));
         }
         let set = request.requested_changes(payload, now)?;
-        let facts = &set.facts_for_payload(payload, facts);
         let lines: Vec<String> =
             set.planned_within(facts, now, SearchBudget::new(COMPARISON_BUDGET)).iter().map(Planned::line).collect();
         (!lines.is_empty()).then_some(Self::Changes(lines))
@@ -101,7 +100,7 @@ impl PayloadBrief {
 }
 
 impl RequestedSession {
-    fn from_payload(SessionPayload { actions, scope, minutes, tokens }: SessionPayload) -> Self {
+    fn from_payload(SessionPayload { actions, scope, minutes, tokens, .. }: SessionPayload) -> Self {
         let actions = actions.iter().map(|action| action.key());
         let scope = scope.iter().map(|place| place.describe());
         Self {

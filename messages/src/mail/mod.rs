@@ -30,6 +30,3 @@ pub use email::{
 pub use plan::{DEBOUNCE_DELAY, DueMail, MAX_DEBOUNCE_DELAY, MAX_SINGLE_MAILS, MailPlan, RecipientState, plan_mails};
 pub use purpose::MailPurpose;
 pub use rejection::SmtpStage;
-
-#[doc(hidden)]
-pub use crate::deprecated::mail::*;

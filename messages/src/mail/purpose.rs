@@ -28,15 +28,6 @@ impl MailPurpose {
     pub const fn is_urgent(self) -> bool {
         matches!(self, Self::Alert | Self::Test)
     }
-
-    /// Returns the notification kind whose preference controls this email.
-    pub const fn notification_kind(self) -> Option<NotificationKind> {
-        match self {
-            Self::Notification(kind) => Some(kind),
-            Self::Handled => Some(NotificationKind::Waiting),
-            Self::Alert | Self::Test => None,
-        }
-    }
 }
 
 impl FromStr for MailPurpose {

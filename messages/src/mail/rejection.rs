@@ -4,7 +4,6 @@ use super::SmtpOutcome;
 
 /// The part of an email that a mail server refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SmtpStage {
     /// `MAIL FROM`.
     Sender,

@@ -132,6 +132,3 @@ pub struct WebhookSettings {
     /// `None` if the input doesn't specify a chat app.
     pub chat: Option<Chat>,
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::outgoing::*;

@@ -116,7 +116,6 @@ impl TargetFilter {
 
 /// The slugs of the projects and clusters that a webhook is limited to. A deleted one has its id.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TargetNames {
     pub projects: Vec<String>,
     pub clusters: Vec<String>,

@@ -81,7 +81,6 @@ pub struct RequestMessage<'a> {
 
 /// The parts of a message that concern the request's job.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct JobBrief {
     /// The bound command, if the message can show it.
     pub command: Option<String>,
@@ -90,17 +89,7 @@ pub struct JobBrief {
 }
 
 impl RequestMessage<'_> {
-    /// The short form of [`Self::render_with`], for a request that doesn't wait.
-    pub fn render(&self) -> DirectMessage {
-        self.render_with(&TimingBrief::default())
-    }
-
-    /// The short form of [`Self::render_for_job`].
-    pub fn render_with(&self, timing: &TimingBrief) -> DirectMessage {
-        self.render_for_job(timing, &JobBrief::default())
-    }
-
-    pub fn render_for_job(&self, timing: &TimingBrief, job: &JobBrief) -> DirectMessage {
+    pub fn render(&self, timing: &TimingBrief, job: &JobBrief) -> DirectMessage {
         let request = self.request;
         let state_phrase = if timing.is_waiting { t!(brief.approved_and_waiting) } else { request.state_phrase() };
         let (phrase, sentence, quote) = match &self.news {

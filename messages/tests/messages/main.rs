@@ -1,5 +1,4 @@
 //! Tests of outgoing emails, Slack messages and webhooks.
-#![allow(deprecated, reason = "the former forms must keep working")]
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod briefs;

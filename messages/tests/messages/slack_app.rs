@@ -7,7 +7,9 @@ use governance::request::StateName;
 use governance::samples::noon;
 use governance::zone::Tz;
 use governance::{Risk, Timestamp};
+use messages::brief::TimingBrief;
 use messages::brief::{PayloadBrief, RequestBrief};
+use messages::slack_app::JobBrief;
 use messages::slack_app::{
     ButtonTarget, Decision, DirectMessage, Interaction, RequestMessage, RequestNews, SlackError, SlackUser,
     Unreachable, read_response, rejection_modal, verify_signature,
@@ -31,7 +33,7 @@ fn ask(request: &RequestBrief, why: &str) -> DirectMessage {
         zone: Tz::UTC,
         public_url: "https://cs.example.com",
     }
-    .render()
+    .render(&TimingBrief::default(), &JobBrief::default())
 }
 
 fn buttons(message: &DirectMessage) -> Vec<Value> {

@@ -36,7 +36,7 @@ struct Job {
 
 pub(super) async fn identify(calls: HostCalls<'_>) -> Result<HostAccount, HostError> {
     let User { id, login, email } = calls.get("/user").await?;
-    Ok(HostAccount::new(id, login, email))
+    Ok(HostAccount { id, name: login, email })
 }
 
 pub(super) async fn read_run(calls: HostCalls<'_>, repository: &str, run: &str) -> Result<HostRun, HostError> {

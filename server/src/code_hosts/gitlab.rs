@@ -22,7 +22,7 @@ struct Job {
 
 pub(super) async fn identify(calls: HostCalls<'_>) -> Result<HostAccount, HostError> {
     let User { id, username, email } = calls.get("/user").await?;
-    Ok(HostAccount::new(id, username, email))
+    Ok(HostAccount { id, name: username, email })
 }
 
 /// Reads all jobs of the pipeline, because a job that was retried stays `failed`, and doesn't name its successor.

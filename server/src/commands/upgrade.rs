@@ -13,8 +13,16 @@ use super::{CommandError, backup};
 use crate::config::Config;
 
 /// The earlier releases, by the number of their migrations.
-const RELEASES: [(usize, &str); 8] =
-    [(23, "0.1.0"), (43, "0.2.0"), (53, "0.3.0"), (60, "0.4.0"), (68, "0.5.0"), (74, "0.6.0"), (81, "0.7.0"), (87, "0.8.0")];
+const RELEASES: [(usize, &str); 8] = [
+    (23, "0.1.0"),
+    (43, "0.2.0"),
+    (53, "0.3.0"),
+    (60, "0.4.0"),
+    (68, "0.5.0"),
+    (74, "0.6.0"),
+    (81, "0.7.0"),
+    (87, "0.8.0"),
+];
 
 /// Returns the oldest release that can open a database with this many migrations.
 pub(super) fn release_for(applied: usize) -> &'static str {

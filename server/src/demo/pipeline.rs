@@ -1,8 +1,8 @@
 //! The demo's GitLab pipeline, whose jobs sign in with ID tokens.
 
 use governance::CodeHost;
-use governance::pipelines::NewPipelineBody;
-use governance::pipelines::{JobClaims, RunClaims, TrustedPipelineBody};
+use governance::pipelines::TrustedPipelineBody;
+use governance::pipelines::{JobClaims, RunClaims};
 use governance::wire::service_accounts::{CodeHostNames, ServiceAccountBody};
 use service::Error;
 use service::accounts::code_hosts;
@@ -39,9 +39,11 @@ pub async fn trust(world: &SeedContext) -> Result<(), Error> {
         repository: REPOSITORY.to_owned(),
         branch: Some("main".to_owned()),
         environment: None,
+        allow_outside_events: None,
+        allow_merge_queue: false,
+        bots: Vec::new(),
     };
-    service_accounts::add_trust(system, marcus, account.id.into(), NewPipelineBody::from(pipeline).into(), None)
-        .await?;
+    service_accounts::trust(system, marcus, account.id.into(), pipeline, None).await?;
     let names = CodeHostNames { github: None, gitlab: Some(STARTER.to_owned()) };
     code_hosts::set(system, world.person(STARTER)?, &names).await.map(drop)
 }
@@ -61,5 +63,5 @@ pub async fn sign_in(world: &SeedContext, run: Option<PipelineRun>) -> Result<St
     run_claims.sha = run.map(|run| run.commit.to_owned());
     run_claims.pipeline_id = run.map(|run| run.id.to_string());
     let (system, account) = (&world.system, job::RequestedServiceAccount::default());
-    Ok(job::sign_in_with_run(system, &claims, &run_claims, system.now(), account).await?.token)
+    Ok(job::sign_in(system, &claims, &run_claims, system.now(), account).await?.token)
 }

@@ -6,8 +6,8 @@ use governance::action::{ActionBody, ready_made};
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::presets::presets;
 use governance::policy::{Mode, PolicyBody, PromotionRule};
-use governance::policy_file::{BindingEntry, PolicyFile};
-use governance::schedule::{ScheduleBody, WindowBody, WindowKind};
+use governance::policy_file::{BindingEntry, PolicyFile, ScheduleEntry};
+use governance::schedule::{WindowBody, WindowKind};
 use service::Error;
 use service::policies::files::{self, ApplyOptions};
 
@@ -28,7 +28,7 @@ pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let file = PolicyFile { actions, policies, bindings: binding_entries(), schedules: Some(vec![weekend_freeze()]) };
     let options = ApplyOptions { reason: CHANGE_REASON.to_owned(), ..ApplyOptions::default() };
     world.clock.advance(TimeDelta::minutes(3));
-    files::apply_document(&world.system, &olivia, &file.into(), &options, None).await.map(drop)
+    files::apply(&world.system, &olivia, &file.into(), &options, None).await.map(drop)
 }
 
 fn cluster_command_policy() -> PolicyBody {
@@ -80,7 +80,7 @@ fn staging_first_policy() -> PolicyBody {
     }
 }
 
-fn weekend_freeze() -> ScheduleBody {
+fn weekend_freeze() -> ScheduleEntry {
     let window = WindowBody {
         name: String::new(),
         kind: WindowKind::Deny,
@@ -89,11 +89,11 @@ fn weekend_freeze() -> ScheduleBody {
         repeat: Some("FREQ=WEEKLY;BYDAY=FR".to_owned()),
         except: Vec::new(),
     };
-    ScheduleBody {
+    ScheduleEntry {
         name: "Weekend Freeze".to_owned(),
         description: "Nothing changes while the nightly reports run unattended.".to_owned(),
         windows: vec![window],
-        ..ScheduleBody::default()
+        ..ScheduleEntry::default()
     }
 }
 

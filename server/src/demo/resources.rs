@@ -35,7 +35,8 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
     for (slug, name, production) in PROJECTS {
         world.clock.advance(TimeDelta::minutes(2));
         let body = ProjectBody { slug: slug.to_owned(), name: name.to_owned(), aliases: None };
-        let project = projects::create(&world.system, &marcus, body, None).await?;
+        let project =
+            projects::create(&world.system, &marcus, &projects::NewProject::new(body, Vec::new()), None).await?;
         for (environment, cluster) in [("development", None), ("staging", None), ("production", Some(production))] {
             let body = EnvironmentBody {
                 project: slug.to_owned(),
@@ -43,13 +44,14 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
                 cluster: cluster.map(str::to_owned),
                 aliases: None,
                 labels: None,
+                counts_as: None,
             };
-            let view = environments::create_input(&world.system, &marcus, body.into(), None).await?.view;
+            let view = environments::create(&world.system, &marcus, body.into(), None).await?;
             world.environments.insert(format!("{slug}/{environment}"), EnvironmentId(view.id));
         }
         if slug == PRIVATE_PROJECT {
             let grants = vec![GrantBody::for_team("platform"), GrantBody::for_team("SRE").read_only()];
-            let access = AccessBody::new(AccessMode::Private, grants);
+            let access = AccessBody { mode: AccessMode::Private, grants };
             resource_access::set(&world.system, &marcus, ProjectId(project.id).into(), &access, None).await?;
         }
     }

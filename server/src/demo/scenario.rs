@@ -262,11 +262,11 @@ async fn start_scenario(
     let gated = match &scenario.kind {
         ScenarioKind::Request { body, resubmits: follows, label: name } => {
             let earlier = follows.map(|name| named.get(name).copied().ok_or(Error::NotFound("story"))).transpose()?;
-            let body = OpenBody { resubmission_of: earlier, ..(**body).clone() };
-            let mut submission = Submission::new(body).with_token_secret(token.as_deref());
-            submission.options = scenario.options.clone();
-            submission.commits = scenario.run.map(|run| STANDARD.encode(run.history));
-            let view = requests::submit(system, caller, submission, None).await?.request;
+            let commits = scenario.run.map(|run| STANDARD.encode(run.history));
+            let body = OpenBody { resubmission_of: earlier, commits, ..(**body).clone() };
+            let submission =
+                Submission::new(body.with_options(scenario.options.clone())).with_token_secret(token.as_deref());
+            let view = requests::open(system, caller, submission, None).await?.request;
             return Ok((
                 ScenarioRequest { id: view.id, digest: view.payload.digest, claim: None, session: None },
                 *name,
@@ -336,7 +336,15 @@ async fn run_step(world: &SeedContext, request: &mut ScenarioRequest, step: &Sce
         ScenarioStep::Claim(actor) => {
             // Scenarios also claim superseded requests on purpose.
             let body = ClaimBody { allow_older: true, ..ClaimBody::new(request.digest) };
-            match requests::claim(system, &world.caller_for(actor).await?, id, body, None).await {
+            match requests::claim(
+                system,
+                &world.caller_for(actor).await?,
+                id,
+                requests::ClaimCall::new(body, None),
+                None,
+            )
+            .await
+            {
                 Ok(claim) => request.claim = Some(claim.claim_id),
                 Err(Error::Refused(governance::Refusal::Violations(_))) => {}
                 Err(error) => return Err(error),
@@ -345,7 +353,15 @@ async fn run_step(world: &SeedContext, request: &mut ScenarioRequest, step: &Sce
         }
         ScenarioStep::ClaimWithWrongPayload(actor) => {
             let body = ClaimBody::new(Digest::compute(b"image: api:latest"));
-            match requests::claim(system, &world.caller_for(actor).await?, id, body, None).await {
+            match requests::claim(
+                system,
+                &world.caller_for(actor).await?,
+                id,
+                requests::ClaimCall::new(body, None),
+                None,
+            )
+            .await
+            {
                 Err(Error::Refused(governance::Refusal::Violations(_))) => Ok(()),
                 Err(error) => Err(error),
                 Ok(_) => Err(Error::internal("a changed payload was accepted")),

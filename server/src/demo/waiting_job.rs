@@ -7,7 +7,7 @@ use governance::ids::RequestId;
 use governance::wire::requests::{ClaimBody, ResultBody, ResultStatus};
 use governance::{Action, StateName};
 use service::page::PageRequest;
-use service::requests::{self, KnownState, RequestListFilter, StatusFilter};
+use service::requests::{self, KnownState, RequestQuery, StatusFilter};
 use service::{Caller, Error, System};
 
 use super::pipeline::JOB;
@@ -25,7 +25,7 @@ pub struct WaitingJob {
 impl WaitingJob {
     pub(super) async fn for_newest_pending_release(world: &SeedContext) -> Result<Self, Error> {
         let caller = world.caller_for(JOB).await?;
-        let pending = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
+        let pending = RequestQuery { status: Some(StatusFilter::Pending), ..RequestQuery::default() };
         let all = requests::list(&world.system, &caller, &pending, &PageRequest::first()).await?;
         let release = all.items.iter().find(|request| request.action == Action::ReleaseDeploy);
         let request = release.ok_or(Error::NotFound("request"))?.id;
@@ -44,13 +44,20 @@ impl WaitingJob {
         let mut request = requests::show(system, caller, self.request).await?;
         while request.state == StateName::Pending {
             let known = KnownState { state: Some(request.state), reviews: None };
-            requests::wait_with_context(system, caller, request.id, known, POLL_DURATION, pending()).await?;
+            requests::wait(system, caller, request.id, known, POLL_DURATION, pending()).await?;
             request = requests::show(system, caller, request.id).await?;
         }
         if request.state != StateName::Approved {
             return Ok(());
         }
-        let claim = requests::claim(system, caller, request.id, ClaimBody::new(request.payload.digest), None).await?;
+        let claim = requests::claim(
+            system,
+            caller,
+            request.id,
+            requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+            None,
+        )
+        .await?;
         tokio::time::sleep(DEPLOYMENT_DURATION).await;
         let detail = "4/4 pods ready. The demo deploys nothing".to_owned();
         let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Succeeded, detail };

@@ -9,7 +9,7 @@ use governance::FieldErrors;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
 use governance::wire::Page;
 use governance::wire::break_glass::{
-    AdditionBody, LimitsBody, RecordBody, ReviewBody, RevokeBody, SessionView, SessionWithContext, StartBody, Started,
+    AdditionBody, LimitsBody, RecordBody, ReviewBody, RevokeBody, SessionView, StartBody, Started,
 };
 use serde::Deserialize;
 use service::System;
@@ -120,11 +120,10 @@ async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(query): Query<SessionListQuery>,
-) -> Result<Json<Page<SessionWithContext>>, Problem> {
+) -> Result<Json<Page<SessionView>>, Problem> {
     let filter = query.filter()?;
     let seek = parse_pagination(query.after, query.limit)?;
-    let Page { items, next } = break_glass::find(&system, &caller, &filter, &seek).await?;
-    Ok(Json(Page { items: break_glass::all_with_context(&system, &caller, items).await?, next }))
+    Ok(Json(break_glass::find(&system, &caller, &filter, &seek).await?))
 }
 
 /// Export break-glass sessions
@@ -218,9 +217,9 @@ async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<BreakGlassSessionId>,
-) -> Result<Json<SessionWithContext>, Problem> {
+) -> Result<Json<SessionView>, Problem> {
     let session = break_glass::show(&system, &caller, id).await?;
-    Ok(Json(break_glass::with_context(&system, &caller, session).await?))
+    Ok(Json(session))
 }
 
 /// End a break-glass session
@@ -251,7 +250,7 @@ async fn review(
     Json(body): Json<ReviewBody>,
 ) -> Result<Response, Problem> {
     let session = break_glass::review(&system, &caller, id, &body).await?;
-    Ok(created(&format!("/break-glass-sessions/{id}"), break_glass::with_context(&system, &caller, session).await?))
+    Ok(created(&format!("/break-glass-sessions/{id}"), session))
 }
 
 /// Mark a follow-up as done
@@ -263,9 +262,9 @@ async fn finish(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<FollowUpId>,
-) -> Result<Json<SessionWithContext>, Problem> {
+) -> Result<Json<SessionView>, Problem> {
     let session = break_glass::finish_follow_up(&system, &caller, id).await?;
-    Ok(Json(break_glass::with_context(&system, &caller, session).await?))
+    Ok(Json(session))
 }
 
 /// Show the break-glass limits

@@ -3,9 +3,7 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use governance::wire::cluster_gates::{
-    ClusterGateDetails, ClusterGateInput, ClusterGateView, ConnectionBody, ConnectionView,
-};
+use governance::wire::cluster_gates::{ClusterGateInput, ClusterGateView, ConnectionBody, ConnectionView};
 use governance::wire::policies::Gated;
 use serde::Deserialize;
 use service::directory::slugs;
@@ -43,9 +41,9 @@ async fn show_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
-) -> Result<Json<ClusterGateDetails>, Problem> {
+) -> Result<Json<ClusterGateView>, Problem> {
     let id = slugs::cluster_id(&system, &caller, &name).await?;
-    Ok(Json(cluster_gates::show_details(&system, &caller, id).await?))
+    Ok(Json(cluster_gates::show(&system, &caller, id).await?))
 }
 
 /// Change a cluster's gate

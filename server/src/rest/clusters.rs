@@ -6,6 +6,7 @@ use axum::response::Response;
 use governance::wire::Page;
 use governance::wire::directory::{ClusterBody, ClusterView};
 use service::System;
+use service::directory::Consent;
 use service::directory::clusters;
 use service::directory::slugs;
 use utoipa_axum::router::OpenApiRouter;
@@ -74,7 +75,7 @@ async fn update(
     Json(body): Json<ClusterBody>,
 ) -> Result<Json<ClusterView>, Problem> {
     let id = slugs::cluster_id(&system, &caller, &name).await?;
-    Ok(Json(clusters::update(&system, &caller, id, body).await?))
+    Ok(Json(clusters::update(&system, &caller, id, body, Consent::Implied).await?))
 }
 
 /// Delete a cluster

@@ -5,8 +5,8 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use governance::ids::EnvironmentId;
 use governance::wire::Page;
+use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
-use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
 use governance::wire::policies::Gated;
 use service::System;
 use service::directory::{Consent, environments};
@@ -36,8 +36,8 @@ async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<EnvironmentDetails>>, Problem> {
-    paging.paginate(environments::list_details(&system, &caller).await?, |environment| environment.view.id)
+) -> Result<Json<Page<EnvironmentView>>, Problem> {
+    paging.paginate(environments::list(&system, &caller).await?, |environment| environment.id)
 }
 
 /// Create an environment
@@ -49,11 +49,11 @@ async fn create(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
-    Json(body): Json<EnvironmentInput>,
+    Json(body): Json<EnvironmentBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("environments", &body)?;
-    let environment = environments::create_input(&system, &caller, body, key.as_ref()).await?;
-    Ok(created(&format!("/environments/{}", environment.view.id), environment))
+    let environment = environments::create(&system, &caller, body, key.as_ref()).await?;
+    Ok(created(&format!("/environments/{}", environment.id), environment))
 }
 
 /// Show an environment
@@ -63,8 +63,8 @@ async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
-) -> Result<Json<EnvironmentDetails>, Problem> {
-    Ok(Json(environments::show_details(&system, &caller, id).await?))
+) -> Result<Json<EnvironmentView>, Problem> {
+    Ok(Json(environments::show(&system, &caller, id).await?))
 }
 
 /// Change an environment
@@ -77,9 +77,9 @@ async fn update(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
-    Json(body): Json<EnvironmentInput>,
-) -> Result<Json<EnvironmentDetails>, Problem> {
-    Ok(Json(environments::update_input(&system, &caller, id, body, Consent::Implied).await?))
+    Json(body): Json<EnvironmentBody>,
+) -> Result<Json<EnvironmentView>, Problem> {
+    Ok(Json(environments::update(&system, &caller, id, body, Consent::Implied).await?))
 }
 
 /// Delete an environment

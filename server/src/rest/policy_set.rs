@@ -5,7 +5,7 @@ use axum::response::Response;
 use governance::Digest;
 use governance::action::ActionBody;
 use governance::policy::{Mode, PolicyBody};
-use governance::policy_file::{Plan, PolicyDocument, PolicyFile};
+use governance::policy_file::{Plan, PolicyFile};
 use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use service::System;
@@ -58,17 +58,14 @@ struct ExportQuery {
 /// Returns a policy file with a stable order and without default values. The file refers to members by email address,
 /// and to everything else by name.
 #[utoipa::path(get, path = "/policy-set/file", tag = "Policy set", params(ExportQuery),
-    responses((status = 200, description = "All live policies and schedules, and their bindings", body = PolicyDocument)))]
+    responses((status = 200, description = "All live policies and schedules, and their bindings", body = PolicyFile)))]
 async fn export_file(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(ExportQuery { limits }): Query<ExportQuery>,
-) -> Result<Json<PolicyDocument>, Problem> {
-    Ok(Json(if limits {
-        files::export_document(&system, &caller).await?
-    } else {
-        files::export(&system, &caller).await?.into()
-    }))
+) -> Result<Json<PolicyFile>, Problem> {
+    let file = files::export(&system, &caller).await?;
+    Ok(Json(if limits { file } else { file.without_limits() }))
 }
 
 /// Export policies and bindings
@@ -121,9 +118,9 @@ struct PolicyOnlyBinding {
 async fn plan(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Json(file): Json<PolicyDocument>,
+    Json(file): Json<PolicyFile>,
 ) -> Result<Json<Plan>, Problem> {
-    Ok(Json(files::plan_document(&system, &caller, &file).await?))
+    Ok(Json(files::plan(&system, &caller, &file).await?))
 }
 
 /// Apply a policy file
@@ -139,11 +136,11 @@ async fn apply(
     Authenticated(caller): Authenticated,
     Query(options): Query<ApplyQuery>,
     key: IdempotencyKey,
-    Json(file): Json<PolicyDocument>,
+    Json(file): Json<PolicyFile>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("policy-set", &(&options, &file))?;
     let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
     let options = ApplyOptions { prune, base, reason, confirmed };
-    let gated = files::apply_document(&system, &caller, &file, &options, key.as_ref()).await?;
+    let gated = files::apply(&system, &caller, &file, &options, key.as_ref()).await?;
     Ok(PolicyWarnings::new(&file.policies).gated_response(&gated))
 }

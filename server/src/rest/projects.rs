@@ -4,7 +4,6 @@ use axum::extract::State;
 use axum::response::Response;
 use governance::wire::Page;
 use governance::wire::directory::{ProjectBody, ProjectView};
-use governance::wire::environments::ProjectDetails;
 use governance::wire::policies::Gated;
 use governance::wire::project_lists::{ProjectImport, ProjectListBody};
 use service::System;
@@ -33,8 +32,8 @@ async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<ProjectDetails>>, Problem> {
-    paging.paginate(projects::list_details(&system, &caller).await?, |project| project.id)
+) -> Result<Json<Page<ProjectView>>, Problem> {
+    paging.paginate(projects::list(&system, &caller).await?, |project| project.id)
 }
 
 /// Create a project
@@ -49,7 +48,8 @@ async fn create(
     Json(body): Json<ProjectBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("projects", &body)?;
-    let project = projects::create(&system, &caller, body, key.as_ref()).await?;
+    let project =
+        projects::create(&system, &caller, &projects::NewProject::new(body, Vec::new()), key.as_ref()).await?;
     Ok(created(&format!("/projects/{}", project.id), project))
 }
 
@@ -76,9 +76,9 @@ async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
-) -> Result<Json<ProjectDetails>, Problem> {
+) -> Result<Json<ProjectView>, Problem> {
     let id = slugs::project_id(&system, &caller, &name).await?;
-    Ok(Json(projects::show_details(&system, &caller, id).await?))
+    Ok(Json(projects::show(&system, &caller, id).await?))
 }
 
 /// Change a project
@@ -91,9 +91,9 @@ async fn update(
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
     Json(body): Json<ProjectBody>,
-) -> Result<Json<ProjectDetails>, Problem> {
+) -> Result<Json<ProjectView>, Problem> {
     let id = slugs::project_id(&system, &caller, &name).await?;
-    Ok(Json(projects::update_details(&system, &caller, id, body).await?))
+    Ok(Json(projects::update(&system, &caller, id, body).await?))
 }
 
 /// Delete a project

@@ -8,9 +8,10 @@ use governance::ids::ScheduleId;
 use governance::wire::Page;
 use governance::wire::policies::Gated;
 use governance::wire::requests::TargetBody;
-use governance::wire::schedule_limits::{ScheduleDetails, ScheduleInput};
+use governance::wire::schedules::SaveScheduleBody;
+use governance::wire::schedules::ScheduleView;
 use governance::wire::schedules::{
-    CalendarFileBody, CalendarView, ImportedWindows, SavedSchedule, ScheduleReplay, ScheduleVersionView, ScheduleView,
+    CalendarFileBody, CalendarView, ImportedWindows, SavedSchedule, ScheduleReplay, ScheduleVersionView,
 };
 use serde::Deserialize;
 use service::{System, schedules};
@@ -45,8 +46,8 @@ async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<ScheduleDetails>>, Problem> {
-    paging.paginate(schedules::list_details(&system, &caller).await?, |schedule| schedule.view.id)
+) -> Result<Json<Page<ScheduleView>>, Problem> {
+    paging.paginate(schedules::list(&system, &caller).await?, |schedule| schedule.id)
 }
 
 /// Create a schedule
@@ -59,9 +60,9 @@ async fn list(
 async fn create(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Json(body): Json<ScheduleInput>,
+    Json(body): Json<SaveScheduleBody>,
 ) -> Result<Response, Problem> {
-    let saved = schedules::save_input(&system, &caller, None, &body).await?;
+    let saved = schedules::save(&system, &caller, None, &body).await?;
     Ok(match saved.change {
         Gated::Done { .. } => created(&format!("/schedules/{}", saved.id), saved),
         Gated::Pending { .. } => (StatusCode::ACCEPTED, Json(saved)).into_response(),
@@ -91,9 +92,9 @@ async fn import(
 async fn replay(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Json(body): Json<ScheduleInput>,
+    Json(body): Json<SaveScheduleBody>,
 ) -> Result<Json<ScheduleReplay>, Problem> {
-    Ok(Json(schedules::replay_input(&system, &caller, &body).await?))
+    Ok(Json(schedules::replay(&system, &caller, &body).await?))
 }
 
 /// Show a schedule
@@ -103,8 +104,8 @@ async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<ScheduleId>,
-) -> Result<Json<ScheduleDetails>, Problem> {
-    Ok(Json(schedules::show_details(&system, &caller, id).await?))
+) -> Result<Json<ScheduleView>, Problem> {
+    Ok(Json(schedules::show(&system, &caller, id).await?))
 }
 
 /// Save a schedule
@@ -118,9 +119,9 @@ async fn save(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<ScheduleId>,
-    Json(body): Json<ScheduleInput>,
+    Json(body): Json<SaveScheduleBody>,
 ) -> Result<Response, Problem> {
-    Ok(gated_response(schedules::save_input(&system, &caller, Some(id), &body).await?.change))
+    Ok(gated_response(schedules::save(&system, &caller, Some(id), &body).await?.change))
 }
 
 /// Archive a schedule

@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use governance::ids::MemberId;
-use governance::pipelines::PipelineTrustBody;
+use governance::pipelines::TrustedPipelineBody;
 use governance::wire::Page;
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::{
@@ -132,10 +132,10 @@ async fn trust(
     Authenticated(caller): Authenticated,
     Id(id): Id<MemberId>,
     key: IdempotencyKey,
-    Json(body): Json<PipelineTrustBody>,
+    Json(body): Json<TrustedPipelineBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("account-pipelines", &(id, &body))?;
-    let token = service_accounts::add_trust(&system, &caller, id, body, key.as_ref()).await?;
+    let token = service_accounts::trust(&system, &caller, id, body, key.as_ref()).await?;
     Ok(created(&format!("/tokens/{}", token.id), token))
 }
 

@@ -195,7 +195,7 @@ async fn sign_in_job(
             organization: body.organization.as_deref(),
             service_account: body.service_account.as_deref(),
         };
-        Ok::<_, Problem>(job::sign_in_with_run(&system, &claims, &run, until, selector).await?)
+        Ok::<_, Problem>(job::sign_in(&system, &claims, &run, until, selector).await?)
     };
     // Rate-limit only failures, because valid jobs can share an IP address with a job that keeps failing.
     match exchanged.await {

@@ -2,7 +2,7 @@
 
 use axum::Extension;
 use axum::extract::State;
-use governance::wire::simulations::{NewSimulationBody, SimulationView};
+use governance::wire::simulations::{SimulationBody, SimulationView};
 use service::{System, simulations};
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
@@ -26,7 +26,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 async fn simulate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Json(body): Json<NewSimulationBody>,
+    Json(body): Json<SimulationBody>,
 ) -> Result<Json<SimulationView>, Problem> {
-    Ok(Json(simulations::simulate_with_options(&system, &caller, body, None).await?))
+    Ok(Json(simulations::simulate(&system, &caller, body, None).await?))
 }

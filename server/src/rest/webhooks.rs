@@ -6,11 +6,12 @@ use axum::response::Response;
 use governance::ids::{DeliveryId, WebhookId};
 use governance::wire::Page;
 use messages::webhooks::{
-    DeliveryDetail, DeliveryState, DeliveryView, NewWebhookBody, NewWebhookView, Retried, RotateBody, SecretRotated,
+    DeliveryDetail, DeliveryState, DeliveryView, Retried, RotateBody, SecretRotated, WebhookBody, WebhookCreated,
+    WebhookView,
 };
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use service::{System, webhooks};
-use utoipa::{IntoParams, ToSchema};
+use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -31,28 +32,18 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(retry))
 }
 
-/// A new webhook with its secret, shown once.
-#[derive(Debug, Serialize, ToSchema)]
-struct WebhookCreated {
-    webhook: NewWebhookView,
-    /// The signing secret as `whsec_` plus base64, the format of Standard Webhooks libraries. Absent for a Slack
-    /// webhook, whose URL is the secret.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    secret: Option<String>,
-}
-
 /// List webhooks
 ///
 /// Sorted by name. Needs `organization.manage`.
 #[utoipa::path(get, path = "/webhooks", tag = "Webhooks", params(Paging),
-    responses((status = 200, description = "One page of webhooks", body = Page<NewWebhookView>)))]
+    responses((status = 200, description = "One page of webhooks", body = Page<WebhookView>)))]
 async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<NewWebhookView>>, Problem> {
-    let all = webhooks::list_with_targets(&system, &caller).await?.into_iter().map(NewWebhookView::from);
-    paging.paginate(all.collect(), |webhook| webhook.id.0)
+) -> Result<Json<Page<WebhookView>>, Problem> {
+    let all = webhooks::list(&system, &caller).await?;
+    paging.paginate(all, |webhook| webhook.id.0)
 }
 
 /// Create a webhook
@@ -73,25 +64,24 @@ async fn create(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
-    Json(body): Json<NewWebhookBody>,
+    Json(body): Json<WebhookBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("webhooks", &body)?;
-    let (new_webhook, targets) = webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await?;
-    let webhook = NewWebhookView::from((new_webhook.webhook, targets));
-    Ok(created(&format!("/webhooks/{}", webhook.id), WebhookCreated { webhook, secret: new_webhook.secret }))
+    let new = webhooks::create(&system, &caller, body, key.as_ref()).await?;
+    Ok(created(&format!("/webhooks/{}", new.webhook.id), new))
 }
 
 /// Show a webhook
 ///
 /// Needs `organization.manage`.
 #[utoipa::path(get, path = "/webhooks/{id}", tag = "Webhooks",
-    responses((status = 200, description = "The webhook", body = NewWebhookView)))]
+    responses((status = 200, description = "The webhook", body = WebhookView)))]
 async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<WebhookId>,
-) -> Result<Json<NewWebhookView>, Problem> {
-    Ok(Json(webhooks::show_with_targets(&system, &caller, id).await?.into()))
+) -> Result<Json<WebhookView>, Problem> {
+    Ok(Json(webhooks::show(&system, &caller, id).await?))
 }
 
 /// Change a webhook
@@ -99,14 +89,14 @@ async fn show(
 /// You can't change the format. If you disable the webhook, waiting deliveries are cancelled. Needs
 /// `organization.manage`.
 #[utoipa::path(put, path = "/webhooks/{id}", tag = "Webhooks",
-    responses((status = 200, description = "The changed webhook", body = NewWebhookView)))]
+    responses((status = 200, description = "The changed webhook", body = WebhookView)))]
 async fn change(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<WebhookId>,
-    Json(body): Json<NewWebhookBody>,
-) -> Result<Json<NewWebhookView>, Problem> {
-    Ok(Json(webhooks::change_with_targets(&system, &caller, id, &body).await?.into()))
+    Json(body): Json<WebhookBody>,
+) -> Result<Json<WebhookView>, Problem> {
+    Ok(Json(webhooks::change(&system, &caller, id, &body).await?))
 }
 
 /// Delete a webhook

@@ -1,9 +1,8 @@
 //! Serves the files that the manual's pages link to, which are images and recipes. Redirects the pages that are gone.
 
-use app::manual::{FILES, ManualAsset, redirects};
+use app::manual::{FILES, ManualAsset};
 use axum::Router;
 use axum::http::header;
-use axum::response::Redirect;
 use axum::routing::get;
 
 use crate::state::AppState;
@@ -22,11 +21,6 @@ pub fn file_routes() -> Router<AppState> {
         ];
         router.route(&file.address(), get(move || async move { (headers, (file.read)()) }))
     })
-}
-
-/// Builds a router with a route for each page that is gone. A browser keeps the link's anchor.
-pub(crate) fn redirect_routes() -> Router<AppState> {
-    redirects().fold(Router::new(), |router, (old, new)| router.route(&old, get(Redirect::permanent(&new))))
 }
 
 /// Recipes are served as plain text regardless of their extension, so that browsers display them.

@@ -11,7 +11,6 @@ pub mod health;
 pub(crate) mod issuer;
 pub mod live;
 pub mod manual;
-pub(crate) mod moved;
 pub mod outage;
 pub mod pages;
 pub mod payload;

@@ -151,14 +151,13 @@ async fn environment_page_shows_a_closed_schedule_and_a_history_but_no_policy_th
 }
 
 #[tokio::test]
-async fn environments_lists_every_project_and_the_old_links_lead_to_the_merged_pages() {
+async fn environments_lists_every_project_and_members_has_the_invitations() {
     let acme = acme().await;
     acme.create_api_project().await;
     acme.create("/projects", json!({ "slug": "idea", "name": "Next big thing" })).await;
     let owner = acme.owner().await;
 
-    owner.open("/settings/projects").await;
-    assert_eq!(owner.path(), "/environments");
+    owner.open("/environments").await;
     owner.link("New project").assert_shown();
     owner.find("tbody tr").containing("idea").assert_contains("No environments yet");
     for (search, slug) in [("big thing", "idea"), ("public", "api")] {
@@ -170,7 +169,7 @@ async fn environments_lists_every_project_and_the_old_links_lead_to_the_merged_p
     owner.main().follow("Settings").await;
     owner.button("Save project").assert_shown();
 
-    owner.open("/settings/invitations").await;
+    owner.open("/settings/members?invite=people").await;
     owner.fill("Email addresses", "ana@acme.example");
     owner.press("Invite").await;
     owner.open("/settings/members").await;
@@ -178,7 +177,7 @@ async fn environments_lists_every_project_and_the_old_links_lead_to_the_merged_p
     owner.field("Email addresses").assert_absent();
 
     let bo = acme.join("Bo").await;
-    bo.open("/settings/invitations").await;
+    bo.open("/settings/members?invite=people").await;
     bo.heading().assert_shows("Members");
     bo.main().assert_lacks("ana@acme.example");
     bo.field("Email addresses").assert_absent();

@@ -176,7 +176,7 @@ async fn request_leaves_the_inbox_of_members_whose_approval_can_no_longer_help()
     cy.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": "approve" })).await;
     bo.reload().await;
     bo.main().assert_contains("Nothing needs your approval");
-    bo.open("/approvals?view=others").await;
+    bo.open("/approvals?view=pending").await;
     assert_eq!(numbers(&bo), [number]);
     ana.open("/approvals").await;
     assert_eq!(numbers(&ana), [number]);

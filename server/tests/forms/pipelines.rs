@@ -29,7 +29,7 @@ async fn start_job(acme: &Installation) -> Rest {
     });
     let (claims, run) = (serde_json::from_value(claims.clone()).unwrap(), serde_json::from_value(claims).unwrap());
     let system = &acme.site.system;
-    acme.rest_with(&job::sign_in_with_run(system, &claims, &run, system.now(), Default::default()).await.unwrap().token)
+    acme.rest_with(&job::sign_in(system, &claims, &run, system.now(), Default::default()).await.unwrap().token)
 }
 
 #[tokio::test]

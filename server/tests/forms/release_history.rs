@@ -26,7 +26,7 @@ async fn job_of_run(acme: &Installation, run: &str) -> Rest {
     let run = serde_json::from_value(claims.clone()).unwrap();
     let claims = serde_json::from_value(claims).unwrap();
     let system = &acme.site.system;
-    acme.rest_with(&job::sign_in_with_run(system, &claims, &run, system.now(), Default::default()).await.unwrap().token)
+    acme.rest_with(&job::sign_in(system, &claims, &run, system.now(), Default::default()).await.unwrap().token)
 }
 
 #[tokio::test]

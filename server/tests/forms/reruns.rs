@@ -102,7 +102,7 @@ impl Scene {
         let run = serde_json::from_value(claims.clone()).unwrap();
         let claims = serde_json::from_value(claims).unwrap();
         let system = &self.acme.site.system;
-        let session = job::sign_in_with_run(system, &claims, &run, system.now(), Default::default()).await.unwrap();
+        let session = job::sign_in(system, &claims, &run, system.now(), Default::default()).await.unwrap();
         self.acme.rest_with(&session.token)
     }
 

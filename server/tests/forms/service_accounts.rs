@@ -3,6 +3,7 @@
 use axum::http::Method;
 use governance::CodeHost;
 use governance::pipelines::JobClaims;
+use governance::pipelines::RunClaims;
 use serde_json::json;
 use service::service_accounts::job::{self, RequestedServiceAccount};
 
@@ -19,7 +20,7 @@ async fn is_job_accepted(acme: &Installation, owner_id: &str) -> bool {
     };
     let system = &acme.site.system;
     let any_account = RequestedServiceAccount { organization: None, service_account: None };
-    job::sign_in(system, &claims, system.now(), any_account).await.is_ok()
+    job::sign_in(system, &claims, &RunClaims::default(), system.now(), any_account).await.is_ok()
 }
 
 #[tokio::test]

@@ -150,7 +150,7 @@ async fn overtaken_request_is_listed_under_decided_and_leaves_home() {
     acme.rest.post(&format!("/requests/{}/result", newer.id), result).await;
 
     let row = || bo.find(&format!("#request-{}", older.id));
-    bo.open("/approvals?view=others").await;
+    bo.open("/approvals?view=pending").await;
     row().assert_absent();
     bo.open("/approvals?view=decided").await;
     row().assert_shows(&format!("Superseded by #{}", newer.number));

@@ -38,7 +38,8 @@ async fn passkeys_apps_and_linked_accounts_still_log_in_and_confirm() {
     assert_eq!(login::caller(system, marcus, None).await.unwrap().name, "Marcus Lindqvist");
     assert!(factors::list(system, marcus).await.unwrap().factors.iter().all(|own| own.can_confirm));
 
-    let keys = ["es256", "ed25519", "rs256"].map(|name| std::fs::read(RELEASES[1].file_path(&format!("passkeys/{name}.der"))).unwrap());
+    let keys = ["es256", "ed25519", "rs256"]
+        .map(|name| std::fs::read(RELEASES[1].file_path(&format!("passkeys/{name}.der"))).unwrap());
     for mut passkey in keys.map(|key| Passkey::from_pkcs8(&key)) {
         passkey.owner = Some(marcus);
         let (signed_in, _) = factors::log_in(system, ("one", &passkey.assertion_response("one")), here).await.unwrap();

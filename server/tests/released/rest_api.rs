@@ -4,7 +4,6 @@ use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
 
-
 #[derive(Clone, Copy, PartialEq)]
 enum DataDirection {
     /// Request data: everything that clients could send must still be accepted.
@@ -171,7 +170,7 @@ fn string_set(value: &Value) -> BTreeSet<String> {
 
 #[test]
 fn every_route_and_field_of_the_last_release_is_still_there() {
-let released: &Value = &serde_json::from_str(include_str!("latest/openapi.json")).unwrap();
+    let released: &Value = &serde_json::from_str(include_str!("latest/openapi.json")).unwrap();
     let mut comparison = ApiComparison::new(released);
     for (path, item) in released["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {

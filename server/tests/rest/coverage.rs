@@ -2,6 +2,7 @@
 //! and with an unknown field.
 
 use axum::http::Method;
+use governance::pipelines::RunClaims;
 use governance::wire::directory::{InvitationBody, TokenBody};
 use serde_json::{Value, json};
 use service::accounts::invitations;
@@ -192,6 +193,7 @@ async fn code_host_id(api: &Api, caller: &Caller, owner: &TestAuth, account: &st
     job::sign_in(
         system,
         &serde_json::from_value(claims).unwrap(),
+        &RunClaims::default(),
         system.now(),
         job::RequestedServiceAccount::default(),
     )

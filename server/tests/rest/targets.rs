@@ -6,6 +6,7 @@ use governance::wire::directory::EnvironmentBody;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 use service::Error;
+use service::directory::Consent;
 use service::directory::environments;
 
 use crate::rest::api::{Api, ApiResponse, TestAuth, api, id};
@@ -197,7 +198,7 @@ async fn taking_an_environment_out_of_a_policy_needs_confirmation() {
     let save = async |confirmed| {
         let body =
             EnvironmentBody { name: "production".into(), cluster: Some(String::new()), ..EnvironmentBody::default() };
-        environments::update_confirmed(system, &api.cast.di, api.cast.production, body, confirmed).await
+        environments::update(system, &api.cast.di, api.cast.production, body, Consent::Required(confirmed)).await
     };
     let Err(Error::Unconfirmed(impact)) = save(None).await else { panic!("it asks") };
     assert_eq!(impact.policies[0].name, "On EU");

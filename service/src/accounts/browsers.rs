@@ -119,9 +119,6 @@ pub async fn mail_new_logins(system: &System, login: LoginId, enabled: bool) -> 
     tx.commit().await
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::accounts_browsers::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -14,7 +14,6 @@ const CODE_TTL: TimeDelta = TimeDelta::minutes(2);
 
 /// The login that a code stands for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CommandLogin {
     login: LoginId,
     organization: OrganizationId,

@@ -186,6 +186,3 @@ pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str)
     let about = AccountMailKind::AddressChanged { to: email.to_owned() };
     account_mails::enqueue(tx, Some(login.id), &login.email, &about, now).await
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::accounts_email::*;

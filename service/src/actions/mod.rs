@@ -42,6 +42,3 @@ fn action_for_key(key: CustomKey) -> Action {
 async fn schema_errors(system: &System, body: &ActionBody) -> Result<FieldErrors, Error> {
     system.schemas().check_schema("payloadSchema", body).await
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::actions::*;

@@ -75,6 +75,3 @@ async fn find(
     let page = log::find(&tx, organization, &criteria, after, seek.limit(), &roster, details).await?;
     Ok(Page { items: page.events, next: page.next.map(|next| next.to_string()) })
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::audit::*;

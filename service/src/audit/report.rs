@@ -12,7 +12,6 @@ use governance::event::ReportUse;
 use governance::report::{Report, ReportStream, Selection};
 
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct AuditReport {
     pub report: Report,
     /// A file name without its extension, such as "countersign-report-acme-2026-01-07".

@@ -180,6 +180,3 @@ pub(crate) fn resolve_place(body: &PlaceBody, directory: &Directory) -> Result<P
         _ => Err(Error::field("policy", t!(policies.needs_one_target))),
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::bindings::*;

@@ -13,7 +13,7 @@ use governance::break_glass::{Grant, NewSession, Session};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId, TokenId};
 use governance::request::Request;
 use governance::wire::Ref;
-use governance::wire::break_glass::{AdditionBody, SessionPayload, SessionPurpose, SessionRequest, Started};
+use governance::wire::break_glass::{AdditionBody, SessionPayload, SessionPurpose, Started};
 use governance::{Facts, FieldErrors, Permission, Refusal, StateName};
 
 /// Widens the caller's session, or opens a request for that if a policy protects `break_glass.initiate`. The session
@@ -90,7 +90,7 @@ pub(super) async fn open_addition_request(
     let token_refs = grant.tokens.iter().map(name).collect();
     let wider = NewSession { grant, length: session.ends_at - at };
     let payload = SessionPayload::from_new_session(&wider, token_refs, &facts.directory);
-    let payload = SessionRequest::new(payload, Some(SessionPurpose::adds_to(session.id)));
+    let payload = SessionPayload { purpose: Some(SessionPurpose::AddsTo { session: session.id }), ..payload };
     request::open(tx, system, caller, payload, reason, facts).await
 }
 

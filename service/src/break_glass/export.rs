@@ -4,13 +4,12 @@ use super::BreakGlassFilter;
 use super::list::find_page;
 use crate::audit::export::csv::encode_rows;
 use crate::page::PageRequest;
-use crate::store::break_glass;
 use crate::store::organization::{facts, organizations};
 use crate::{Caller, Error, System};
 use chrono::SecondsFormat;
 use governance::ids::MemberId;
 use governance::report::escape_formula;
-use governance::wire::break_glass::{SessionState, SessionView, StatedPeriod};
+use governance::wire::break_glass::{SessionState, SessionView};
 use governance::wire::directory::TokenScope;
 use governance::{Roster, Timestamp};
 
@@ -94,14 +93,13 @@ impl Export {
         let seek = PageRequest { after, ..PageRequest::first() };
         let page = find_page(&tx, system, caller, &facts, &self.filter, &seek).await?;
         self.next = page.next.map_or(SessionExportStage::Done, |next| SessionExportStage::Page(Some(next)));
-        let stated = break_glass::stated_periods(&tx, caller.organization, page.items.iter().map(|one| one.id)).await?;
-        let to_row =
-            |session: &SessionView| to_csv_row(session, stated.get(&session.id), &facts.roster).map(escape_formula);
+        let to_row = |session: &SessionView| to_csv_row(session, &facts.roster).map(escape_formula);
         encode_rows(page.items.iter().map(to_row)).map(Some)
     }
 }
 
-fn to_csv_row(session: &SessionView, stated: Option<&StatedPeriod>, roster: &Roster) -> [String; COLUMNS.len()] {
+fn to_csv_row(session: &SessionView, roster: &Roster) -> [String; COLUMNS.len()] {
+    let stated = session.recorded_later.as_ref();
     let instant = |at: Timestamp| at.to_rfc3339_opts(SecondsFormat::Secs, true);
     let email = roster.member(MemberId(session.holder.id)).map(|member| member.email.clone());
     let state = match session.state {

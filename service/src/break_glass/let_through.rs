@@ -19,7 +19,6 @@ use governance::{Directory, Permission, Place, Request, Timestamp};
 
 /// The caller's way to use break-glass on a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LetThroughOffer {
     /// The caller's active session, and whether the request is within its actions and targets.
     pub session: Option<(BreakGlassSessionId, bool)>,
@@ -138,7 +137,7 @@ async fn start_or_add(
     match facts.sessions.for_holder(caller.member, system.now()) {
         Some(session) if !loaded.request.is_within(session, facts) => {
             let StartBody { reason, actions, scope, understood, .. } = start.clone();
-            let addition = AdditionBody::new(reason, actions, scope, understood);
+            let addition = AdditionBody { reason, actions, scope, understood };
             open_addition_request(tx, system, caller, session, &addition, facts.clone()).await
         }
         _ => open_start_request(tx, system, caller, start, facts.clone()).await,

@@ -3,7 +3,6 @@
 
 mod add;
 mod can_freeze;
-mod context;
 pub(crate) mod ending;
 pub mod export;
 mod filter;
@@ -25,7 +24,6 @@ mod waiting;
 
 pub use add::add_to_session;
 pub use can_freeze::can_freeze;
-pub use context::{all_with_context, with_context};
 pub(crate) use ending::end_sessions_before_restore;
 pub use filter::{BreakGlassFilter, SessionFilter};
 pub use follow_up::finish_follow_up;
@@ -79,6 +77,7 @@ async fn session_views(
             review: stored.review.as_ref().map(|review| (review.reviewed_at, review.reviewer, &review.report)),
             tokens: stored.session.grant.tokens.iter().map(name).collect(),
             bypassed: bypassed.get(&stored.session.id).copied().unwrap_or_default(),
+            recorded_later: stored.recorded_later.clone(),
             skipped: skipped.remove(&stored.session.id).unwrap_or_default(),
         };
         let view = SessionView::new(parts, facts, caller.member, system.base_url(), system.now());
@@ -102,6 +101,3 @@ async fn session_view(
     let view = all.pop().ok_or_else(|| Error::internal("failed to build a session view"))?;
     Ok(view.with_bypasses(&bypassed))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::break_glass::*;

@@ -11,9 +11,7 @@ use chrono::TimeDelta;
 use governance::break_glass::{Grant, NewSession, Session};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::Request;
-use governance::wire::break_glass::{
-    RecordBody, SessionPayload, SessionPurpose, SessionRequest, SessionWithContext, StatedPeriod,
-};
+use governance::wire::break_glass::{RecordBody, SessionPayload, SessionPurpose, SessionView, StatedPeriod};
 use governance::{Facts, FieldErrors, Permission, PolicySet};
 
 /// Stores the session, with the alerts of a start and an end. Someone else must review it. The open requests that
@@ -24,13 +22,13 @@ pub async fn record_later(
     caller: &Caller,
     body: &RecordBody,
     key: Option<&Idempotency>,
-) -> Result<SessionWithContext, Error> {
+) -> Result<SessionView, Error> {
     reject_api_token(caller)?;
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::BreakGlassInitiate).await?;
         let facts = facts::load_for_change(&tx, caller.organization).await?;
-        let (payload, reason, stated) = validate(system, body, &facts)?;
+        let (payload, reason) = validate(system, body, &facts)?;
         let request = match find_created(&tx, caller, key).await? {
             Some(earlier) => RequestId(earlier),
             None => {
@@ -45,16 +43,12 @@ pub async fn record_later(
         let stored = stored.ok_or_else(|| Error::internal("a request recorded no break-glass session"))?;
         let view = session_view(&tx, system, caller, stored, &facts).await?;
         tx.commit().await?;
-        Ok(SessionWithContext::new(view, Some(stated)))
+        Ok(view)
     })
     .await
 }
 
-fn validate(
-    system: &System,
-    body: &RecordBody,
-    facts: &Facts,
-) -> Result<(SessionRequest, String, StatedPeriod), Error> {
+fn validate(system: &System, body: &RecordBody, facts: &Facts) -> Result<(SessionPayload, String), Error> {
     let (limits, mut errors) = (&facts.settings.break_glass, FieldErrors::default());
     let reason = read_reason(&mut errors, &body.reason);
     let grant = read_grant(&mut errors, &body.actions, &body.scope, facts);
@@ -65,7 +59,7 @@ fn validate(
     let stated = errors.or(()).and(stated)?;
     let session = NewSession { grant, length: TimeDelta::zero() };
     let payload = SessionPayload::from_new_session(&session, Vec::new(), &facts.directory);
-    Ok((SessionRequest::new(payload, Some(SessionPurpose::recorded_later(stated.clone()))), reason, stated))
+    Ok((SessionPayload { purpose: Some(SessionPurpose::RecordedLater { stated }), ..payload }, reason))
 }
 
 pub(super) async fn apply(

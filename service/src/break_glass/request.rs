@@ -8,7 +8,7 @@ use crate::{Caller, Error, OrInternal, System, input};
 use governance::break_glass::Grant;
 use governance::ids::OrganizationId;
 use governance::request::Request;
-use governance::wire::break_glass::{ScopeBody, SessionPurpose, SessionRequest};
+use governance::wire::break_glass::{ScopeBody, SessionPayload, SessionPurpose};
 use governance::wire::requests::check_text;
 use governance::{Action, Facts, FieldErrors, Payload, Permission, Refusal, Target};
 
@@ -46,7 +46,7 @@ pub(super) async fn open(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    payload: SessionRequest,
+    payload: SessionPayload,
     reason: String,
     facts: Facts,
 ) -> Result<RequestWithFacts, Error> {
@@ -67,9 +67,8 @@ pub(crate) async fn run_request(
     let Some(payload @ Payload::Json { .. }) = requests::payload(tx, request.id).await? else {
         return Ok(Err(t!(break_glass.result_no_details).to_owned()));
     };
-    let asked = SessionRequest::read(request.action, &payload);
-    let Some((new_session, purpose)) = asked.and_then(|asked| Some((asked.session.new_session()?, asked.purpose)))
-    else {
+    let asked = SessionPayload::read(request.action, &payload);
+    let Some((new_session, purpose)) = asked.and_then(|asked| Some((asked.new_session()?, asked.purpose))) else {
         return Ok(Err(t!(break_glass.result_outdated).to_owned()));
     };
     if !facts.roster.has_permission(request.requester, Permission::BreakGlassInitiate) {
@@ -83,7 +82,6 @@ pub(crate) async fn run_request(
         Some(SessionPurpose::RecordedLater { stated, .. }) => {
             record::apply(tx, system, organization, stated, new_session.grant, request, facts).await
         }
-        Some(_) => Ok(Err(t!(break_glass.result_outdated).to_owned())),
     }
 }
 

@@ -15,7 +15,7 @@ use governance::break_glass::{Grant, Limits, NewSession, SessionHistory};
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId, TokenId};
 use governance::request::Request;
 use governance::wire::Ref;
-use governance::wire::break_glass::{SessionPayload, SessionRequest, StartBody, Started};
+use governance::wire::break_glass::{SessionPayload, StartBody, Started};
 use governance::{Facts, FieldErrors, Permission, StateName, Timestamp};
 
 /// Starts a session for the caller, or opens a request for it if a policy requires approval. Needs only
@@ -65,7 +65,7 @@ pub(super) async fn open_start_request(
     check_limits(tx, system, caller, &facts).await?;
     facts.settings.break_glass.check_step_up(caller.confirmed, system.now())?;
     let payload = SessionPayload::from_new_session(&new_session, token_refs, &facts.directory);
-    request::open(tx, system, caller, SessionRequest::new(payload, None), reason, facts).await
+    request::open(tx, system, caller, payload, reason, facts).await
 }
 
 /// Returns the outcome of a request: the `session` if the request has succeeded, or else a pending approval.

@@ -7,7 +7,6 @@ use governance::ids::{ClusterId, EnvironmentId};
 use governance::request::Access;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AccessTarget {
     pub cluster: ClusterId,
     /// `None` for the whole cluster.

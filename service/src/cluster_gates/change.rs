@@ -6,7 +6,7 @@ use governance::Facts;
 use governance::ids::ClusterId;
 use governance::policy::Change;
 use governance::resources::GateSettings;
-use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateInput};
+use governance::wire::cluster_gates::ClusterGateInput;
 use governance::wire::policies::Gated;
 
 /// Changes the settings that `input` names. Needs `policies.manage`.
@@ -19,40 +19,6 @@ pub async fn update(
     reason: &str,
 ) -> Result<Gated, Error> {
     edit(system, caller, id, reason, |_, facts| Ok(input.apply_to(id, facts)?)).await
-}
-
-/// Adds a trusted Kubernetes user.
-#[operation]
-pub async fn trust_user(
-    system: &System,
-    caller: &Caller,
-    id: ClusterId,
-    user: &str,
-    reason: &str,
-) -> Result<Gated, Error> {
-    edit(system, caller, id, reason, |current, facts| {
-        let trusted_users = Some(current.trusted_users.iter().cloned().chain([user.to_owned()]).collect());
-        Ok(ClusterGateBody { trusted_users, ..ClusterGateBody::default() }.apply_to(id, facts)?)
-    })
-    .await
-}
-
-/// Maps a Kubernetes user to a member or service account, which `member` names by email address, name or ID.
-#[operation]
-pub async fn map_user(
-    system: &System,
-    caller: &Caller,
-    id: ClusterId,
-    user: &str,
-    member: &str,
-    reason: &str,
-) -> Result<Gated, Error> {
-    edit(system, caller, id, reason, |current, facts| {
-        let known = current.users.iter().map(|(user, member)| (user.clone(), member.to_string()));
-        let users = Some(known.chain([(user.to_owned(), member.to_owned())]).collect());
-        Ok(ClusterGateBody { users, ..ClusterGateBody::default() }.apply_to(id, facts)?)
-    })
-    .await
 }
 
 pub(crate) async fn edit(

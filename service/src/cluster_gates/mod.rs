@@ -52,18 +52,14 @@ mod way_back;
 pub use access_targets::{AccessTarget, access_targets};
 pub use admission::{MAX_REVIEW_BYTES, PATH};
 pub use authenticate::{GateCaller, authenticate};
-pub(crate) use change::edit as edit_settings;
-pub use change::{map_user, trust_user, update};
+pub use change::update;
 pub use connect::{configuration, connect};
 pub use discard_draft::discard_draft;
 pub use draft_secrets::can_reveal_draft_secrets;
 pub use passed::passed;
 pub use review::review;
 pub use rotate_key::rotate_key;
-pub use show::{show, show_details};
+pub use show::show;
 pub use show_draft::{DraftView, show_draft};
 pub use states::{GateState, states};
 pub use submit_draft::submit_draft;
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::cluster_gates::*;

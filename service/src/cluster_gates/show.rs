@@ -8,18 +8,12 @@ use admission::Configuration;
 use governance::Permission;
 use governance::ids::ClusterId;
 use governance::wire::Ref;
-use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateDetails, ClusterGateView, ObservedUser};
+use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView, ObservedUser};
 use governance::wire::directory::TokenScope;
 
 /// Every member can see the settings. A gate that was never turned on has the default ones.
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterGateView, Error> {
-    Ok(show_details(system, caller, id).await?.view)
-}
-
-/// Like [`show`], with the settings that came later.
-#[operation]
-pub async fn show_details(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterGateDetails, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     let can_manage = tx.permissions(caller).await?.contains(&Permission::PoliciesManage);
@@ -38,11 +32,12 @@ pub async fn show_details(system: &System, caller: &Caller, id: ClusterId) -> Re
     };
     let is_outdated =
         |row: &GateRow| Configuration::new(&settings, id, &facts).compare(&row.key, &row.last_revision).is_some();
-    let view = ClusterGateView {
+    let sync_accounts = settings.sync_accounts().into_iter().filter_map(|id| facts.roster.service_account(id));
+    Ok(ClusterGateView {
         settings: ClusterGateBody::from_settings(&settings, &facts),
         last_seen_at: row.as_ref().and_then(|row| row.last_seen_at),
         outdated: row.as_ref().is_some_and(is_outdated),
         users: seen.into_iter().map(describe).collect(),
-    };
-    Ok(ClusterGateDetails::new(view, &settings, &facts.roster))
+        sync_accounts: sync_accounts.map(|account| account.name.clone()).collect(),
+    })
 }

@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 
 /// The default is the state of a gate that was never turned on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct GateState {
     pub mode: GateMode,
     pub has_called: bool,

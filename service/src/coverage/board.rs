@@ -21,7 +21,6 @@ const MAX_LINES_PER_CELL: usize = 2;
 const MAX_ENVIRONMENTS_PER_PROJECT: usize = 6;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Board {
     /// The page's projects, by slug.
     pub rows: Vec<BoardRow>,
@@ -33,7 +32,6 @@ pub struct Board {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BoardRow {
     pub project: Project,
     /// The names of the teams that the project is restricted to.
@@ -47,7 +45,6 @@ pub struct BoardRow {
 
 /// An environment with the releases that the caller can read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BoardCell {
     pub id: EnvironmentId,
     pub coverage: CoverageItem,

@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 
 /// Absent fields match everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CoverageFilter {
     /// Defaults to `release.deploy`.
     pub action: Option<String>,
@@ -58,5 +57,5 @@ pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> 
     let found = all
         .iter()
         .filter(|(target, item)| is_wanted(target) && filter.production.is_none_or(|is| is == item.production));
-    Ok(CoverageView::new(action, with_deployments(&tx, system, caller, &Vec::from_iter(found)).await?))
+    Ok(CoverageView { action, items: with_deployments(&tx, system, caller, &Vec::from_iter(found)).await? })
 }

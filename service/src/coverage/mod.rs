@@ -19,10 +19,10 @@ pub use history::history;
 pub use list::{CoverageFilter, list};
 pub use options::{BindingOptions, binding_options};
 pub(crate) use production_gaps::protects_policies;
-pub use production_gaps::{ProductionGaps, production_gaps_by_kind};
+pub use production_gaps::{ProductionGaps, production_gaps};
 pub use releases::{Release, releases};
 pub use show::{PlaceBinding, PlaceCoverage, show};
-pub use table::{CoverageTable, TableQuery, filtered_table};
+pub use table::{CoverageTable, TableQuery, table};
 
 use crate::store::Tx;
 use crate::store::organization::facts;
@@ -80,6 +80,3 @@ async fn with_deployments(
     };
     Ok(found.iter().map(complete).collect())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::coverage::*;

@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BindingOptions {
     pub action: Action,
     pub targets: Vec<(Target, CoverageItem)>,

@@ -8,7 +8,6 @@ use governance::{Action, Facts, Target};
 
 /// The numbers of targets in production that can be changed without anyone else's approval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ProductionGaps {
     /// By a deployment, a promotion or a rollback.
     pub environments: usize,
@@ -23,7 +22,7 @@ impl ProductionGaps {
 }
 
 #[operation]
-pub async fn production_gaps_by_kind(system: &System, caller: &Caller) -> Result<ProductionGaps, Error> {
+pub async fn production_gaps(system: &System, caller: &Caller) -> Result<ProductionGaps, Error> {
     let (_, facts) = begin_read(system, caller).await?;
     let environments = cache::items(system, caller, &facts, RELEASE_ACTIONS).await?;
     let clusters =

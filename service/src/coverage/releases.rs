@@ -19,7 +19,6 @@ const MAX_SEARCHED: u64 = 50;
 
 /// A deployment, a promotion or a rollback.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Release {
     pub id: RequestId,
     pub number: u64,

@@ -15,7 +15,6 @@ use governance::wire::policies::BindingView;
 use governance::{Action, Facts, Mode, Place, Timestamp};
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct PlaceCoverage {
     /// Each action that can be requested on the resource.
     pub actions: Vec<(Action, Protection)>,
@@ -36,7 +35,6 @@ pub struct PlaceCoverage {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct PlaceBinding {
     pub binding: BindingView,
     /// The policy in one sentence.

@@ -16,7 +16,6 @@ use uuid::Uuid;
 const PROJECTS_PER_PAGE: usize = 50;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CoverageTable {
     pub action: Action,
     /// The page's environments, project by project.
@@ -41,7 +40,6 @@ pub struct CoverageTable {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TableQuery {
     /// Defaults to `release.deploy`, which includes promotions and rollbacks.
     pub action: Option<String>,
@@ -56,7 +54,7 @@ pub struct TableQuery {
 }
 
 #[operation]
-pub async fn filtered_table(system: &System, caller: &Caller, query: &TableQuery) -> Result<CoverageTable, Error> {
+pub async fn table(system: &System, caller: &Caller, query: &TableQuery) -> Result<CoverageTable, Error> {
     let (tx, facts) = begin_read(system, caller).await?;
     let action = find_action(query.action.as_deref(), &facts)?;
     let cluster_actions = actions_for_clusters(action, &facts);

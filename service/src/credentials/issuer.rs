@@ -90,7 +90,7 @@ impl Issuer {
     }
 
     pub(crate) fn view(&self, organization: OrganizationId) -> IssuerView {
-        IssuerView::new(self.url_for(organization), self.minutes)
+        IssuerView { issuer: self.url_for(organization), minutes: self.minutes }
     }
 
     pub(crate) fn token_life(&self) -> TimeDelta {

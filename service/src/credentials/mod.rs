@@ -1,4 +1,4 @@
-//! Countersign as an OpenID Connect issuer (docs/guides/credentials.md). Only a [claim](crate::requests::claim_with_credentials)
+//! Countersign as an OpenID Connect issuer (docs/guides/credentials.md). Only a [claim](crate::requests::claim)
 //! returns tokens, and the [renewal](crate::requests::renew_tokens) of a person's access.
 
 mod issuer;

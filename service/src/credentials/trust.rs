@@ -18,7 +18,6 @@ use uuid::Uuid;
 const MAX_ROLE_NAME_CHARS: usize = 55;
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CredentialTrust {
     pub issuer: IssuerView,
     /// For people, it has no ID.

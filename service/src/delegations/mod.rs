@@ -54,6 +54,3 @@ async fn close(
     let ended = |delegation| Happening::DelegationEnded { delegation, early };
     record_event(tx, system, organization, actor, delegation, roster, ended).await
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::delegations::*;

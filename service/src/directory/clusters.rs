@@ -16,7 +16,7 @@ use governance::ids::ClusterId;
 use governance::labels::{self, Labels};
 use governance::resources::{Cluster, Directory, GateMode};
 use governance::wire::directory::{ClusterBody, ClusterView};
-use governance::{Digest, FieldErrors, Permission, Place};
+use governance::{FieldErrors, Permission, Place};
 
 /// Returns all clusters, sorted by slug.
 #[operation]
@@ -83,26 +83,9 @@ pub async fn create(
 /// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it.
 ///
 /// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to a target.
+/// For web pages, which ask before a policy stops applying, it fails with [`Error::Unconfirmed`] until they confirm.
 #[operation]
-pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
-    update_with_consent(system, caller, id, body, Consent::Implied).await
-}
-
-/// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
-///
-/// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
-#[operation]
-pub async fn update_confirmed(
-    system: &System,
-    caller: &Caller,
-    id: ClusterId,
-    body: ClusterBody,
-    confirmed: Option<Digest>,
-) -> Result<ClusterView, Error> {
-    update_with_consent(system, caller, id, body, Consent::Required(confirmed)).await
-}
-
-async fn update_with_consent(
+pub async fn update(
     system: &System,
     caller: &Caller,
     id: ClusterId,

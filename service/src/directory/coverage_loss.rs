@@ -33,19 +33,11 @@ pub(super) async fn check_omitted_field(
 
 /// Whether a change that removes targets from policies needs confirmation.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Consent {
     /// No confirmation is needed, because the caller is an API client.
     Implied,
     /// A person must confirm. Holds the digest of the impact that they confirmed, if any.
-    #[non_exhaustive]
     Required(Option<Digest>),
-}
-
-impl Consent {
-    pub const fn required(confirmed: Option<Digest>) -> Self {
-        Self::Required(confirmed)
-    }
 }
 
 /// Fails with [`Error::Unconfirmed`] if the change removes targets from policies or schedules without the required confirmation.

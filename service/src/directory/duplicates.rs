@@ -109,6 +109,3 @@ async fn load_view(tx: &Tx, caller: &Caller, member: &Member, roster: &Roster) -
     let joined = members::join_times(tx, caller.organization).await?;
     Ok(views::member_view(member, roster, joined.get(&member.id).copied().unwrap_or_default()))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::directory_duplicates::*;

@@ -18,35 +18,23 @@ use governance::ids::{EnvironmentId, ProjectId};
 use governance::labels::{self, Labels};
 use governance::names::sort_key;
 use governance::resources::{Directory, Environment};
+use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
-use governance::wire::environments::{EnvironmentDetails, EnvironmentInput};
 use governance::{FieldErrors, Permission, Place};
 
 /// Returns all environments, sorted by project and name.
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
-    Ok(list_details(system, caller).await?.into_iter().map(|details| details.view).collect())
-}
-
-/// Like [`list`], with `countsAs`.
-#[operation]
-pub async fn list_details(system: &System, caller: &Caller) -> Result<Vec<EnvironmentDetails>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let all = directory.environments();
     let mut environments: Vec<_> = all.map(|environment| views::environment_view(environment, &directory)).collect();
-    environments.sort_by_cached_key(|one| (one.view.project.name.clone(), sort_key(&one.view.name)));
+    environments.sort_by_cached_key(|one| (one.project.name.clone(), sort_key(&one.name)));
     Ok(environments)
 }
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
-    show_details(system, caller, id).await.map(|details| details.view)
-}
-
-/// Like [`show`], with `countsAs`.
-#[operation]
-pub async fn show_details(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentDetails, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
@@ -54,12 +42,12 @@ pub async fn show_details(system: &System, caller: &Caller, id: EnvironmentId) -
 }
 
 #[operation]
-pub async fn create_input(
+pub async fn create(
     system: &System,
     caller: &Caller,
-    body: EnvironmentInput,
+    body: EnvironmentBody,
     key: Option<&Idempotency>,
-) -> Result<EnvironmentDetails, Error> {
+) -> Result<EnvironmentView, Error> {
     retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
@@ -83,7 +71,7 @@ async fn insert(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    body: &EnvironmentInput,
+    body: &EnvironmentBody,
     directory: &Directory,
 ) -> Result<(Environment, Directory), Error> {
     let ValidatedEnvironment { environment, aliases, labels, counts_as } =
@@ -108,13 +96,13 @@ async fn insert(
 /// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to the environment.
 /// For web pages, which ask before a policy stops applying, it fails with [`Error::Unconfirmed`] until they confirm.
 #[operation]
-pub async fn update_input(
+pub async fn update(
     system: &System,
     caller: &Caller,
     id: EnvironmentId,
-    body: EnvironmentInput,
+    body: EnvironmentBody,
     consent: Consent,
-) -> Result<EnvironmentDetails, Error> {
+) -> Result<EnvironmentView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -188,7 +176,7 @@ struct ValidatedEnvironment {
 fn validate(
     id: EnvironmentId,
     before: Option<&Environment>,
-    body: &EnvironmentInput,
+    body: &EnvironmentBody,
     directory: &Directory,
 ) -> Result<ValidatedEnvironment, Error> {
     let mut errors = FieldErrors::default();
@@ -250,6 +238,3 @@ fn resolve_project(
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::environments::*;

@@ -283,6 +283,3 @@ pub(crate) fn describe_membership_changes(before: &Member, after: &Member, roste
     descriptions.extend(before.roles.difference(&after.roles).map(|id| t!(directory.took_role, role = role(id), name)));
     descriptions
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::directory_members::*;

@@ -7,9 +7,9 @@ use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::{ClusterId, EnvironmentId};
-use governance::policy::production::{PRODUCTION, is_production, not_covering_any};
+use governance::policy::production::{PRODUCTION, is_production, not_covering};
 use governance::resources::Cluster;
-use governance::wire::environments::EnvironmentDetails;
+use governance::wire::directory::EnvironmentView;
 use governance::{Permission, Place};
 use std::collections::BTreeSet;
 
@@ -30,7 +30,6 @@ pub async fn has_cluster(system: &System, caller: &Caller, id: ClusterId) -> Res
 
 /// Environments and clusters that should count as production.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ProductionTargets {
     pub environments: BTreeSet<EnvironmentId>,
     pub clusters: BTreeSet<ClusterId>,
@@ -39,7 +38,7 @@ pub struct ProductionTargets {
 /// Lets environments and clusters count as production, with the permissions of changing each. Those that count as
 /// something already stay as they are, so none loses a policy.
 #[operation]
-pub async fn include_targets(system: &System, caller: &Caller, targets: &ProductionTargets) -> Result<(), Error> {
+pub async fn include(system: &System, caller: &Caller, targets: &ProductionTargets) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -87,13 +86,10 @@ pub async fn include_targets(system: &System, caller: &Caller, targets: &Product
 pub async fn policies_missing(
     system: &System,
     caller: &Caller,
-    environment: &EnvironmentDetails,
+    environment: &EnvironmentView,
 ) -> Result<Vec<String>, Error> {
     let tx = begin_read(system, caller).await?;
     let set = facts::policy_set(&tx, caller.organization).await?;
-    let names = Vec::from_iter(environment.counts_as.iter().chain([&environment.view.name]).map(String::as_str));
-    Ok(not_covering_any(&set, &names).into_iter().map(str::to_owned).collect())
+    let names = Vec::from_iter(environment.counts_as.iter().chain([&environment.name]).map(String::as_str));
+    Ok(not_covering(&set, &names).into_iter().map(str::to_owned).collect())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::production::*;

@@ -13,19 +13,12 @@ use governance::ids::ProjectId;
 use governance::policy::production::preset_counts_as;
 use governance::resources::{Directory, Project};
 use governance::wire::directory::{ProjectBody, ProjectView};
-use governance::wire::environments::ProjectDetails;
 use governance::{FieldErrors, Permission, Place};
 use serde::Serialize;
 
 /// Returns all projects with their environments, sorted by slug.
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
-    Ok(list_details(system, caller).await?.into_iter().map(ProjectView::from).collect())
-}
-
-/// Like [`list`], with each environment's `countsAs`.
-#[operation]
-pub async fn list_details(system: &System, caller: &Caller) -> Result<Vec<ProjectDetails>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let mut projects = views::project_views(&directory);
@@ -35,12 +28,6 @@ pub async fn list_details(system: &System, caller: &Caller) -> Result<Vec<Projec
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
-    show_details(system, caller, id).await.map(ProjectView::from)
-}
-
-/// Like [`show`], with each environment's `countsAs`.
-#[operation]
-pub async fn show_details(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectDetails, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     directory
@@ -49,34 +36,8 @@ pub async fn show_details(system: &System, caller: &Caller, id: ProjectId) -> Re
         .ok_or(Error::NotFound(t!(errors.project)))
 }
 
-/// Creates a project without environments. Fails with [`Error::Conflict`] if it reuses a name in a way that would
-/// bypass a policy whose changes require approval.
-#[operation]
-pub async fn create(
-    system: &System,
-    caller: &Caller,
-    body: ProjectBody,
-    key: Option<&Idempotency>,
-) -> Result<ProjectView, Error> {
-    create_with_environments(system, caller, body, &[], key).await
-}
-
-/// Like [`create`], with environments of these names. Their errors are in the field `environments`.
-#[operation]
-pub async fn create_with_environments(
-    system: &System,
-    caller: &Caller,
-    body: ProjectBody,
-    environment_names: &[String],
-    key: Option<&Idempotency>,
-) -> Result<ProjectView, Error> {
-    let new = NewProject::new(body, environment_names.to_vec());
-    insert(system, caller, &new, |_| None, key).await.map(ProjectView::from)
-}
-
-/// A project as its form has it.
+/// A new project. Errors about its environments are in the field `environments`.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct NewProject {
     pub body: ProjectBody,
     pub environments: Vec<String>,
@@ -92,25 +53,17 @@ impl NewProject {
     }
 }
 
-/// Like [`create_with_environments`], but environments such as `prod-eu` count as production. Creates the team and the
-/// service account if they're missing, which needs the permissions for that.
+/// Creates a project. Environments such as `prod-eu` count as production. Creates the team and the service account if
+/// they're missing, which needs the permissions for that.
+///
+/// Fails with [`Error::Conflict`] if it reuses a name in a way that would bypass a policy whose changes require approval.
 #[operation]
-pub async fn create_with_team(
+pub async fn create(
     system: &System,
     caller: &Caller,
     new: &NewProject,
     key: Option<&Idempotency>,
-) -> Result<ProjectDetails, Error> {
-    insert(system, caller, new, preset_counts_as, key).await
-}
-
-async fn insert(
-    system: &System,
-    caller: &Caller,
-    new: &NewProject,
-    counts_as: fn(&str) -> Option<String>,
-    key: Option<&Idempotency>,
-) -> Result<ProjectDetails, Error> {
+) -> Result<ProjectView, Error> {
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
@@ -124,7 +77,7 @@ async fn insert(
         let mut errors = FieldErrors::default();
         let grantees = additions.grantees(&mut errors, &new.team, &new.service_account);
         additions.add_project(project.clone(), aliases, grantees);
-        additions.add_environments(&mut errors, project.id, &new.environments, counts_as);
+        additions.add_environments(&mut errors, project.id, &new.environments, preset_counts_as);
         errors.or(())?;
         let created = additions.check(&tx, caller).await?.map_err(|reused| Error::Conflict(reused.message))?;
         additions.save(&tx, caller, &created).await?;
@@ -140,17 +93,6 @@ async fn insert(
 /// Fails with [`Error::Conflict`] if reusing a name would bypass a policy whose changes require approval.
 #[operation]
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
-    update_details(system, caller, id, body).await.map(ProjectView::from)
-}
-
-/// Like [`update`], and returns each environment's `countsAs`.
-#[operation]
-pub async fn update_details(
-    system: &System,
-    caller: &Caller,
-    id: ProjectId,
-    body: ProjectBody,
-) -> Result<ProjectDetails, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;

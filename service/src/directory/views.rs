@@ -5,8 +5,8 @@ use governance::names::sort_key;
 use governance::people::{Member, OrgRole, Roster};
 use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::wire::Ref;
+use governance::wire::directory::ProjectView;
 use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgRoleView, TeamView};
-use governance::wire::environments::{EnvironmentDetails, ProjectDetails};
 use governance::{Place, Timestamp};
 use std::collections::BTreeMap;
 
@@ -43,11 +43,11 @@ pub(super) fn role_view(role: &OrgRole, roster: &Roster) -> OrgRoleView {
     }
 }
 
-pub(super) fn project_view(project: &Project, directory: &Directory) -> ProjectDetails {
+pub(super) fn project_view(project: &Project, directory: &Directory) -> ProjectView {
     project_with(project, directory.environments().filter(|environment| environment.project == project.id), directory)
 }
 
-pub(super) fn project_views(directory: &Directory) -> Vec<ProjectDetails> {
+pub(super) fn project_views(directory: &Directory) -> Vec<ProjectView> {
     let mut by_project = BTreeMap::<_, Vec<&Environment>>::new();
     for environment in directory.environments() {
         by_project.entry(environment.project).or_default().push(environment);
@@ -62,16 +62,17 @@ fn project_with<'a>(
     project: &Project,
     own: impl IntoIterator<Item = &'a Environment>,
     directory: &Directory,
-) -> ProjectDetails {
+) -> ProjectView {
     let mut environments: Vec<_> = own.into_iter().map(|one| environment_view(one, directory)).collect();
-    environments.sort_by_cached_key(|environment| sort_key(&environment.view.name));
-    ProjectDetails::new(project, environments, directory.aliases(Place::Project(project.id)).to_vec())
+    environments.sort_by_cached_key(|environment| sort_key(&environment.name));
+    let aliases = directory.aliases(Place::Project(project.id)).to_vec();
+    ProjectView { id: project.id.0, slug: project.slug.clone(), name: project.name.clone(), environments, aliases }
 }
 
-pub(super) fn environment_view(environment: &Environment, directory: &Directory) -> EnvironmentDetails {
+pub(super) fn environment_view(environment: &Environment, directory: &Directory) -> EnvironmentView {
     let project = directory.project(environment.project).map_or("", |project| &project.slug);
     let cluster = environment.cluster.and_then(|id| directory.cluster(id));
-    let view = EnvironmentView {
+    EnvironmentView {
         id: environment.id.0,
         project: Ref::new(environment.project.0, project),
         name: environment.name.clone(),
@@ -80,8 +81,8 @@ pub(super) fn environment_view(environment: &Environment, directory: &Directory)
         aliases: directory.aliases(Place::Environment(environment.id)).to_vec(),
         labels: directory.labels(Place::Environment(environment.id)).clone(),
         inherited_labels: directory.inherited_labels(environment),
-    };
-    EnvironmentDetails::new(view, directory.counts_as(environment.id).map(str::to_owned))
+        counts_as: directory.counts_as(environment.id).map(str::to_owned),
+    }
 }
 
 pub(super) fn cluster_view(cluster: &Cluster, directory: &Directory) -> ClusterView {

@@ -12,9 +12,6 @@ mod list;
 mod secret;
 mod views;
 
-#[allow(deprecated)]
-#[doc(hidden)]
-pub use crate::deprecated::executor_sending as sending;
 pub use change::change;
 pub use create::create;
 pub use delete::delete;
@@ -48,6 +45,3 @@ async fn begin_read(system: &System, caller: &Caller) -> Result<(Tx, Directory),
 fn view(system: &System, executor: Executor, directory: &Directory) -> ExecutorView {
     views::executor_view(executor, directory, system.now())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::executors::*;

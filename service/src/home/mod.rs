@@ -4,18 +4,11 @@
 mod follow_ups;
 mod policy_to_enforce;
 mod production;
-mod recent_failures;
 mod safety;
 mod setup_progress;
 
 pub use follow_ups::{OwnFollowUp, follow_ups};
 pub use policy_to_enforce::policy_to_enforce;
 pub use production::recent_in_production;
-pub use recent_failures::recent_failures;
 pub use safety::{Safety, safety};
-pub use setup_progress::{ApproverShortage, SetupProgress, SetupStatus, setup_status};
-
-#[doc(hidden)]
-pub use crate::deprecated::home::*;
-#[doc(hidden)]
-pub use crate::deprecated::operations::home::*;
+pub use setup_progress::{ApproverShortage, SetupProgress, setup_progress};

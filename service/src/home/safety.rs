@@ -13,7 +13,6 @@ use governance::people::Roster;
 const SETUP_PERIOD: TimeDelta = TimeDelta::days(30);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Safety {
     /// Whether email, Slack or a webhook is set up.
     pub notifies: bool,

@@ -11,7 +11,7 @@ use governance::wire::directory::TokenScope;
 use governance::{Facts, Permission, Place, Policy, Target};
 
 /// The setup steps that lead to the first approval, and whether each is done.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SetupProgress {
     /// An environment or a cluster exists that a policy can protect.
     pub has_target: bool,
@@ -19,11 +19,6 @@ pub struct SetupProgress {
     pub is_protected: bool,
     /// Enough others can approve the caller's requests under all such policies.
     pub has_approvers: bool,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SetupStatus {
-    pub progress: SetupProgress,
     /// The policy that lacks the most approvers for the caller's requests, if any does.
     pub shortage: Option<ApproverShortage>,
 }
@@ -49,7 +44,7 @@ pub(super) const SETUP_PERMISSIONS: [Permission; 3] =
 
 /// Returns `None` if the caller can't complete any step, or once a person has approved a request.
 #[operation]
-pub async fn setup_status(system: &System, caller: &Caller) -> Result<Option<SetupStatus>, Error> {
+pub async fn setup_progress(system: &System, caller: &Caller) -> Result<Option<SetupProgress>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     let permissions = tx.permissions(caller).await?;
@@ -72,12 +67,12 @@ pub async fn setup_status(system: &System, caller: &Caller) -> Result<Option<Set
     let in_effect: Vec<(&Policy, BindingPools)> = in_effect.collect();
     let shortages = in_effect.iter().filter_map(|(policy, pools)| total_shortage(policy, pools, caller.member));
     let shortage = shortages.max_by_key(|shortage| shortage.missing);
-    let progress = SetupProgress {
+    Ok(Some(SetupProgress {
         has_target: possible_targets(&facts).next().is_some(),
         is_protected: !in_effect.is_empty(),
         has_approvers: !in_effect.is_empty() && shortage.is_none(),
-    };
-    Ok(Some(SetupStatus { progress, shortage }))
+        shortage,
+    }))
 }
 
 fn possible_targets(facts: &Facts) -> impl Iterator<Item = Place> {

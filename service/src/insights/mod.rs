@@ -3,13 +3,11 @@
 
 mod csv_export;
 mod gauges;
-mod recent;
 mod requests;
 pub mod upkeep;
 
 pub use csv_export::{InsightsCsv, export_csv};
 pub use gauges::{Gauges, gauges};
-pub use recent::{PeriodComparison, RecentFigures, recent_figures};
 pub use requests::{NamedSegment, RequestFilter, RequestSegment, requests, resolve_segment_names};
 
 use crate::store::Tx;
@@ -241,6 +239,3 @@ fn segment_id(segment: Option<RequestSegment>, organization: OrganizationId) -> 
         Some(RequestSegment::Expired) => stored::expired_metric_id(),
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::insights::*;

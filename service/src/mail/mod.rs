@@ -4,10 +4,4 @@
 pub(crate) mod composing;
 mod settings;
 
-#[allow(deprecated)]
-#[doc(hidden)]
-pub use crate::deprecated::mail_sending as sending;
 pub use settings::{FailedMail, MailOverview, overview, retry, test};
-
-#[doc(hidden)]
-pub use crate::deprecated::mail::*;

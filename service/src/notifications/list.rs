@@ -26,14 +26,6 @@ pub async fn list(
     Ok(Page { items: store::build_views(&tx, system, caller, rows).await?, next })
 }
 
-#[operation]
-pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
-    reject_tokens(caller)?;
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
-    Ok(store::count_unread(&tx, caller, None, system.now()).await?.notifications)
-}
-
 /// The contents of the notification bell in every page's header.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NotificationBell {

@@ -10,7 +10,7 @@ mod read;
 pub(crate) mod upkeep;
 
 pub use alerts::{list_alerts, mark_alerts_read, mark_session_alerts_read};
-pub use list::{MAX_UNREAD_COUNT, NotificationBell, bell, list, unread};
+pub use list::{MAX_UNREAD_COUNT, NotificationBell, bell, list};
 pub use preferences::{preferences, set_preferences};
 pub use read::{mark_read, mark_request_read};
 
@@ -19,6 +19,3 @@ use crate::{Caller, Error};
 fn reject_tokens(caller: &Caller) -> Result<(), Error> {
     caller.require_in_person(t!(errors.have_notifications))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::notifications::*;

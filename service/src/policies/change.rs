@@ -41,17 +41,6 @@ pub(crate) async fn change(
     key: Option<(&Idempotency, Uuid)>,
     prepare: impl FnOnce(&Facts) -> Result<ChangeSet, Error>,
 ) -> Result<Option<Gated>, Error> {
-    change_with_limits(system, caller, change_reason, key, |facts| prepare(facts)).await
-}
-
-/// Like [`change`]. `prepare` also adds the limits of the schedules that it saves to the facts.
-pub(crate) async fn change_with_limits(
-    system: &System,
-    caller: &Caller,
-    change_reason: ChangeReason,
-    key: Option<(&Idempotency, Uuid)>,
-    prepare: impl FnOnce(&mut Facts) -> Result<ChangeSet, Error>,
-) -> Result<Option<Gated>, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     if find_created(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
@@ -59,8 +48,8 @@ pub(crate) async fn change_with_limits(
         // return that call's result.
         return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
     }
-    let mut facts = facts::load(&tx, caller.organization).await?;
-    let set = prepare(&mut facts)?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    let set = prepare(&facts)?;
     let Some(gated) = change_in_transaction(&tx, system, caller, &change_reason, set, facts).await? else {
         return Ok(None);
     };
@@ -167,7 +156,7 @@ pub(crate) async fn write_changes(
     facts: &Facts,
 ) -> Result<(), Error> {
     for step in &applied.steps {
-        write_change(tx, author, &step.change, facts).await?;
+        write_change(tx, author, &step.change).await?;
     }
     let event = |step: &ChangeStep| Event {
         at: author.at,
@@ -185,7 +174,7 @@ pub(crate) async fn write_changes(
     events::append_with_evidence(tx, author.organization, &new, evidence).await.map(drop)
 }
 
-async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change, facts: &Facts) -> Result<(), Error> {
+async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change) -> Result<(), Error> {
     let saved_by =
         || author.actor.member_id().ok_or_else(|| Error::internal("the author of a policy version is not a member"));
     match change {
@@ -208,10 +197,7 @@ async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change, facts: &F
             actions::set_archived(tx, author.organization, *action, Some(author.at)).await
         }
         Change::RestoreAction { action } => actions::set_archived(tx, author.organization, *action, None).await,
-        Change::SaveSchedule { next } => {
-            schedules::save(tx, author.organization, next, next.environments(&facts.directory), saved_by()?, author.at)
-                .await
-        }
+        Change::SaveSchedule { next } => schedules::save(tx, author.organization, next, saved_by()?, author.at).await,
         Change::ArchiveSchedule { schedule } => schedules::retire(tx, *schedule).await,
         Change::SetGate { cluster, settings, .. } => {
             cluster_gates::save(tx, author.organization, *cluster, settings).await

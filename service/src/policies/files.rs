@@ -1,7 +1,7 @@
 //! Policy files: export, plan and apply.
 
 use super::ChangeReason;
-use super::change::{change_with_limits, find_earlier};
+use super::change::{change, find_earlier};
 use crate::actions::schema;
 use crate::store::database::idempotency::retry_on_conflict;
 use crate::store::organization::facts;
@@ -9,7 +9,7 @@ use crate::store::policies::{self, PolicyVersionRecord};
 use crate::{Caller, Error, Idempotency, System};
 use governance::names;
 use governance::policy::{Change, ChangeSet};
-use governance::policy_file::{CurrentVersion, Plan, PolicyDocument, PolicyFile, Verb};
+use governance::policy_file::{CurrentVersion, Plan, PolicyFile, Verb};
 use governance::wire::directory::TokenScope;
 use governance::wire::policies::Gated;
 use governance::{Digest, Facts, FieldErrors};
@@ -37,13 +37,6 @@ pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Erro
     Ok(PolicyFile::from_facts(&facts::load(&tx, caller.organization).await?))
 }
 
-/// Like [`export`], with the limits of schedules.
-#[operation]
-pub async fn export_document(system: &System, caller: &Caller) -> Result<PolicyDocument, Error> {
-    let tx = begin_read(system, caller).await?;
-    Ok(PolicyDocument::from_facts(&facts::load(&tx, caller.organization).await?))
-}
-
 async fn begin_read(system: &System, caller: &Caller) -> Result<crate::store::Tx, Error> {
     // A token that can change policies can also read them.
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
@@ -56,7 +49,7 @@ async fn begin_read(system: &System, caller: &Caller) -> Result<crate::store::Tx
 ///
 /// [`Error::Invalid`] names fields by path, such as `policies[2].quorum.requiredTeamIds`.
 #[operation]
-pub async fn plan_document(system: &System, caller: &Caller, file: &PolicyDocument) -> Result<Plan, Error> {
+pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
     let tx = begin_read(system, caller).await?;
     let facts = facts::load_with_deleted(&tx, caller.organization).await?;
     let stored = policies::list(&tx, caller.organization, false).await?;
@@ -76,7 +69,7 @@ pub async fn plan_document(system: &System, caller: &Caller, file: &PolicyDocume
     Ok(plan)
 }
 
-async fn validate_payload_schemas(system: &System, file: &PolicyDocument) -> Result<FieldErrors, Error> {
+async fn validate_payload_schemas(system: &System, file: &PolicyFile) -> Result<FieldErrors, Error> {
     let mut faults = FieldErrors::default();
     for (index, action) in file.actions.iter().flatten().enumerate() {
         faults.0.extend(system.schemas().check_schema(&format!("actions[{index}].payloadSchema"), action).await?.0);
@@ -90,10 +83,10 @@ async fn validate_payload_schemas(system: &System, file: &PolicyDocument) -> Res
 /// Fails with [`Error::Conflict`] if something would be archived without `prune`, or if `base` is outdated. Fails with
 /// [`Error::Unconfirmed`] on an unconfirmed lockout.
 #[operation]
-pub async fn apply_document(
+pub async fn apply(
     system: &System,
     caller: &Caller,
-    file: &PolicyDocument,
+    file: &PolicyFile,
     options: &ApplyOptions,
     key: Option<&Idempotency>,
 ) -> Result<Gated, Error> {
@@ -104,7 +97,7 @@ pub async fn apply_document(
         let faults = validate_payload_schemas(system, file).await?;
         let fallback_id: Uuid = system.new_id();
         let change_reason = ChangeReason::new(&options.reason, options.confirmed);
-        let gated = change_with_limits(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
+        let gated = change(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
             check_base_is_current(options.base, facts)?;
             let set = schema::with_schema_errors(file.changes(facts, || system.new_id()), faults)?;
             if !options.prune {
@@ -139,8 +132,3 @@ fn check_nothing_archived(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     }
     Err(Error::Conflict(t!(policies.would_be_archived, names = names.join(", "))))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::policy_files::*;
-#[doc(hidden)]
-pub use crate::deprecated::policies_files::*;

@@ -32,10 +32,5 @@ pub use lockout_recovery::{find_locking_policies, force_unbind};
 pub use pending::{PendingChange, pending_changes};
 pub use restore::restore;
 pub use save::{PolicySaveResult, save, save_and_bind};
-pub use show::{list, names, production_policies_not_covering, show};
+pub use show::{list, names, show};
 pub use versions::{compare, compare_draft, version, versions};
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::policies::*;
-#[doc(hidden)]
-pub use crate::deprecated::policies::*;

@@ -41,7 +41,7 @@ pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<Pen
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let mut pending = Vec::new();
-    for (request, set, _) in policies::proposed_changes(&tx, waiting.keys().copied()).await? {
+    for (request, set) in policies::proposed_changes(&tx, waiting.keys().copied()).await? {
         let number = waiting.get(&request).copied().unwrap_or_default();
         let number = u64::try_from(number).or_internal()?;
         let changes = set.changes.iter().filter_map(|change| describe_change(change, &facts));

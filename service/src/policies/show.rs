@@ -6,7 +6,6 @@ use crate::store::organization::facts;
 use crate::store::policies;
 use crate::{Caller, Error, System};
 use governance::ids::TemplateId;
-use governance::policy::production;
 use governance::wire::directory::TokenScope;
 use governance::wire::policies::PolicyView;
 use governance::wire::{Page, Ref};
@@ -52,18 +51,4 @@ pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<Po
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     policy_view(&policies::find(&tx, caller.organization, id).await?, &facts)
-}
-
-/// Returns the names of the policies that are meant for all production environments but wouldn't cover one with this
-/// name.
-#[operation]
-pub async fn production_policies_not_covering(
-    system: &System,
-    caller: &Caller,
-    environment: &str,
-) -> Result<Vec<String>, Error> {
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
-    let set = facts::policy_set(&tx, caller.organization).await?;
-    Ok(production::not_covering(&set, environment).into_iter().map(str::to_owned).collect())
 }

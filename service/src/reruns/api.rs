@@ -19,7 +19,6 @@ pub trait CodeHostApi: std::fmt::Debug + Send + Sync {
 
 /// A token, with the only address that can get it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct HostAccess {
     pub host: CodeHost,
     pub api_url: String,
@@ -33,22 +32,14 @@ impl HostAccess {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostAccount {
     pub id: u64,
     pub name: String,
     pub email: Option<String>,
 }
 
-impl HostAccount {
-    pub const fn new(id: u64, name: String, email: Option<String>) -> Self {
-        Self { id, name, email }
-    }
-}
-
 /// A failed call.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostError {
     pub kind: HostErrorKind,
     /// The host's answer on one line, or the reason why there was none.
@@ -58,7 +49,6 @@ pub struct HostError {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum HostErrorKind {
     /// The host doesn't accept the token.
     TokenRefused,

@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A restricted or private project or cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RestrictedResource {
     pub resource: Resource,
     /// Such as "project api".
@@ -25,13 +24,9 @@ pub struct RestrictedResource {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AccountGrant {
     Everywhere,
-    #[non_exhaustive]
-    Limited {
-        environments: Vec<Ref>,
-    },
+    Limited { environments: Vec<Ref> },
 }
 
 impl RestrictedResource {

@@ -3,7 +3,6 @@
 
 mod confirmation;
 mod for_account;
-mod restricted;
 mod set;
 mod set_for_account;
 mod show;
@@ -11,7 +10,6 @@ mod staffing;
 mod team_projects;
 
 pub use for_account::{AccountGrant, RestrictedResource, for_account};
-pub use restricted::restricted;
 pub use set::set;
 pub use set_for_account::{AccountAccessChange, set_for_account};
 pub use show::show;

@@ -13,7 +13,6 @@ use std::collections::BTreeSet;
 
 /// The resources in which a service account gains and loses its grant to request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AccountAccessChange {
     /// A grant that is limited to some environments stays as it is.
     pub add: BTreeSet<Resource>,

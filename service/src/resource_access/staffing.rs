@@ -7,7 +7,6 @@ use governance::ids::ProjectId;
 use governance::wire::Ref;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Staffing {
     pub teams: Vec<Ref>,
     /// The number of people in these teams who can review requests.

@@ -5,7 +5,6 @@ use governance::Timestamp;
 use std::path::Path;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BackupContents {
     pub newest_event: Option<Timestamp>,
     /// The number of events that only the replaced database has. `None` if there is none, or it's damaged.

@@ -9,7 +9,6 @@ use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RestoreOverview {
     pub at: Timestamp,
     pub is_checked: bool,
@@ -18,7 +17,6 @@ pub struct RestoreOverview {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HeldRequest {
     pub id: RequestId,
     pub can_confirm: bool,

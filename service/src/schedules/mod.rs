@@ -12,9 +12,9 @@ mod versions;
 pub use archive::archive;
 pub use calendar::calendar;
 pub use import::import;
-pub use preview::{SchedulePreview, preview_input};
-pub use replay::replay_input;
-pub use save::save_input;
+pub use preview::{SchedulePreview, preview};
+pub use replay::replay;
+pub use save::save;
 pub use versions::versions;
 
 use crate::blocking::blocking;
@@ -24,33 +24,20 @@ use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ScheduleId;
 use governance::wire::directory::TokenScope;
-use governance::wire::schedule_limits::ScheduleDetails;
 use governance::wire::schedules::ScheduleView;
 
 /// Returns the schedules that aren't archived, sorted by name. Every member can see them.
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ScheduleView>, Error> {
-    Ok(list_details(system, caller).await?.into_iter().map(|details| details.view).collect())
-}
-
-/// Like [`list`], with the limit to environments.
-#[operation]
-pub async fn list_details(system: &System, caller: &Caller) -> Result<Vec<ScheduleDetails>, Error> {
     let (facts, now) = (load_facts(&system.store.read().await?, caller).await?, system.now());
-    blocking(move || facts.directory.schedules().iter().map(|bound| ScheduleDetails::new(bound, &facts, now)).collect())
+    blocking(move || facts.directory.schedules().iter().map(|bound| ScheduleView::new(bound, &facts, now)).collect())
         .await
 }
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ScheduleId) -> Result<ScheduleView, Error> {
-    show_details(system, caller, id).await.map(|details| details.view)
-}
-
-/// Like [`show`], with the limit to environments.
-#[operation]
-pub async fn show_details(system: &System, caller: &Caller, id: ScheduleId) -> Result<ScheduleDetails, Error> {
     let facts = load_facts(&system.store.read().await?, caller).await?;
-    Ok(ScheduleDetails::new(facts.directory.schedule(id).ok_or(NOT_FOUND)?, &facts, system.now()))
+    Ok(ScheduleView::new(facts.directory.schedule(id).ok_or(NOT_FOUND)?, &facts, system.now()))
 }
 
 const NOT_FOUND: Error = Error::NotFound(t!(schedules.noun));
@@ -62,6 +49,3 @@ async fn load_facts(tx: &Tx, caller: &Caller) -> Result<Facts, Error> {
     tx.permissions(caller).await?;
     facts::load(tx, caller.organization).await
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::schedules::*;

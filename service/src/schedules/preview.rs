@@ -7,7 +7,7 @@ use governance::Permission;
 use governance::ids::ScheduleId;
 use governance::policy::{Change, ChangeSet};
 use governance::policy_file::Planned;
-use governance::wire::schedule_limits::ScheduleInput;
+use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::ScheduleView;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,25 +19,25 @@ pub struct SchedulePreview {
 
 /// Validates a new schedule, or the next version of the one with `id`. Writes nothing. Needs `policies.manage`.
 #[operation]
-pub async fn preview_input(
+pub async fn preview(
     system: &System,
     caller: &Caller,
     id: Option<ScheduleId>,
-    input: ScheduleInput,
+    body: SaveScheduleBody,
 ) -> Result<SchedulePreview, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let mut facts = facts::load(&tx, caller.organization).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
     let (new_id, now) = (system.new_id(), system.now());
     let work = move || {
-        let next = input.check(id.unwrap_or(new_id), &mut facts)?;
+        let next = body.check(id.unwrap_or(new_id), &facts)?;
         let schedule = ScheduleView::new(&next, &facts, now);
         let current = id.and_then(|id| facts.directory.schedule(id));
         let edited = current.filter(|current| {
             current.schedule != next.schedule
                 || current.bindings != next.bindings
-                || current.environments(&facts.directory) != next.environments(&facts.directory)
+                || current.environments != next.environments
         });
         let change = edited.and_then(|_| ChangeSet::from(Change::SaveSchedule { next }).planned(&facts, now).pop());
         Ok(SchedulePreview { schedule, change })

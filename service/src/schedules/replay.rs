@@ -5,7 +5,7 @@ use crate::store::policies::replay;
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::Permission;
-use governance::wire::schedule_limits::ScheduleInput;
+use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::ScheduleReplay;
 
 const DAYS: u32 = 30;
@@ -13,11 +13,11 @@ const DAYS: u32 = 30;
 /// Counts the requests of the last 30 days that the schedule would have refused, if all its bindings had enforced it.
 /// Writes nothing. Needs `policies.manage`.
 #[operation]
-pub async fn replay_input(system: &System, caller: &Caller, input: &ScheduleInput) -> Result<ScheduleReplay, Error> {
+pub async fn replay(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<ScheduleReplay, Error> {
     let (tx, now) = (system.store.read().await?, system.now());
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let mut facts = facts::load(&tx, caller.organization).await?;
-    let (bound, since) = (input.check(system.new_id(), &mut facts)?, now - TimeDelta::days(DAYS.into()));
+    let facts = facts::load(&tx, caller.organization).await?;
+    let (bound, since) = (body.check(system.new_id(), &facts)?, now - TimeDelta::days(DAYS.into()));
     let closed = bound.schedule.closed_periods(since..now + TimeDelta::seconds(1));
     let period = replay::ReplayPeriod::find(&tx, caller.organization, since).await?;
     let mut reader = replay::ReplayReader::new(period, None);

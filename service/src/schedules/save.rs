@@ -2,13 +2,13 @@
 
 use super::NOT_FOUND;
 use crate::policies::ChangeReason;
-use crate::policies::change::change_with_limits;
+use crate::policies::change::change;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ScheduleId;
 use governance::policy::Change;
 use governance::wire::policies::Gated;
-use governance::wire::schedule_limits::ScheduleInput;
+use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::SavedSchedule;
 
 /// Replaces a schedule and all its bindings, or creates one if there is no `id`. That needs approval where a policy
@@ -16,20 +16,20 @@ use governance::wire::schedules::SavedSchedule;
 ///
 /// Fails with [`Error::Conflict`] if `baseVersion` is outdated, or if a policy names a schedule that would be renamed.
 #[operation]
-pub async fn save_input(
+pub async fn save(
     system: &System,
     caller: &Caller,
     id: Option<ScheduleId>,
-    input: &ScheduleInput,
+    body: &SaveScheduleBody,
 ) -> Result<SavedSchedule, Error> {
     let is_new = id.is_none();
     let id = id.unwrap_or_else(|| system.new_id());
-    let prepare = |facts: &mut Facts| {
+    let prepare = |facts: &Facts| {
         if !is_new && facts.directory.schedule(id).is_none() {
             return Err(NOT_FOUND);
         }
-        Ok(Change::SaveSchedule { next: input.check(id, facts)? }.into())
+        Ok(Change::SaveSchedule { next: body.check(id, facts)? }.into())
     };
-    let gated = change_with_limits(system, caller, ChangeReason::from(&input.reason), None, prepare).await?;
+    let gated = change(system, caller, ChangeReason::from(&body.reason), None, prepare).await?;
     Ok(SavedSchedule { id, change: gated.unwrap_or(Gated::Done { request: None }) })
 }

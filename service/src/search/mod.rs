@@ -5,7 +5,7 @@
 mod terms;
 
 use crate::page::PageRequest;
-use crate::requests::{RequestListFilter, find};
+use crate::requests::{RequestQuery, find};
 use crate::store::organization::facts;
 use crate::store::requests;
 use crate::{Caller, Error, System};
@@ -65,10 +65,10 @@ pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Sear
     let mut ids = caller.reader().readable(&tx, ids, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let (filter, first) = (
-        RequestListFilter { text: Some(text.to_owned()), ..RequestListFilter::default() },
+        RequestQuery { text: Some(text.to_owned()), ..RequestQuery::default() },
         PageRequest { after: None, limit: Some(MAX_RESULTS_PER_KIND as u64) },
     );
-    for request in find(&tx, caller, &(&filter).into(), &first, &facts, system.now()).await?.items {
+    for request in find(&tx, caller, &filter, &first, &facts, system.now()).await?.items {
         if !ids.contains(&request.id) && ids.len() < MAX_RESULTS_PER_KIND {
             ids.push(request.id);
         }
@@ -132,9 +132,6 @@ fn top_results<T>(results: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, S
     results.truncate(MAX_RESULTS_PER_KIND);
     results
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::search::*;
 
 #[cfg(test)]
 mod tests {

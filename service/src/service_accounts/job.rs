@@ -51,7 +51,7 @@ pub struct RequestedServiceAccount<'a> {
 /// the ID token was already used. Fails with [`Error::Invalid`] on `organization` or `serviceAccount` if several trust
 /// the job.
 #[operation]
-pub async fn sign_in_with_run(
+pub async fn sign_in(
     system: &System,
     claims: &JobClaims,
     run: &RunClaims,
@@ -181,8 +181,3 @@ fn missing_environment(pipeline: &TrustedPipeline, claims: &JobClaims) -> Option
 fn id_token_used_error() -> Error {
     Error::IdToken(t!(tokens.id_token_used).to_owned())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::job::*;
-#[doc(hidden)]
-pub use crate::deprecated::service_accounts_job::*;

@@ -21,7 +21,7 @@ pub use create::{create, create_with_access};
 pub use list::{list, names, show};
 pub use newest_request::newest_request;
 pub use seen_tokens::tokens_seen_by;
-pub use tokens::{add_trust, issue};
+pub use tokens::{issue, trust};
 
 use crate::store::Tx;
 use crate::store::identity::service_accounts::ServiceAccountRecord;
@@ -125,6 +125,3 @@ fn blank_account(system: &System) -> ServiceAccountRecord {
         created_at: system.now(),
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::service_accounts::*;

@@ -13,7 +13,7 @@ use chrono::TimeDelta;
 use governance::event::Happening;
 use governance::ids::{MemberId, TokenId};
 use governance::people::Roster;
-use governance::pipelines::PipelineTrustBody;
+use governance::pipelines::TrustedPipelineBody;
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::AccountTokenBody;
 use governance::{CodeHost, FieldErrors, Timestamp};
@@ -60,11 +60,11 @@ pub async fn issue(
 /// Makes a service account trust a pipeline, whose jobs can then exchange their ID tokens for secrets ([`super::job`]).
 /// The trust is stored as a token, and ends when that token is revoked. Requires the same permissions as [`issue`].
 #[operation]
-pub async fn add_trust(
+pub async fn trust(
     system: &System,
     caller: &Caller,
     id: MemberId,
-    body: PipelineTrustBody,
+    body: TrustedPipelineBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
     let body = &body;
@@ -75,7 +75,7 @@ pub async fn add_trust(
             let token = kept::lock(&tx, caller.organization, TokenId(id)).await?;
             return Ok(token.into_view(&roster, system.now()));
         }
-        let pipeline = body.jobs().check()?;
+        let pipeline = body.check()?;
         let bots = body.check_bots()?;
         // The server fetches keys from the issuer, so the egress rules apply.
         Endpoint::validate("issuer", &pipeline.issuer, system.egress())?;

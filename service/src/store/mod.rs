@@ -69,6 +69,3 @@ fn database_error_code(error: &DbErr) -> Option<Cow<'_, str>> {
     };
     cause.as_database_error().and_then(|error| error.code())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::store::*;

@@ -8,18 +8,12 @@ use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::event::Happening;
 use governance::ids::WebhookId;
-use messages::outgoing::TargetNames;
-use messages::webhooks::{NewWebhookBody, WebhookView};
+use messages::webhooks::{WebhookBody, WebhookView};
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
 /// waiting deliveries go to the new URL.
 #[operation]
-pub async fn change_with_targets(
-    system: &System,
-    caller: &Caller,
-    id: WebhookId,
-    body: &NewWebhookBody,
-) -> Result<(WebhookView, TargetNames), Error> {
+pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
     let subject = event_subject(&webhook);
@@ -78,7 +72,7 @@ pub async fn change_with_targets(
 
 /// Fills in the fields that an update keeps: the format and, if the body has an empty or masked URL, a Slack webhook's
 /// secret URL. Fails if the body changes the format.
-fn fill_unchanged_fields(webhook: &Webhook, body: &NewWebhookBody) -> Result<NewWebhookBody, FieldErrors> {
+fn fill_unchanged_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody, FieldErrors> {
     if body.format.is_some_and(|format| format != webhook.format) {
         return Err(FieldErrors::one("format", t!(webhooks.format_fixed)));
     }

@@ -9,8 +9,7 @@ use crate::store::outgoing::webhooks;
 use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
-use messages::outgoing::TargetNames;
-use messages::webhooks::{NewWebhookBody, WebhookCreated};
+use messages::webhooks::{WebhookBody, WebhookCreated};
 
 /// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
 /// secret.
@@ -18,12 +17,12 @@ use messages::webhooks::{NewWebhookBody, WebhookCreated};
 /// Fails with [`Error::Conflict`] if the idempotency key already created a webhook, because its secret can't be shown
 /// again.
 #[operation]
-pub async fn create_with_targets(
+pub async fn create(
     system: &System,
     caller: &Caller,
-    body: NewWebhookBody,
+    body: WebhookBody,
     key: Option<&Idempotency>,
-) -> Result<(WebhookCreated, TargetNames), Error> {
+) -> Result<WebhookCreated, Error> {
     let body = &body;
     retry_on_conflict(key, || async {
         let tx = begin_authorized_write(system, caller).await?;
@@ -58,9 +57,9 @@ pub async fn create_with_targets(
         }
         idempotency::record_created(&tx, caller, key, webhook.id.0, system.now()).await?;
         let secret = webhook.format.is_signed().then(|| webhook.secrets.current.reveal().to_string());
-        let (webhook, targets) = build_view(&tx, system, webhook).await?;
+        let webhook = build_view(&tx, system, webhook).await?;
         tx.commit().await?;
-        Ok((WebhookCreated { webhook, secret }, targets))
+        Ok(WebhookCreated { webhook, secret })
     })
     .await
 }

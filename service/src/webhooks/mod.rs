@@ -14,14 +14,11 @@ mod secret;
 mod test;
 mod views;
 
-#[allow(deprecated)]
-#[doc(hidden)]
-pub use crate::deprecated::webhook_sending as sending;
-pub use change::change_with_targets;
-pub use create::create_with_targets;
+pub use change::change;
+pub use create::create;
 pub use delete::delete;
 pub use deliveries::{deliveries, delivery, retry, retry_dead};
-pub use list::{list_with_targets, show, show_with_targets};
+pub use list::{list, show};
 pub use secret::rotate;
 pub use test::test;
 
@@ -32,7 +29,7 @@ use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, System};
 use governance::{FieldErrors, Permission};
 use messages::outgoing::{TargetFilter, TargetNames, WebhookSettings};
-use messages::webhooks::{NewWebhookBody, WebhookView};
+use messages::webhooks::{WebhookBody, WebhookView};
 
 /// The maximum number of webhooks per organization. Every event is checked against each of them.
 pub const MAX_WEBHOOKS: usize = 50;
@@ -57,10 +54,10 @@ async fn validate_body(
     system: &System,
     caller: &Caller,
     stored: Option<&Webhook>,
-    body: &NewWebhookBody,
+    body: &WebhookBody,
 ) -> Result<(WebhookSettings, TargetFilter), Error> {
     let (id, mut errors) = (stored.map(|webhook| webhook.id), FieldErrors::default());
-    let settings = body.without_targets().validate(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
+    let settings = body.validate(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
     let mut targets = Some(stored.map(|webhook| webhook.targets.clone()).unwrap_or_default());
     if let Some(before) = targets.take_if(|_| body.projects.is_some() || body.clusters.is_some()) {
         let directory = facts::directory(tx, caller.organization).await?;
@@ -96,13 +93,7 @@ async fn describe_targets(tx: &Tx, webhook: &Webhook) -> Result<String, Error> {
     Ok(t!(webhooks.changed_targets, targets = target_names(tx, webhook).await?.describe()))
 }
 
-async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<(WebhookView, TargetNames), Error> {
-    let (organization, targets) = (webhook.organization, target_names(tx, &webhook).await?);
-    let mut views = views::webhook_views(tx, organization, vec![webhook], system.now()).await?;
-    Ok((views.pop().ok_or(Error::NotFound(t!(errors.webhook)))?, targets))
+async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {
+    let mut views = views::webhook_views(tx, webhook.organization, vec![webhook], system.now()).await?;
+    views.pop().ok_or(Error::NotFound(t!(errors.webhook)))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::operations::webhooks::*;
-#[doc(hidden)]
-pub use crate::deprecated::webhooks::*;

@@ -9,6 +9,7 @@ use crate::store::outgoing::webhooks::{self, Webhook};
 use governance::Timestamp;
 use governance::ids::{EventId, OrganizationId};
 use governance::wire::Ref;
+use messages::outgoing::TargetNames;
 use messages::outgoing::{TEST_TYPE, event_type};
 use messages::webhooks::{DeliveredEvent, DeliveryState, DeliveryView, WebhookView};
 
@@ -22,7 +23,12 @@ pub(super) async fn webhook_views(
     let waiting = webhooks::count_deliveries(tx, organization, DeliveryState::Waiting).await?;
     let dead = webhooks::count_deliveries(tx, organization, DeliveryState::Dead).await?;
     let mut last = deliveries::last_attempted_by_webhook(tx, all.iter().map(|webhook| webhook.id)).await?;
-    let view = |webhook: Webhook| WebhookView {
+    let mut targets = Vec::new();
+    for webhook in &all {
+        targets.push(super::target_names(tx, webhook).await?);
+    }
+
+    let view = |(webhook, TargetNames { projects, clusters }): (Webhook, TargetNames)| WebhookView {
         id: webhook.id,
         url: webhook.display_url(),
         format: webhook.format,
@@ -37,8 +43,10 @@ pub(super) async fn webhook_views(
         last_delivery: last.remove(&webhook.id),
         waiting: waiting.get(&webhook.id).copied().unwrap_or_default(),
         dead: dead.get(&webhook.id).copied().unwrap_or_default(),
+        projects,
+        clusters,
     };
-    Ok(all.into_iter().map(view).collect())
+    Ok(all.into_iter().zip(targets).map(view).collect())
 }
 
 /// Builds the views of these deliveries, which must belong to `webhook`.

@@ -158,7 +158,7 @@ async fn add_all_sign_in_methods(world: &World, owner: &Caller, email: &str) {
     let (shown, proof) = (totp_code(&app.secret, now), |by| Some(Proof { at: now, by }));
     factors::add_app(system, login, proof(None), "Aabel's phone", (&app.secret, &shown)).await.unwrap();
     let challenge = factors::challenge();
-    let made = Passkey::new().legacy_registration_response(&challenge);
+    let made = Passkey::new().registration_response(&challenge);
     let proof = proof(Some(Factor::Code));
     factors::add_passkey(system, login, proof, "Aabel's key", (&challenge, &made)).await.unwrap();
 
@@ -187,6 +187,8 @@ async fn member_named_everywhere(world: &World, cast: &SampleOrganization) -> Ca
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     };
     webhooks::create(system, di, hook, None).await.unwrap();
     protect_production(world, cast).await;
@@ -200,7 +202,7 @@ async fn member_named_everywhere(world: &World, cast: &SampleOrganization) -> Ca
     // A CI job mentions the GitHub name before it's linked to the member.
     let pipeline = world.token(di, &["requests.open"]).await;
     let job = OpenBody { triggered_by: Some("github:aabel-q".into()), ..deployment_body() };
-    requests::open(system, &pipeline, job, None).await.unwrap();
+    requests::open(system, &pipeline, requests::Submission::new(job), None).await.unwrap();
     let names = CodeHostNames { github: Some("aabel-q".into()), gitlab: None };
     code_hosts::set(system, &who, &names).await.unwrap();
     let today = system.now().date_naive();
@@ -478,7 +480,7 @@ fn deployment_body() -> OpenBody {
 async fn deploy(system: &System, caller: &Caller, payload: &str) -> RequestId {
     let payload = PayloadBody { json: Some(payload.parse().unwrap()), ..PayloadBody::default() };
     let body = OpenBody { payload: Some(payload), ..deployment_body() };
-    requests::open(system, caller, body, None).await.unwrap().request.id
+    requests::open(system, caller, requests::Submission::new(body), None).await.unwrap().request.id
 }
 
 #[tokio::test]
@@ -552,11 +554,12 @@ async fn an_erased_person_is_gone_from_jobs_tokens_results_deliveries_and_the_fi
     let pipeline = world.token(di, &["requests.open"]).await;
     for starter in ["Zoë Quimby <zoe.quimby@example.com>", "Zoë Quimby"] {
         let job = OpenBody { triggered_by: Some(starter.into()), ..deployment_body() };
-        requests::open(system, &pipeline, job, None).await.unwrap();
+        requests::open(system, &pipeline, requests::Submission::new(job), None).await.unwrap();
     }
-    let request = requests::open(system, &zoe, deployment_body(), None).await.unwrap().request;
+    let request =
+        requests::open(system, &zoe, requests::Submission::new(deployment_body()), None).await.unwrap().request.view;
     let claim = serde_json::from_value(serde_json::json!({ "payloadDigest": request.payload.digest })).unwrap();
-    let claim = requests::claim(system, &zoe, request.id, claim, None).await.unwrap();
+    let claim = requests::claim(system, &zoe, request.id, requests::ClaimCall::new(claim, None), None).await.unwrap();
     let result = serde_json::json!({ "claimId": claim.claim_id, "status": "failed", "detail": "Private result" });
     requests::report(system, &zoe, request.id, serde_json::from_value(result).unwrap()).await.unwrap();
     for _ in 0..30 {

@@ -14,6 +14,7 @@ use governance::wire::requests::{OpenBody, TargetBody};
 use sea_orm::{EntityTrait, Set};
 use service::audit::export::{self, Format};
 use service::audit::{self, AuditFilter};
+use service::directory::Consent;
 use service::page::PageRequest;
 use service::store::audit::events;
 use service::store::audit::log::search::MAX_SCANNED_EVENTS;
@@ -44,7 +45,7 @@ async fn open_deployment(world: &World, caller: &Caller, environment: &str, reas
         reason: reason.to_owned(),
         ..OpenBody::default()
     };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.id
 }
 
 /// Appends events by Bo, one minute apart.
@@ -167,8 +168,9 @@ async fn event_keeps_its_cluster_when_the_environment_moves() {
         cluster: Some("us-1".into()),
         aliases: None,
         labels: None,
+        counts_as: None,
     };
-    directory::environments::update(&world.system, &cast.di, cast.production, moved).await.unwrap();
+    directory::environments::update(&world.system, &cast.di, cast.production, moved, Consent::Implied).await.unwrap();
     let at = |cluster: &str| AuditFilter { cluster: Some(cluster.to_owned()), ..AuditFilter::default() };
     let before = event_lines(&world, &cast.di, &at("eu-1")).await;
     assert!(before.iter().any(|event| event.starts_with("request.opened")), "{before:?}");

@@ -15,6 +15,7 @@ use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ResultBody, ResultStatus};
 use governance::{Gate, Refusal, samples};
 use service::break_glass::SessionFilter;
+use service::directory::Consent;
 use service::page::PageRequest;
 use service::{Caller, Error, break_glass, directory, requests};
 
@@ -97,7 +98,8 @@ async fn other_members_and_other_actions_still_need_approval() {
     let body = PolicyBody { actions: vec!["rollback.execute".into()], ..one_approval_policy("Rollbacks") };
     scene.bind(&body, organization_binding()).await;
     let rollback = OpenBody { action: "rollback.execute".into(), ..deployment() };
-    let opened = requests::open(&scene.world.system, &scene.cast.ana, rollback, None).await.unwrap();
+    let opened =
+        requests::open(&scene.world.system, &scene.cast.ana, requests::Submission::new(rollback), None).await.unwrap();
     assert_eq!(opened.request.gate, Gate::Pending);
 }
 
@@ -145,7 +147,11 @@ async fn request_through_an_uncovered_token_names_the_owners_session() {
     let body = PolicyBody { actions: vec!["rollback.execute".into()], ..one_approval_policy("Rollbacks") };
     scene.bind(&body, organization_binding()).await;
     let rollback = OpenBody { action: "rollback.execute".into(), ..deployment() };
-    let opened = requests::open(&scene.world.system, &token, rollback, None).await.unwrap().request;
+    let opened = requests::open(&scene.world.system, &token, requests::Submission::new(rollback), None)
+        .await
+        .unwrap()
+        .request
+        .view;
     let told = (opened.gate, opened.token_not_covered_by);
     assert_eq!(told, (Gate::Pending, None), "the session wouldn't cover it in person either");
     scene.revoke(&scene.cast.ana, session.id).await.unwrap();
@@ -320,7 +326,9 @@ async fn a_request_that_its_session_no_longer_covers_cannot_run() {
     let request = scene.deploy(ana).await.id;
     assert!(scene.world.can_run(ana, request).await);
     let moved = EnvironmentBody { project: "api".into(), name: "production".into(), ..EnvironmentBody::default() };
-    directory::environments::update(system, &scene.cast.di, scene.cast.production, moved).await.unwrap();
+    directory::environments::update(system, &scene.cast.di, scene.cast.production, moved, Consent::Implied)
+        .await
+        .unwrap();
     assert!(!scene.world.can_run(ana, request).await);
     assert_eq!(violations(scene.claim(ana, request).await), ["break-glass-over"]);
 }

@@ -204,10 +204,11 @@ async fn retried_job_is_told_that_a_later_session_does_not_cover_its_request() {
     let (system, ana) = (&scene.world.system, &scene.cast.ana);
     let token = scene.world.token(ana, &["requests.open"]).await;
     let key = service::Idempotency::new("job-1", "requests", &deployment()).unwrap();
-    requests::open(system, &token, deployment(), Some(&key)).await.unwrap();
+    requests::open(system, &token, requests::Submission::new(deployment()), Some(&key)).await.unwrap();
     let tokens = break_glass::readiness(system, ana).await.unwrap().tokens.iter().map(|token| token.id).collect();
     break_glass::start(system, ana, &StartBody { tokens, ..one_hour_session() }, None).await.unwrap();
-    let again = requests::open(system, &token, deployment(), Some(&key)).await.unwrap().request;
+    let again =
+        requests::open(system, &token, requests::Submission::new(deployment()), Some(&key)).await.unwrap().request.view;
     assert_eq!((again.state, again.token_not_covered_by.is_some()), (StateName::Pending, true));
 }
 
@@ -216,11 +217,13 @@ async fn approvers_of_a_newer_request_hear_that_an_older_one_was_let_through() {
     let scene = break_glass_fixture().await;
     let (system, cast) = (&scene.world.system, &scene.cast);
     let (fix, newer) = (scene.deploy(&cast.el).await, scene.deploy(&cast.el).await);
-    assert!(requests::approval_warnings(system, &cast.cy, newer.id).await.unwrap().is_empty());
+    assert!(requests::show_with_context(system, &cast.cy, newer.id).await.unwrap().context.warnings.is_empty());
     scene.start(&cast.ana).await;
     scene.let_through(&cast.ana, fix.id).await.unwrap();
-    requests::claim(system, &cast.el, fix.id, ClaimBody::new(fix.payload.digest), None).await.unwrap();
-    let warnings = requests::approval_warnings(system, &cast.cy, newer.id).await.unwrap();
+    requests::claim(system, &cast.el, fix.id, requests::ClaimCall::new(ClaimBody::new(fix.payload.digest), None), None)
+        .await
+        .unwrap();
+    let warnings = requests::show_with_context(system, &cast.cy, newer.id).await.unwrap().context.warnings;
     assert!(
         warnings[0].starts_with(&format!("Superseded by #{}, which has run through break-glass", fix.number)),
         "{warnings:?}"

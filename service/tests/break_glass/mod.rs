@@ -116,7 +116,7 @@ impl BreakGlassFixture {
 
     /// Opens a request to deploy to production.
     pub async fn try_to_deploy(&self, by: &Caller) -> Result<RequestView, Error> {
-        Ok(requests::open(&self.world.system, by, deployment(), None).await?.request)
+        Ok(requests::open(&self.world.system, by, requests::Submission::new(deployment()), None).await?.request.view)
     }
 
     pub async fn deploy(&self, by: &Caller) -> RequestView {
@@ -124,7 +124,14 @@ impl BreakGlassFixture {
     }
 
     pub async fn claim(&self, by: &Caller, id: RequestId) -> Result<ClaimView, Error> {
-        requests::claim(&self.world.system, by, id, ClaimBody::new(Digest::compute("")), None).await
+        requests::claim(
+            &self.world.system,
+            by,
+            id,
+            requests::ClaimCall::new(ClaimBody::new(Digest::compute("")), None),
+            None,
+        )
+        .await
     }
 
     pub async fn approve(&self, by: &Caller, id: RequestId) -> RequestView {

@@ -3,7 +3,6 @@
 use crate::organization::resource_access::{approve, body, deploy, open, restricted_to, set, violation, world_with};
 use crate::support::{SampleOrganization, World};
 use chrono::TimeDelta;
-use governance::options::OptionsBody;
 use governance::report::Selection;
 use governance::wire::requests::RequestView;
 use governance::{Action, Permission, Place, StateName};
@@ -50,7 +49,9 @@ impl OnCall {
 
     async fn claim(&self, request: &RequestView) -> Result<(), Error> {
         let claim = body(json!({ "payloadDigest": request.payload.digest }));
-        requests::claim(self.system(), &self.cast.el, request.id, claim, None).await.map(drop)
+        requests::claim(self.system(), &self.cast.el, request.id, requests::ClaimCall::new(claim, None), None)
+            .await
+            .map(drop)
     }
 
     async fn unread(&self, member: &Caller) -> Vec<String> {
@@ -91,8 +92,8 @@ async fn session_supplies_the_right_to_freeze_in_its_scope_and_nothing_else() {
 
     let staging = json!({ "project": "api", "environment": "staging" });
     let mut planned = Submission::new(body(json!({ "action": "environment.freeze", "target": staging })));
-    planned.options = OptionsBody { not_before: Some("2026-01-08T09:00".into()), ..OptionsBody::default() };
-    assert!(requests::submit(system, flo, planned, None).await.is_err(), "it would outlast the session");
+    planned.body.not_before = Some("2026-01-08T09:00".into());
+    assert!(requests::open(system, flo, planned, None).await.is_err(), "it would outlast the session");
     scene.world.clock.advance(TimeDelta::hours(4));
     assert!(is_forbidden(&gated::freeze(system, flo, cast.staging, "Stop").await));
 }
@@ -112,7 +113,7 @@ async fn recorded_rollback_outdates_the_releases_that_were_open_there() {
     assert!(scene.unread(&cast.el).await[0].contains(&refusal));
     assert!(violation(scene.claim(&approved).await).starts_with(&format!("newer-released: superseded {refusal}")));
     assert!(
-        requests::approval_warnings(system, &cast.ana, pending.id).await.unwrap()[0]
+        requests::show_with_context(system, &cast.ana, pending.id).await.unwrap().context.warnings[0]
             .starts_with(&format!("Superseded {refusal}"))
     );
     approve(system, &cast.ana, pending.id).await.unwrap();
@@ -150,8 +151,8 @@ async fn request_that_only_break_glass_can_run_asks_no_one() {
     gated::freeze(system, flo, cast.production, "Stop").await.unwrap();
     let target = json!({ "project": "api", "environment": "production" });
     let mut release = Submission::new(body(json!({ "action": "release.deploy", "target": target })));
-    release.options = OptionsBody { not_before: Some("next-window".into()), ..OptionsBody::default() };
-    let request = requests::submit(system, &cast.el, release, None).await.unwrap().request.view;
+    release.body.not_before = Some("next-window".into());
+    let request = requests::open(system, &cast.el, release, None).await.unwrap().request.view;
     assert_eq!(request.state, StateName::Pending);
     assert_eq!(scene.unread(flo).await[0], "This request can run only if you let it through with break-glass");
 
@@ -180,11 +181,11 @@ async fn sweep_syncs_no_request_that_only_break_glass_can_run() {
     gated::freeze(system, flo, cast.production, "Stop").await.unwrap();
     let target = json!({ "project": "api", "environment": "production" });
     let mut release = Submission::new(body(json!({ "action": "release.deploy", "target": target })));
-    release.options = OptionsBody { not_before: Some("next-window".into()), ..OptionsBody::default() };
+    release.body.not_before = Some("next-window".into());
 
     let mut statements = Vec::new();
     for team in ["day", "night"] {
-        requests::submit(system, &cast.el, release.clone(), None).await.unwrap();
+        requests::open(system, &cast.el, release.clone(), None).await.unwrap();
         requests::upkeep::run(system).await.unwrap();
         scene.world.create_team(&cast.di, team, &[&cast.ana]).await;
         let before = system.store.statement_count();

@@ -32,7 +32,8 @@ async fn create_many_sessions() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
     let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };
-    let request = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.id;
+    let request =
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.id;
     let holders = [cast.ana.member, cast.bo.member, cast.cy.member, cast.di.member];
     let row = |newer: usize| {
         let started = noon() - TimeDelta::hours(i64::try_from(newer).unwrap() + 1);

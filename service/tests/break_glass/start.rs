@@ -195,7 +195,7 @@ async fn start_needs_the_permission_and_refuses_api_tokens() {
         target: Default::default(),
         ..deployment()
     };
-    let smuggled = requests::open(system, &scene.cast.ana, smuggled, None).await;
+    let smuggled = requests::open(system, &scene.cast.ana, requests::Submission::new(smuggled), None).await;
     assert!(field_error(smuggled, "action").contains("can't be requested directly"));
 }
 

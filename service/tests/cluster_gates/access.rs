@@ -29,11 +29,27 @@ impl GateFixture {
     async fn request_access(&self, target: Value, actions: &[&str], minutes: u32) -> Result<RequestView, Error> {
         let text = json!({ "actions": actions, "minutes": minutes }).to_string();
         let body = json!({ "action": actions[0], "target": target, "payload": { "mediaType": ACCESS_MEDIA_TYPE, "text": text } });
-        Ok(requests::open(self.system(), &self.cast.ana, serde_json::from_value(body).unwrap(), None).await?.request)
+        Ok(requests::open(
+            self.system(),
+            &self.cast.ana,
+            requests::Submission::new(serde_json::from_value(body).unwrap()),
+            None,
+        )
+        .await?
+        .request
+        .view)
     }
 
     async fn claim(&self, by: &Caller, request: &RequestView) -> Result<(), Error> {
-        requests::claim(self.system(), by, request.id, ClaimBody::new(request.payload.digest), None).await.map(drop)
+        requests::claim(
+            self.system(),
+            by,
+            request.id,
+            requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+            None,
+        )
+        .await
+        .map(drop)
     }
 
     pub(super) async fn start_access(&self, actions: &[&str]) -> RequestId {
@@ -93,7 +109,13 @@ async fn one_approval_gives_a_role_and_the_passage_of_its_user() {
     let text =
         json!({ "actions": ["team.debug", "cluster.scale"], "minutes": 30, "audiences": ["kubernetes"] }).to_string();
     let body = json!({ "action": "team.debug", "target": production(), "payload": { "mediaType": ACCESS_MEDIA_TYPE, "text": text } });
-    let opened = requests::open(gate.system(), &gate.cast.ana, serde_json::from_value(body).unwrap(), None).await;
+    let opened = requests::open(
+        gate.system(),
+        &gate.cast.ana,
+        requests::Submission::new(serde_json::from_value(body).unwrap()),
+        None,
+    )
+    .await;
     let request = opened.unwrap().request;
     gate.decide(&gate.cast.bo, request.id, Verdict::Approve).await.unwrap();
     gate.claim(&gate.cast.ana, &request).await.unwrap();
@@ -162,7 +184,12 @@ async fn access_of_a_job_ends_when_its_account_or_its_starter_loses_the_right() 
         let text = json!({ "actions": ["cluster.scale"], "minutes": 30 }).to_string();
         let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": text });
         let body = json!({ "action": "cluster.scale", "target": production(), "payload": payload, "triggeredBy": "ana@example.com" });
-        let request = requests::open(system, &job, serde_json::from_value(body).unwrap(), None).await.unwrap().request;
+        let request =
+            requests::open(system, &job, requests::Submission::new(serde_json::from_value(body).unwrap()), None)
+                .await
+                .unwrap()
+                .request
+                .view;
         gate.decide(&cast.bo, request.id, Verdict::Approve).await.unwrap();
         gate.claim(&job, &request).await.unwrap();
 
@@ -187,7 +214,14 @@ async fn stopped_access_is_told_from_access_whose_command_failed() {
 
     let request = gate.request_access(production(), &["cluster.scale"], 30).await.unwrap();
     gate.decide(&cast.bo, request.id, Verdict::Approve).await.unwrap();
-    let claim = requests::claim(system, &cast.ana, request.id, ClaimBody::new(request.payload.digest), None).await;
+    let claim = requests::claim(
+        system,
+        &cast.ana,
+        request.id,
+        requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+        None,
+    )
+    .await;
     let failure = json!({ "claimId": claim.unwrap().claim_id, "status": "failed", "detail": "Exit status 1" });
     requests::report(system, &cast.ana, request.id, serde_json::from_value(failure).unwrap()).await.unwrap();
 

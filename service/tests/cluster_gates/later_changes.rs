@@ -9,7 +9,7 @@ use governance::ids::RequestId;
 use serde_json::json;
 use service::Caller;
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 
 const HOTFIX: &str = "patch.try1-denied";
 const PROMISE: &str = "1.2.1 → 1.2.2. No other setting changed.";
@@ -20,7 +20,7 @@ async fn open_release(gate: &GateFixture, version: &str) -> RequestId {
     let release = json!({ "action": "release.deploy", "target": target, "payload": manifests(version) });
     let mut submission = requests::Submission::new(body(release));
     submission.leg = Some("eu".into());
-    requests::submit(gate.system(), &gate.cast.el, submission, None).await.unwrap().request.id
+    requests::open(gate.system(), &gate.cast.el, submission, None).await.unwrap().request.id
 }
 
 async fn with_deployment(gate: GateFixture) -> GateFixture {
@@ -35,7 +35,7 @@ async fn assert_shows(gate: &GateFixture, release: RequestId, headline: &str, pa
     assert!(context.later_runs.iter().all(|run| run.describe_as_later().ends_with("This release could undo it.")));
 
     let on_page = Caller { on_page: true, ..gate.cast.bo.clone() };
-    let query = (&RequestListFilter::default()).into();
+    let query = RequestQuery::default();
     let rows = requests::list_with_context(gate.system(), &on_page, &query, &PageRequest::first()).await.unwrap();
     let row = rows.items.into_iter().find(|row| row.id == release).unwrap();
     assert_eq!(row.context.comparison.unwrap().summary.headline, headline);

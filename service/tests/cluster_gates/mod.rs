@@ -21,7 +21,7 @@ use chrono::TimeDelta;
 use governance::ids::RequestId;
 use governance::policy::PolicyBody;
 use governance::request::Verdict;
-use governance::wire::cluster_gates::{ClusterGateBody, ConnectionBody};
+use governance::wire::cluster_gates::ConnectionBody;
 use governance::wire::policies::{BindBody, Gated};
 use governance::wire::requests::{RequestView, ReviewBody};
 use serde_json::{Value, json};
@@ -146,8 +146,8 @@ impl GateFixture {
     }
 
     pub async fn change(&self, body: Value) -> Result<Gated, Error> {
-        let body: ClusterGateBody = serde_json::from_value(body).unwrap();
-        cluster_gates::change(self.system(), &self.cast.di, self.cast.eu_1, &body, "").await
+        let body = serde_json::from_value(body).unwrap();
+        cluster_gates::update(self.system(), &self.cast.di, self.cast.eu_1, body, "").await
     }
 
     pub async fn send(&self, review: &Value) -> Reply {

@@ -203,8 +203,13 @@ async fn only_the_gate_claims_its_request() {
     executors::create(gate.system(), &gate.cast.di, executor, None).await.unwrap();
     let request = gate.get_approved(&capture("scale.try1-denied")).await;
     assert_eq!((request.action, request.execution, request.executor), (Action::ClusterScale, None, None));
-    let claim =
-        requests::claim(gate.system(), &gate.cast.ana, request.id, ClaimBody::new(request.payload.digest), None);
+    let claim = requests::claim(
+        gate.system(),
+        &gate.cast.ana,
+        request.id,
+        requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+        None,
+    );
     assert!(error_text(claim.await).contains("Run the command again"));
     gate.replay("scale.try2-allowed").await.expect_allowed();
 }

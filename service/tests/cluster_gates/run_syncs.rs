@@ -7,6 +7,7 @@ use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
 use governance::request::Verdict;
 use governance::wire::policies::Gated;
+use governance::wire::requests::OpenBody;
 use governance::wire::requests::{ClaimBody, RequestView};
 use serde_json::{Value, json};
 use service::{Caller, Error, cluster_gates, requests, service_accounts, tokens};
@@ -114,8 +115,9 @@ impl Scene {
     async fn open_as(&self, opener: &Caller, mut sent: Value) -> RequestView {
         let system = self.gate.system();
         let bound = body(sent.as_object_mut().unwrap().remove("bound").unwrap());
-        let opened = requests::open_with_options(system, opener, body(sent), &bound, &Default::default(), None).await;
-        opened.unwrap().request
+        let opened =
+            requests::open(system, opener, requests::Submission::new(OpenBody { bound, ..body(sent) }), None).await;
+        opened.unwrap().request.view
     }
 
     async fn start_as(&self, opener: &Caller, sent: Value) -> Run {
@@ -124,7 +126,14 @@ impl Scene {
         if request.state == StateName::Pending {
             self.gate.decide(&self.gate.cast.bo, request.id, Verdict::Approve).await.unwrap();
         }
-        let claimed = requests::claim(system, opener, request.id, ClaimBody::new(request.payload.digest), None).await;
+        let claimed = requests::claim(
+            system,
+            opener,
+            request.id,
+            requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+            None,
+        )
+        .await;
         Run { id: request.id, claim: claimed.unwrap().claim_id }
     }
 
@@ -297,9 +306,9 @@ async fn allowing_an_account_is_a_weaker_change_that_older_operations_keep() {
     scene.gate.change(json!({ "freePaths": ["spec.priority"] })).await.unwrap();
     scene.gate.connect(true).await;
     let gate = &scene.gate;
-    let shown = cluster_gates::show_details(gate.system(), &gate.cast.di, gate.cast.eu_1).await.unwrap();
+    let shown = cluster_gates::show(gate.system(), &gate.cast.di, gate.cast.eu_1).await.unwrap();
     assert_eq!(shown.sync_accounts, ["robot"]);
-    assert_eq!(shown.view.settings.free_paths.unwrap(), ["spec.priority"]);
+    assert_eq!(shown.settings.free_paths.unwrap(), ["spec.priority"]);
 
     scene.set(json!({ "syncAccounts": [] })).await.unwrap();
     gate.protect("Changes", &["environment.policy_update"], json!({ "scope": "environment" })).await;
@@ -424,7 +433,15 @@ async fn overtaken_release_prunes_only_if_it_was_read_before_its_approval() {
         let review = body(json!({ "verdict": "approve", "supersededBy": newer }));
         requests::review(system, approver, old.id, review).await.unwrap();
         requests::upkeep::run(system).await.unwrap();
-        requests::claim(system, &scene.robot, old.id, ClaimBody::new(old.payload.digest), None).await.unwrap();
+        requests::claim(
+            system,
+            &scene.robot,
+            old.id,
+            requests::ClaimCall::new(ClaimBody::new(old.payload.digest), None),
+            None,
+        )
+        .await
+        .unwrap();
         let reply = scene.gate.send(&sync_with(&[listed("PersistentVolumeClaim", "data", "Synced")], move_on)).await;
         assert_eq!(reply.allowed, was_read, "{}", reply.text);
         assert_eq!(reply.text.contains("prunes PersistentVolumeClaim"), !was_read, "{}", reply.text);

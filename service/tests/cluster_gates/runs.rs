@@ -30,9 +30,21 @@ impl GateFixture {
         let body =
             json!({ "action": "release.deploy", "target": { "environment": "api/production" }, "payload": payload });
         let (system, ana) = (self.system(), &self.cast.ana);
-        let request = requests::open(system, ana, serde_json::from_value(body).unwrap(), None).await.unwrap().request;
+        let request =
+            requests::open(system, ana, requests::Submission::new(serde_json::from_value(body).unwrap()), None)
+                .await
+                .unwrap()
+                .request
+                .view;
         self.decide(&self.cast.bo, request.id, Verdict::Approve).await.unwrap();
-        let claimed = requests::claim(system, ana, request.id, ClaimBody::new(request.payload.digest), None).await;
+        let claimed = requests::claim(
+            system,
+            ana,
+            request.id,
+            requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+            None,
+        )
+        .await;
         Run { id: request.id, claim: claimed.unwrap().claim_id }
     }
 
@@ -197,11 +209,20 @@ async fn service_account_learns_the_difference_although_it_can_open_no_request_a
     gate.change(json!({ "users": { "ana@example.com": "robot" } })).await.unwrap();
     let payload = json!({ "text": deployment("1", 1).to_string() });
     let sent = json!({ "action": "release.deploy", "target": { "environment": "api/production" }, "payload": payload, "triggeredBy": "cy@example.com" });
-    let request = requests::open(system, &pipeline, body(sent), None).await.unwrap().request;
+    let request =
+        requests::open(system, &pipeline, requests::Submission::new(body(sent)), None).await.unwrap().request.view;
     gate.decide(&cast.bo, request.id, Verdict::Approve).await.unwrap();
     let other = release(1, &[deployment("2", 1)]).start();
     gate.send(&other).await.expect_denied("unknownTrigger");
-    requests::claim(system, &pipeline, request.id, ClaimBody::new(request.payload.digest), None).await.unwrap();
+    requests::claim(
+        system,
+        &pipeline,
+        request.id,
+        requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+        None,
+    )
+    .await
+    .unwrap();
     assert!(!gate.send(&other).await.expect_denied("differs from the payload").text.contains("unknownTrigger"));
     gate.send(&release(1, &[deployment("1", 1)]).start()).await.expect_allowed();
 }

@@ -260,15 +260,27 @@ async fn start_run(gate: &GateFixture, action: &str) -> RequestView {
     file["metadata"].as_object_mut().unwrap().remove("namespace");
     let target = json!({ "project": "api", "environment": "production" });
     let body = json!({ "action": action, "target": target, "payload": { "text": file.to_string() } });
-    let opened = requests::open(gate.system(), &gate.cast.ana, serde_json::from_value(body).unwrap(), None).await;
+    let opened = requests::open(
+        gate.system(),
+        &gate.cast.ana,
+        requests::Submission::new(serde_json::from_value(body).unwrap()),
+        None,
+    )
+    .await;
     let request = opened.unwrap().request;
     if request.state == StateName::Pending {
         gate.decide(&gate.cast.bo, request.id, Verdict::Approve).await.unwrap();
     }
-    requests::claim(gate.system(), &gate.cast.ana, request.id, ClaimBody::new(request.payload.digest), None)
-        .await
-        .unwrap();
-    request
+    requests::claim(
+        gate.system(),
+        &gate.cast.ana,
+        request.id,
+        requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+        None,
+    )
+    .await
+    .unwrap();
+    request.view
 }
 
 #[tokio::test]

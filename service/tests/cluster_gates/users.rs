@@ -51,8 +51,7 @@ async fn unknown_user_is_listed_until_an_admin_maps_or_trusts_them() {
     assert!(cluster_gates::show(system, &gate.cast.el, cluster).await.unwrap().users.is_empty());
 
     gate.change(json!({ "userPrefix": "oidc:", "trustedGroups": ["emergency"] })).await.unwrap();
-    cluster_gates::map_user(system, di, cluster, "cy-example.com", "cy@example.com", "").await.unwrap();
-    cluster_gates::trust_user(system, di, cluster, "flux", "").await.unwrap();
+    gate.change(json!({ "users": { "cy-example.com": "cy@example.com" }, "trustedUsers": ["flux"] })).await.unwrap();
     let seen = cluster_gates::show(system, di, cluster).await.unwrap().users.into_iter();
     let seen: Vec<_> = seen
         .map(|user| {

@@ -30,7 +30,7 @@ pub async fn deploy(system: &System, caller: &Caller) -> RequestView {
     let target =
         TargetBody { project: Some("api".into()), environment: Some("production".into()), ..TargetBody::default() };
     let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };
-    requests::open(system, caller, body, None).await.unwrap().request
+    requests::open(system, caller, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 fn approval_body() -> ReviewBody {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 async fn count_pending(system: &System, caller: &Caller) -> u64 {
-    requests::totals(system, caller).await.unwrap().counts.pending
+    requests::counts(system, caller).await.unwrap().pending
 }
 
 /// Opens a request, and checks that only one of four readers loads it.
@@ -55,7 +55,7 @@ async fn reader_that_hangs_up_or_fails_gives_up_its_turn() {
 
     open_deployment(&world, &cast.el).await;
     world.execute_sql("ALTER TABLE pending_policies RENAME TO missing").await;
-    requests::totals(&world.system, &cast.ana).await.unwrap_err();
+    requests::counts(&world.system, &cast.ana).await.unwrap_err();
     world.execute_sql("ALTER TABLE missing RENAME TO pending_policies").await;
     assert_one_reader_refreshes(&world, &cast).await;
 }

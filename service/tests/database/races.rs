@@ -46,7 +46,7 @@ async fn world_with_quorum(approvals: i64, reviewers: usize) -> (World, SampleOr
 }
 
 async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
-    requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request.id
+    requests::open(&world.system, caller, requests::Submission::new(deployment_body()), None).await.unwrap().request.id
 }
 
 async fn count_events(world: &World, cast: &SampleOrganization, id: RequestId, kind: EventKind) -> usize {
@@ -90,7 +90,15 @@ async fn concurrent_claims_have_one_winner() {
     let (world, cast, reviewers) = world_with_quorum(1, 1).await;
     let id = open_deployment(&world, &cast.el).await;
     requests::review(&world.system, &reviewers[0], id, review_body(Verdict::Approve)).await.unwrap();
-    let all = (0..6).map(|_| requests::claim(&world.system, &cast.el, id, ClaimBody::new(Digest::compute("")), None));
+    let all = (0..6).map(|_| {
+        requests::claim(
+            &world.system,
+            &cast.el,
+            id,
+            requests::ClaimCall::new(ClaimBody::new(Digest::compute("")), None),
+            None,
+        )
+    });
     let results = join_all(all).await;
     assert_eq!(results.iter().filter(|result| result.is_ok()).count(), 1, "{results:?}");
     for error in results.into_iter().filter_map(Result::err) {
@@ -138,13 +146,17 @@ async fn expiry_wins_over_a_concurrent_review() {
 async fn concurrent_opens_are_idempotent_and_numbered_without_gaps() {
     let (world, cast, _) = world_with_quorum(1, 0).await;
     let key = Idempotency::new("build-7", "request", &deployment_body()).unwrap();
-    let with_key = (0..6).map(|_| requests::open(&world.system, &cast.el, deployment_body(), Some(&key)));
+    let with_key = (0..6)
+        .map(|_| requests::open(&world.system, &cast.el, requests::Submission::new(deployment_body()), Some(&key)));
     let results = join_all(with_key).await;
     let ids: std::collections::BTreeSet<_> = results.iter().map(|opened| opened.as_ref().unwrap().request.id).collect();
     assert_eq!(ids.len(), 1);
     assert_eq!(results.iter().filter(|opened| opened.as_ref().unwrap().created).count(), 1);
 
-    let without = join_all((0..6).map(|_| requests::open(&world.system, &cast.el, deployment_body(), None))).await;
+    let without = join_all(
+        (0..6).map(|_| requests::open(&world.system, &cast.el, requests::Submission::new(deployment_body()), None)),
+    )
+    .await;
     let mut numbers: Vec<u64> = without.into_iter().map(|opened| opened.unwrap().request.number).collect();
     numbers.sort_unstable();
     let first = numbers[0];
@@ -156,7 +168,13 @@ async fn concurrent_reviews_leave_no_gaps_in_the_audit_log() {
     let (world, cast, reviewers) = world_with_quorum(2, 3).await;
     let mut opened = Vec::new();
     for _ in 0..4 {
-        opened.push(requests::open(&world.system, &cast.el, deployment_body(), None).await.unwrap().request);
+        opened.push(
+            requests::open(&world.system, &cast.el, requests::Submission::new(deployment_body()), None)
+                .await
+                .unwrap()
+                .request
+                .view,
+        );
     }
     let superseded_by = opened.last().map(|newest| newest.number);
     let body = ReviewBody { superseded_by, ..review_body(Verdict::Approve) };

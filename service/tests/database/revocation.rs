@@ -5,6 +5,7 @@ use governance::action::ActionBody;
 use governance::wire::directory::{MemberBody, ProjectBody, TeamBody, TokenBody};
 use governance::wire::privacy::Retention;
 use serde_json::json;
+use service::directory::projects;
 use service::store::organization::organizations;
 use service::{Error, actions, directory, policies, retention, tokens, webhooks};
 use std::time::Duration;
@@ -49,7 +50,11 @@ async fn call_queued_behind_a_revocation_is_refused() {
         wait_for_writers(&world, 1).await;
         tokio::join!(
             async { directory::teams::create(system, admin, team, None).await.err() },
-            async { directory::projects::create(system, admin, project, None).await.err() },
+            async {
+                directory::projects::create(system, admin, &projects::NewProject::new(project, Vec::new()), None)
+                    .await
+                    .err()
+            },
             async { directory::members::update(system, admin, cast.el.member, inactive(), None).await.err() },
             async { webhooks::create(system, admin, hook.unwrap(), None).await.err() },
             async { retention::change(system, admin, Retention { payload_months: 1 }).await.err() },

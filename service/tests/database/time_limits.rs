@@ -5,6 +5,7 @@ use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::wire::directory::TeamBody;
 use migration::{Migrator, MigratorTrait};
 use sea_orm::{ConnectionTrait, DatabaseConnection, TransactionTrait};
+use service::requests;
 use service::store::organization::organizations;
 use service::store::{Outage, Store};
 use service::{Caller, Error, System, directory};
@@ -134,9 +135,17 @@ async fn claim_whose_answer_was_lost_is_not_granted_twice() {
     let request = crate::database::live::deploy(&world.system, &cast.el).await;
     let relay = Relay::start(&world.database, b"COMMIT\0").await;
     let body = || governance::wire::requests::ClaimBody::new(request.payload.digest);
-    let lost = service::requests::claim(&process(&world, &relay.url).await, &cast.el, request.id, body(), None).await;
+    let lost = requests::claim(
+        &process(&world, &relay.url).await,
+        &cast.el,
+        request.id,
+        requests::ClaimCall::new(body(), None),
+        None,
+    )
+    .await;
     assert!(matches!(lost, Err(Error::Unavailable(Outage::Unreachable))), "{lost:?}");
-    let again = service::requests::claim(&world.system, &cast.el, request.id, body(), None).await;
+    let again =
+        requests::claim(&world.system, &cast.el, request.id, requests::ClaimCall::new(body(), None), None).await;
     assert!(matches!(again, Err(Error::Refused(governance::Refusal::AlreadyClaimed))), "{again:?}");
 }
 

@@ -2,6 +2,7 @@
 
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
+use governance::pipelines::RunClaims;
 use governance::pipelines::{JobClaims, TrustedPipelineBody};
 use governance::policy::PolicyBody;
 use governance::policy::draft::QuorumBody;
@@ -65,14 +66,21 @@ async fn job_requests_on_behalf_of_its_starter_and_claims_after_approval() {
     let system = &world.system;
     let deployments = service_account_caller(&world, &cast.di).await;
     let opened =
-        requests::open(system, &deployments, deployment_body(Some("cy@example.com")), None).await.unwrap().request;
+        requests::open(system, &deployments, requests::Submission::new(deployment_body(Some("cy@example.com"))), None)
+            .await
+            .unwrap()
+            .request
+            .view;
     assert_eq!((opened.requester.name.as_str(), opened.opened_by.unwrap().name.as_str()), ("Cy", "Deployments"));
     let refused = requests::review(system, &cast.cy, opened.id, approval_body()).await;
     assert!(matches!(refused, Err(Error::Refused(Refusal::NotEligible))), "{refused:?}");
     let approved = requests::review(system, &cast.ana, opened.id, approval_body()).await.unwrap();
     assert_eq!(approved.state, StateName::Approved);
     let claim = ClaimBody::new(governance::payload::digest(None));
-    let claim_id = requests::claim(system, &deployments, opened.id, claim, None).await.unwrap().claim_id;
+    let claim_id = requests::claim(system, &deployments, opened.id, requests::ClaimCall::new(claim, None), None)
+        .await
+        .unwrap()
+        .claim_id;
     let result = ResultBody { claim_id, status: ResultStatus::Succeeded, detail: String::new() };
     requests::report(system, &deployments, opened.id, result).await.unwrap();
     let told = world.audit_lines(&cast.di).await;
@@ -85,13 +93,18 @@ async fn unknown_job_starter_is_refused_only_for_service_account_tokens() {
     let system = &world.system;
     let deployments = service_account_caller(&world, &cast.di).await;
     for told in [None, Some("stranger@example.com"), Some("Deployments")] {
-        let refused = requests::open(system, &deployments, deployment_body(told), None).await;
+        let refused =
+            requests::open(system, &deployments, requests::Submission::new(deployment_body(told)), None).await;
         match refused {
             Err(Error::Refused(Refusal::Violations(found))) => assert_eq!(found[0].code, "unknown-trigger"),
             other => panic!("{told:?}: {other:?}"),
         }
         let token = world.token(&cast.di, &SCOPES).await;
-        let opened = requests::open(system, &token, deployment_body(told), None).await.unwrap().request;
+        let opened = requests::open(system, &token, requests::Submission::new(deployment_body(told)), None)
+            .await
+            .unwrap()
+            .request
+            .view;
         assert_eq!((opened.requester.name.as_str(), opened.opened_by), ("Di", None));
     }
 }
@@ -101,13 +114,20 @@ async fn token_owner_and_job_starter_cannot_approve() {
     let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let token = world.token(&cast.di, &SCOPES).await;
-    let opened = requests::open(system, &token, deployment_body(Some("cy@example.com")), None).await.unwrap().request;
+    let opened =
+        requests::open(system, &token, requests::Submission::new(deployment_body(Some("cy@example.com"))), None)
+            .await
+            .unwrap()
+            .request
+            .view;
     for barred in [&cast.di, &cast.cy] {
         let refused = requests::review(system, barred, opened.id, approval_body()).await;
         assert!(matches!(refused, Err(Error::Refused(Refusal::NotEligible))), "{refused:?}");
     }
     requests::review(system, &cast.bo, opened.id, approval_body()).await.unwrap();
-    let in_person = requests::open(system, &cast.el, deployment_body(Some("cy@example.com")), None).await;
+    let in_person =
+        requests::open(system, &cast.el, requests::Submission::new(deployment_body(Some("cy@example.com"))), None)
+            .await;
     assert_eq!(field_error(in_person, "triggeredBy"), "is only for API tokens: you are the requester");
 }
 
@@ -118,10 +138,17 @@ async fn service_account_is_not_a_member_and_cannot_review() {
     let deployments = service_account_caller(&world, &cast.di).await;
     let members = directory::members::list(system, &cast.di, None, &PageRequest::default()).await.unwrap();
     assert!(members.items.iter().all(|member| member.name != "Deployments"));
-    let request = requests::open(system, &cast.el, deployment_body(None), None).await.unwrap().request;
+    let request = requests::open(system, &cast.el, requests::Submission::new(deployment_body(None)), None)
+        .await
+        .unwrap()
+        .request
+        .view;
     assert!(requests::review(system, &deployments, request.id, approval_body()).await.is_err());
     let claim = ClaimBody::new(Digest::compute("anything"));
-    assert!(requests::claim(system, &deployments, request.id, claim, None).await.is_err(), "someone else's request");
+    assert!(
+        requests::claim(system, &deployments, request.id, requests::ClaimCall::new(claim, None), None).await.is_err(),
+        "someone else's request"
+    );
 }
 
 #[tokio::test]
@@ -129,15 +156,13 @@ async fn service_account_activity_can_be_filtered_by_name_or_id() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let deployments = service_account_caller(&world, &cast.di).await;
-    requests::open(system, &deployments, deployment_body(None), None).await.unwrap();
+    requests::open(system, &deployments, requests::Submission::new(deployment_body(None)), None).await.unwrap();
     for name in ["deployments".to_owned(), deployments.member.to_string()] {
         let filter = audit::AuditFilter { actor: Some(name.clone()), ..audit::AuditFilter::default() };
         let events = audit::list(system, &cast.di, &filter, &PageRequest::default()).await.unwrap().items;
         assert!(!events.is_empty(), "{name}");
-        let by_requester =
-            requests::RequestListFilter { requester: Some(name), ..requests::RequestListFilter::default() };
-        let by_text =
-            requests::RequestListFilter { text: Some("deployments".into()), ..requests::RequestListFilter::default() };
+        let by_requester = requests::RequestQuery { requester: Some(name), ..requests::RequestQuery::default() };
+        let by_text = requests::RequestQuery { text: Some("deployments".into()), ..requests::RequestQuery::default() };
         for filter in [by_requester, by_text] {
             let found = requests::list(system, &cast.di, &filter, &PageRequest::default()).await.unwrap().items;
             assert_eq!(found.len(), 1, "{filter:?}");
@@ -199,6 +224,9 @@ fn github_pipeline_body(repository: &str, branch: Option<&str>) -> TrustedPipeli
         repository: repository.into(),
         branch,
         environment: None,
+        allow_outside_events: None,
+        allow_merge_queue: false,
+        bots: Vec::new(),
     }
 }
 
@@ -223,7 +251,12 @@ async fn sign_in_trusted_job(world: &World, cast: &SampleOrganization) -> (gover
     let names = CodeHostNames { github: Some("Octocat".into()), gitlab: None };
     code_hosts::set(system, &cast.cy, &names).await.unwrap();
     let until = system.now() + TimeDelta::minutes(10);
-    (id, job::sign_in(system, &github_claims("first"), until, RequestedServiceAccount::default()).await.unwrap())
+    (
+        id,
+        job::sign_in(system, &github_claims("first"), &RunClaims::default(), until, RequestedServiceAccount::default())
+            .await
+            .unwrap(),
+    )
 }
 
 #[tokio::test]
@@ -233,10 +266,15 @@ async fn id_token_determines_the_requester_and_cannot_be_overridden() {
     let (_, session) = sign_in_trusted_job(&world, &cast).await;
     assert_eq!(session.triggered_by.unwrap().name, "Cy");
     let job = tokens::authenticate(system, &session.token).await.unwrap();
-    let overruled = requests::open(system, &job, deployment_body(Some("bo@example.com")), None).await;
+    let overruled =
+        requests::open(system, &job, requests::Submission::new(deployment_body(Some("bo@example.com"))), None).await;
     assert_eq!(field_error(overruled, "triggeredBy"), "differs from the job's ID token. Leave it out");
     for told in [None, Some("cy@example.com"), Some("github:octocat")] {
-        let opened = requests::open(system, &job, deployment_body(told), None).await.unwrap().request;
+        let opened = requests::open(system, &job, requests::Submission::new(deployment_body(told)), None)
+            .await
+            .unwrap()
+            .request
+            .view;
         assert_eq!(opened.requester.name, "Cy");
     }
 }
@@ -255,13 +293,18 @@ async fn email_claim_with_a_comma_cannot_impersonate_a_member() {
         user_email: Some("octocat,ana@example.org".into()),
         ..JobClaims::default()
     };
-    let session =
-        job::sign_in(system, &claims, system.now() + TimeDelta::minutes(10), RequestedServiceAccount::default())
-            .await
-            .unwrap();
+    let session = job::sign_in(
+        system,
+        &claims,
+        &RunClaims::default(),
+        system.now() + TimeDelta::minutes(10),
+        RequestedServiceAccount::default(),
+    )
+    .await
+    .unwrap();
     assert!(session.triggered_by.is_none());
     let job = tokens::authenticate(system, &session.token).await.unwrap();
-    let refused = requests::open(system, &job, deployment_body(None), None).await;
+    let refused = requests::open(system, &job, requests::Submission::new(deployment_body(None)), None).await;
     assert!(matches!(refused, Err(Error::Refused(Refusal::Violations(_)))), "{refused:?}");
 }
 
@@ -283,7 +326,9 @@ async fn id_token_works_once_and_its_session_lasts_an_hour() {
     let system = &world.system;
     let (_, session) = sign_in_trusted_job(&world, &cast).await;
     let until = system.now() + TimeDelta::minutes(10);
-    let again = job::sign_in(system, &github_claims("first"), until, RequestedServiceAccount::default()).await;
+    let again =
+        job::sign_in(system, &github_claims("first"), &RunClaims::default(), until, RequestedServiceAccount::default())
+            .await;
     assert_eq!(error_text(again), "this ID token was already used. Each works once");
     world.clock.advance(TimeDelta::minutes(59));
     tokens::authenticate(system, &session.token).await.unwrap();
@@ -297,8 +342,9 @@ async fn only_trusted_jobs_get_a_token_and_only_as_long_as_they_are_trusted() {
     let system = &world.system;
     let (id, session) = sign_in_trusted_job(&world, &cast).await;
     let until = system.now() + TimeDelta::minutes(10);
-    let sign_in =
-        async |claims: JobClaims| job::sign_in(system, &claims, until, RequestedServiceAccount::default()).await;
+    let sign_in = async |claims: JobClaims| {
+        job::sign_in(system, &claims, &RunClaims::default(), until, RequestedServiceAccount::default()).await
+    };
     let elsewhere = JobClaims { repository: Some("evil/shop".into()), ..github_claims("second") };
     assert_eq!(error_text(sign_in(elsewhere).await), "no service account trusts this job: evil/shop refs/heads/main");
     let branch = JobClaims { git_ref: Some("refs/heads/feature".into()), ..github_claims("second") };
@@ -314,7 +360,7 @@ async fn only_trusted_jobs_get_a_token_and_only_as_long_as_they_are_trusted() {
     let says = "is required: several service accounts trust this job. Name one";
     assert_eq!(field_error(sign_in(github_claims("second")).await, "serviceAccount"), says);
     let previews = RequestedServiceAccount { service_account: Some("previews"), ..RequestedServiceAccount::default() };
-    let named = job::sign_in(system, &github_claims("second"), until, previews).await.unwrap();
+    let named = job::sign_in(system, &github_claims("second"), &RunClaims::default(), until, previews).await.unwrap();
     assert_eq!(named.service_account.name, "Previews");
 
     // Revoking the trust also ends the sessions of the pipeline's jobs.
@@ -336,8 +382,14 @@ async fn job_trusted_by_two_organizations_must_name_one() {
         .unwrap();
     let until = system.now() + TimeDelta::minutes(10);
     let sign_in = async |id_token: &str, organization, service_account| {
-        job::sign_in(system, &github_claims(id_token), until, RequestedServiceAccount { organization, service_account })
-            .await
+        job::sign_in(
+            system,
+            &github_claims(id_token),
+            &RunClaims::default(),
+            until,
+            RequestedServiceAccount { organization, service_account },
+        )
+        .await
     };
     let says = "is required: several organizations trust this job. Name yours by its slug";
     for service_account in [None, Some("Deployments"), Some("Nothing")] {

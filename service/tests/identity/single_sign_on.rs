@@ -164,7 +164,7 @@ async fn account_takeover_removes_the_previous_second_factors() {
     let (mut world, cast) = world_with_okta().await;
     let cy = login::login(&world.system, "cy@example.com", &password(PASSWORD), CLIENT_IP).await.unwrap().login;
     let (passkey, challenge) = (Passkey::new(), factors::challenge());
-    let (made, proof) = (passkey.legacy_registration_response(&challenge), Proof { at: world.system.now(), by: None });
+    let (made, proof) = (passkey.registration_response(&challenge), Proof { at: world.system.now(), by: None });
     factors::add_passkey(&world.system, cy, Some(proof), "", (&challenge, &made)).await.unwrap();
     world.system = world.system.without_passwords().with_mail("Countersign <countersign@example.com>");
     assert_eq!(sign_in(&world.system, identity("cy@example.com", &[]), None).await.unwrap().login, cy);
@@ -185,7 +185,7 @@ async fn passwordless_sso_user_can_log_in_only_through_the_provider() {
 
     let (mut passkey, challenge) = (Passkey::new(), factors::challenge());
     passkey.owner = Some(fi);
-    let made = passkey.legacy_registration_response(&challenge);
+    let made = passkey.registration_response(&challenge);
     let proof = Some(Proof { at: system.now(), by: None });
     factors::add_passkey(system, fi, proof, "", (&challenge, &made)).await.unwrap();
     let challenge = factors::challenge();
@@ -288,7 +288,7 @@ async fn passkey_login_cannot_bypass_the_identity_provider() {
     save_rules(system, &cast.di, vec![domain_rule("example.com", "member")], Vec::new()).await;
     let fi = sign_in(system, identity("fi@example.com", &[]), None).await.unwrap().login;
     let (mut passkey, challenge) = (Passkey::new(), factors::challenge());
-    let (made, proof) = (passkey.legacy_registration_response(&challenge), Proof { at: system.now(), by: None });
+    let (made, proof) = (passkey.registration_response(&challenge), Proof { at: system.now(), by: None });
     factors::add_passkey(system, fi, Some(proof), "", (&challenge, &made)).await.unwrap();
 
     passkey.owner = Some(fi);

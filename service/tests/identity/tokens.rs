@@ -148,7 +148,7 @@ async fn token_revoked_after_authentication_is_refused() {
     let caller = tokens::authenticate(&world.system, &issued.secret).await.unwrap();
     tokens::revoke(&world.system, &cast.di, issued.token.id.into()).await.unwrap();
     let body = ProjectBody { slug: "web".into(), name: "Web".into(), aliases: None };
-    let refused = projects::create(&world.system, &caller, body, None).await;
+    let refused = projects::create(&world.system, &caller, &projects::NewProject::new(body, Vec::new()), None).await;
     assert!(matches!(refused, Err(Error::Unauthenticated)), "{refused:?}");
     let refused = requests::list(&world.system, &caller, &Default::default(), &Default::default()).await;
     assert!(matches!(refused, Err(Error::Unauthenticated)), "{refused:?}");

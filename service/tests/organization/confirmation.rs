@@ -2,6 +2,7 @@
 
 use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use governance::impact::Impact;
+use governance::options::OptionsBody;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
@@ -25,8 +26,10 @@ async fn world_with_pending_request() -> (World, SampleOrganization, RequestView
         payload: None,
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     };
-    let request = requests::open(&world.system, &cast.el, body, None).await.unwrap().request;
+    let request =
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.view;
     (world, cast, request)
 }
 
@@ -147,8 +150,9 @@ async fn confirmation_is_rejected_if_the_impact_has_changed() {
         payload: None,
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     };
-    let later = requests::open(system, &cast.bo, body, None).await.unwrap().request;
+    let later = requests::open(system, &cast.bo, requests::Submission::new(body), None).await.unwrap().request.view;
     let now =
         expect_unconfirmed(members::update(system, &cast.di, ana, deactivation_body(), Some(seen.digest())).await);
     assert_eq!(now.requests.last().unwrap().id, later.id, "what came since is told first");
@@ -190,8 +194,14 @@ async fn request_names_the_approvers_who_can_complete_the_quorum() {
     let page = requests::list(&world.system, &cast.di, &Default::default(), &Default::default()).await.unwrap();
     assert_eq!(page.items[0].finish, None, "lists leave it out");
     let target = TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None };
-    let preview = requests::preview(&world.system, &cast.el, "release.deploy", &target, "because").await.unwrap();
+    let preview =
+        requests::preview(&world.system, &cast.el, "release.deploy", &target, "because", &OptionsBody::default())
+            .await
+            .unwrap();
     assert_eq!(preview.finish.unwrap().says, "Ana, and one of Bo, Cy or Di");
-    let preview = requests::preview(&world.system, &cast.ana, "release.deploy", &target, "because").await.unwrap();
+    let preview =
+        requests::preview(&world.system, &cast.ana, "release.deploy", &target, "because", &OptionsBody::default())
+            .await
+            .unwrap();
     assert_eq!(preview.finish, None);
 }

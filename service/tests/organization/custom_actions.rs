@@ -64,7 +64,7 @@ fn open_body(environment: &str, action: &str) -> OpenBody {
 }
 
 async fn try_to_open(world: &World, caller: &Caller, body: OpenBody) -> Result<RequestView, Error> {
-    Ok(requests::open(&world.system, caller, body, None).await?.request)
+    Ok(requests::open(&world.system, caller, requests::Submission::new(body), None).await?.request.view)
 }
 
 async fn open_terraform_request(world: &World, caller: &Caller, environment: &str) -> RequestView {
@@ -155,9 +155,8 @@ async fn request_needs_a_known_unarchived_action_and_a_matching_target() {
     assert_eq!(field_error(refused, "action"), "the action `terraform.apply` is archived. Restore it to use it again");
     requests::review(&world.system, &cast.ana, before.id, approval_body()).await.unwrap();
     let claim = ClaimBody::new(payload::digest(None));
-    requests::claim(&world.system, &cast.el, before.id, claim, None).await.unwrap();
-    let found =
-        requests::RequestListFilter { text: Some("terraform app".into()), ..requests::RequestListFilter::default() };
+    requests::claim(&world.system, &cast.el, before.id, requests::ClaimCall::new(claim, None), None).await.unwrap();
+    let found = requests::RequestQuery { text: Some("terraform app".into()), ..requests::RequestQuery::default() };
     let found = requests::list(&world.system, &cast.el, &found, &PageRequest::first()).await.unwrap().items;
     assert_eq!(found.len(), 1, "it is found by its name, too");
 }
@@ -252,7 +251,16 @@ async fn request_keeps_the_action_definition_it_was_opened_with() {
     let (before, after) = (shown(before.id).await, shown(after.id).await);
     assert_eq!((before.verb.as_str(), before.risk, before.blocked_by.len()), ("Terraform Apply on", Risk::High, 1));
     assert_eq!((after.verb.as_str(), after.risk, after.blocked_by.len()), ("Plan for", Risk::Medium, 0));
-    let claim = async |id| requests::claim(system, &cast.el, id, ClaimBody::new(payload::digest(None)), None).await;
+    let claim = async |id| {
+        requests::claim(
+            system,
+            &cast.el,
+            id,
+            requests::ClaimCall::new(ClaimBody::new(payload::digest(None)), None),
+            None,
+        )
+        .await
+    };
     assert!(claim(before.id).await.is_err());
     claim(after.id).await.unwrap();
 }
@@ -349,6 +357,8 @@ async fn action_changes_are_delivered_to_webhooks() {
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     };
     let webhook = webhooks::create(system, di, body, None).await.unwrap().webhook.id;
     actions::create(system, di, &terraform_action()).await.unwrap();

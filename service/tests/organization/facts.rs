@@ -97,6 +97,8 @@ async fn world_with_all_facts() -> (World, SampleOrganization) {
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     };
     webhooks::create(system, di, body, None).await.unwrap();
     let kinds = vec![NotificationKind::Waiting];
@@ -206,7 +208,7 @@ async fn change_by_one_process_applies_in_the_next_transaction_of_another() {
             reason: "Fix".into(),
             ..OpenBody::default()
         };
-        requests::open(system, &cast.el, body, None).await
+        requests::open(system, &cast.el, requests::Submission::new(body), None).await
     };
     open(&world.system).await.unwrap();
     open(&other).await.unwrap();

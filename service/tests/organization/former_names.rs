@@ -6,6 +6,7 @@ use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
 use governance::wire::policies::BindBody;
 use serde_json::json;
+use service::directory::Consent;
 use service::directory::{clusters, environments, projects};
 use service::{Error, bindings, policies};
 
@@ -44,7 +45,9 @@ impl ResourceEditor<'_> {
 
     async fn new_project(&self, slug: &str) -> Result<ProjectId, Error> {
         let body = ProjectBody { slug: slug.into(), name: "A project".into(), aliases: None };
-        projects::create(&self.0.system, &self.1.di, body, None).await.map(|project| project.id.into())
+        projects::create(&self.0.system, &self.1.di, &projects::NewProject::new(body, Vec::new()), None)
+            .await
+            .map(|project| project.id.into())
     }
 
     async fn rename_environment(&self, id: EnvironmentId, name: &str, aliases: &[&str]) -> Result<(), Error> {
@@ -55,7 +58,7 @@ impl ResourceEditor<'_> {
             aliases: Some(aliases.iter().map(|one| (*one).to_owned()).collect()),
             ..EnvironmentBody::default()
         };
-        environments::update(&self.0.system, &self.1.di, id, body).await.map(|_| ())
+        environments::update(&self.0.system, &self.1.di, id, body, Consent::Implied).await.map(|_| ())
     }
 
     async fn new_environment(&self, project: &str, name: &str) -> Result<EnvironmentId, Error> {
@@ -64,7 +67,9 @@ impl ResourceEditor<'_> {
     }
 
     async fn rename_cluster(&self, id: ClusterId, slug: &str) -> Result<(), Error> {
-        clusters::update(&self.0.system, &self.1.di, id, cluster_body(slug, Some("production"))).await.map(|_| ())
+        clusters::update(&self.0.system, &self.1.di, id, cluster_body(slug, Some("production")), Consent::Implied)
+            .await
+            .map(|_| ())
     }
 
     async fn new_cluster(&self, slug: &str, environment: Option<&str>) -> Result<ClusterId, Error> {

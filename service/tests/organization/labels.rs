@@ -7,6 +7,7 @@ use governance::wire::directory::{ClusterBody, EnvironmentBody, OrgRoleBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, TargetBody};
 use serde_json::json;
+use service::directory::Consent;
 use service::directory::{clusters, environments, org_roles};
 use service::{bindings, policies, requests};
 
@@ -49,21 +50,36 @@ async fn bind_critical_tier_policy(world: &World, cast: &SampleOrganization) {
 async fn labels_are_saved_audited_and_inherited_from_the_cluster() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    let cluster =
-        clusters::update(system, di, cast.eu_1, cluster_with_labels(&[(" tier ", "critical"), ("region", "eu")])).await;
+    let cluster = clusters::update(
+        system,
+        di,
+        cast.eu_1,
+        cluster_with_labels(&[(" tier ", "critical"), ("region", "eu")]),
+        Consent::Implied,
+    )
+    .await;
     assert_eq!(cluster.unwrap().labels, labels(&[("region", "eu"), ("tier", "critical")]));
-    let saved = environments::update(system, di, cast.production, production_with_labels(&[("Tier", "standard")]))
-        .await
-        .unwrap();
+    let saved = environments::update(
+        system,
+        di,
+        cast.production,
+        production_with_labels(&[("Tier", "standard")]),
+        Consent::Implied,
+    )
+    .await
+    .unwrap();
     assert_eq!(saved, environments::show(system, &cast.el, cast.production).await.unwrap());
     assert_eq!((saved.labels, saved.inherited_labels), (labels(&[("Tier", "standard")]), labels(&[("region", "eu")])));
 
     let untold = EnvironmentBody { labels: None, ..production_with_labels(&[]) };
-    let kept = environments::update(system, di, cast.production, untold).await.unwrap();
+    let kept = environments::update(system, di, cast.production, untold, Consent::Implied).await.unwrap();
     assert_eq!(kept.labels, labels(&[("Tier", "standard")]), "what is not said stays as it is");
-    let gone = environments::update(system, di, cast.production, production_with_labels(&[])).await.unwrap();
+    let gone =
+        environments::update(system, di, cast.production, production_with_labels(&[]), Consent::Implied).await.unwrap();
     assert_eq!(gone.inherited_labels, labels(&[("region", "eu"), ("tier", "critical")]));
-    let refused = environments::update(system, di, cast.production, production_with_labels(&[("tier", "")])).await;
+    let refused =
+        environments::update(system, di, cast.production, production_with_labels(&[("tier", "")]), Consent::Implied)
+            .await;
     assert_eq!(field_error(refused, "labels"), "`tier` needs a value, such as `tier: yes`");
 
     let told = world.audit_lines(di).await;
@@ -84,7 +100,7 @@ async fn policy_applies_to_an_environment_that_gets_its_label_later() {
     let deploy = async || {
         let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
         let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };
-        requests::open(&world.system, &cast.el, body, None).await.unwrap().request.state
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.state
     };
     assert_eq!(deploy().await, StateName::Approved);
     let staging = EnvironmentBody {
@@ -92,7 +108,7 @@ async fn policy_applies_to_an_environment_that_gets_its_label_later() {
         labels: Some(labels(&[("tier", "Critical")])),
         ..EnvironmentBody::default()
     };
-    environments::update(&world.system, &cast.di, cast.staging, staging).await.unwrap();
+    environments::update(&world.system, &cast.di, cast.staging, staging, Consent::Implied).await.unwrap();
     assert_eq!(deploy().await, StateName::Pending);
 }
 
@@ -103,7 +119,7 @@ async fn changing_labels_needs_policies_manage_if_a_policy_is_bound() {
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(system, &cast.di, role, None).await.unwrap();
     let op = world.join(&cast.di, "op@example.com", &["operator"]).await;
-    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")])).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")]), Consent::Implied).await.unwrap();
 
     let body = serde_json::from_value(json!({ "name": "Gate", "scope": "environment" })).unwrap();
     let policy = policies::create(system, &cast.di, &body, None).await.unwrap().id.to_string();
@@ -111,35 +127,55 @@ async fn changing_labels_needs_policies_manage_if_a_policy_is_bound() {
     bindings::bind(system, &cast.di, &bind, "", None).await.unwrap();
     let needs = "you need the permission policies.manage for that";
     assert_eq!(
-        error_text(environments::update(system, &op, cast.production, production_with_labels(&[("a", "b")])).await),
+        error_text(
+            environments::update(system, &op, cast.production, production_with_labels(&[("a", "b")]), Consent::Implied)
+                .await
+        ),
         needs
     );
     assert_eq!(
-        error_text(clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[])).await),
+        error_text(clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[]), Consent::Implied).await),
         needs,
         "production runs there"
     );
-    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")])).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")]), Consent::Implied).await.unwrap();
 }
 
 #[tokio::test]
 async fn changing_labels_cannot_escape_a_protected_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    clusters::update(system, di, cast.eu_1, cluster_with_labels(&[("tier", "critical")])).await.unwrap();
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&[("tier", "critical")]), Consent::Implied)
+        .await
+        .unwrap();
     bind_critical_tier_policy(&world, &cast).await;
 
     let says = "after this change, Critical would no longer apply to api / production, and its policies are protected. \
                 Change that policy first";
     assert_eq!(
-        error_text(environments::update(system, di, cast.production, production_with_labels(&[("tier", "low")])).await),
+        error_text(
+            environments::update(
+                system,
+                di,
+                cast.production,
+                production_with_labels(&[("tier", "low")]),
+                Consent::Implied
+            )
+            .await
+        ),
         says
     );
     let moved = EnvironmentBody { cluster: None, ..production_with_labels(&[]) };
-    assert_eq!(error_text(environments::update(system, di, cast.production, moved.clone()).await), says);
-    assert_eq!(error_text(clusters::update(system, di, cast.eu_1, cluster_with_labels(&[])).await), says);
+    assert_eq!(
+        error_text(environments::update(system, di, cast.production, moved.clone(), Consent::Implied).await),
+        says
+    );
+    assert_eq!(
+        error_text(clusters::update(system, di, cast.eu_1, cluster_with_labels(&[]), Consent::Implied).await),
+        says
+    );
     let own = EnvironmentBody { labels: Some(labels(&[("tier", "critical")])), ..moved.clone() };
-    environments::update(system, di, cast.production, own.clone()).await.unwrap();
+    environments::update(system, di, cast.production, own.clone(), Consent::Implied).await.unwrap();
 
     // Deleting and recreating the resource doesn't escape the policy either.
     environments::delete(system, di, cast.production).await.unwrap();
@@ -149,7 +185,7 @@ async fn changing_labels_cannot_escape_a_protected_policy() {
         "Critical protected the earlier environment production by its labels (tier: critical), and that policy is \
          protected from changes. Add these labels, or change that policy first"
     );
-    let renamed = environments::update(system, di, cast.staging, moved).await;
+    let renamed = environments::update(system, di, cast.staging, moved, Consent::Implied).await;
     assert!(error_text(renamed).starts_with("Critical protected the earlier environment production"));
     environments::create(system, di, anew(own), None).await.unwrap();
     clusters::delete(system, di, cast.eu_1).await.unwrap();
@@ -163,26 +199,26 @@ async fn reusing_a_name_without_its_labels_cannot_escape_a_protected_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let critically = [("tier", "critical")];
-    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically)).await.unwrap();
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically), Consent::Implied).await.unwrap();
     bind_critical_tier_policy(&world, &cast).await;
 
     let renamed = EnvironmentBody { name: "old".into(), ..production_with_labels(&[]) };
-    environments::update(system, di, cast.production, renamed).await.unwrap();
+    environments::update(system, di, cast.production, renamed, Consent::Implied).await.unwrap();
     let says = "Critical protected the earlier environment production by its labels (tier: critical)";
     let bare = EnvironmentBody { cluster: None, ..production_with_labels(&[]) };
     let anew = EnvironmentBody { project: "api".into(), ..bare.clone() };
     let refused = error_text(environments::create(system, di, anew, None).await);
     assert!(refused.starts_with(says), "{refused}");
     let aliased = EnvironmentBody { name: "staging".into(), aliases: Some(vec!["production".into()]), ..bare };
-    let refused = error_text(environments::update(system, di, cast.staging, aliased).await);
+    let refused = error_text(environments::update(system, di, cast.staging, aliased, Consent::Implied).await);
     assert!(refused.starts_with(says), "{refused}");
-    environments::update(system, di, cast.production, production_with_labels(&[])).await.unwrap();
+    environments::update(system, di, cast.production, production_with_labels(&[]), Consent::Implied).await.unwrap();
 
     let renamed = ClusterBody { slug: "eu-2".into(), ..cluster_with_labels(&critically) };
-    clusters::update(system, di, cast.eu_1, renamed).await.unwrap();
+    clusters::update(system, di, cast.eu_1, renamed, Consent::Implied).await.unwrap();
     let other = ClusterBody { slug: "eu-3".into(), ..cluster_with_labels(&[]) };
     let other = clusters::create(system, di, other, None).await.unwrap().id.into();
-    let refused = error_text(clusters::update(system, di, other, cluster_with_labels(&[])).await);
+    let refused = error_text(clusters::update(system, di, other, cluster_with_labels(&[]), Consent::Implied).await);
     assert!(refused.starts_with("Critical protected the earlier cluster eu-1"), "{refused}");
-    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically)).await.unwrap();
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically), Consent::Implied).await.unwrap();
 }

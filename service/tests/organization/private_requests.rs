@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use service::directory::{clusters, members, org_roles};
 use service::outbox::{Outbox, Webhooks};
 use service::page::PageRequest;
-use service::requests::{RequestListFilter, StatusFilter};
+use service::requests::{RequestQuery, StatusFilter};
 use service::{
     Caller, Error, System, break_glass, delegations, live, notifications, requests, resource_access, service_accounts,
     simulations, tokens, webhooks,
@@ -33,7 +33,7 @@ async fn can_read(system: &System, caller: &Caller, id: RequestId) -> bool {
     for text in [None, Some("deploy".to_owned())] {
         let mut is_listed = false;
         for status in [StatusFilter::Pending, StatusFilter::Decided] {
-            let filter = RequestListFilter { status: Some(status), text: text.clone(), ..RequestListFilter::default() };
+            let filter = RequestQuery { status: Some(status), text: text.clone(), ..RequestQuery::default() };
             let found = requests::list(system, caller, &filter, &PageRequest::first()).await.unwrap().items;
             is_listed |= found.iter().any(|one| one.id == id);
             if status == StatusFilter::Pending && text.is_none() {
@@ -62,6 +62,11 @@ async fn readers(world: &World, cast: &SampleOrganization, id: RequestId) -> Str
     names.join(" ")
 }
 
+/// Returns the number on the bell of an open page.
+async fn live_unread(system: &System, caller: &Caller) -> u64 {
+    live::load_update(system, caller, i64::MAX).await.unwrap().counts.unread
+}
+
 async fn join_with(world: &World, cast: &SampleOrganization, permission: &str) -> Caller {
     let name = permission.replace(['.', '_'], "-");
     org_roles::create(&world.system, &cast.di, body(json!({ "name": name, "permissions": [permission] })), None)
@@ -86,7 +91,7 @@ async fn grants_of_any_level_read_and_only_those_to_request_do_more() {
     assert_eq!(readers(&world, &cast, id).await, "Ana Bo Cy");
     assert!(matches!(approve(system, &cast.cy, id).await, Err(Error::Refused(Refusal::NotEligible))));
     assert!(violation(deploy(system, &cast.cy, "staging").await).contains("Ask someone in SRE to"));
-    assert!(!requests::can_reveal_secrets(system, &cast.cy, id).await.unwrap());
+    assert!(!requests::overview(system, &cast.cy, id).await.unwrap().can_reveal_secrets);
 
     access["grants"][1]["environments"] = json!(["staging"]);
     let refused = resource_access::set(system, &cast.di, cast.api.into(), &body(access), None).await;
@@ -186,7 +191,7 @@ async fn pages_are_full_however_many_hidden_requests_lie_between() {
     }
     let (mut seek, mut pages) = (PageRequest { after: None, limit: Some(2) }, Vec::new());
     while pages.is_empty() || seek.after.is_some() {
-        let page = requests::list(system, &cast.el, &RequestListFilter::default(), &seek).await.unwrap();
+        let page = requests::list(system, &cast.el, &RequestQuery::default(), &seek).await.unwrap();
         pages.push(Vec::from_iter(page.items.iter().map(|request| request.id)));
         seek.after = page.next;
     }
@@ -201,7 +206,7 @@ async fn lost_access_hides_notifications_and_stops_queued_mail() {
     deploy(system, &cast.ana, "production").await.unwrap();
     let news = async |caller: &Caller| {
         let bell = notifications::bell(system, caller).await.unwrap();
-        (bell.unread, bell.latest.len(), notifications::unread(system, caller).await.unwrap())
+        (bell.unread, bell.latest.len(), live_unread(system, caller).await)
     };
     assert_eq!(news(&cast.cy).await, (1, 1, 1));
     set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
@@ -222,9 +227,9 @@ async fn counting_notifications_loads_no_request_of_its_requester_or_reviewer() 
     requests::cancel(system, &cast.di, id, "").await.unwrap();
     let cost = async |caller: &Caller| {
         // The first call warms the caches.
-        notifications::unread(system, caller).await.unwrap();
+        live_unread(system, caller).await;
         let before = system.store.statement_count();
-        assert_eq!(notifications::unread(system, caller).await.unwrap(), 1, "{}", caller.name);
+        assert_eq!(live_unread(system, caller).await, 1, "{}", caller.name);
         system.store.statement_count() - before
     };
     let while_open = cost(&cast.el).await;
@@ -278,15 +283,28 @@ async fn staging_first_names_no_private_artifact() {
         |environment| json!({ "action": "release.deploy", "target": { "project": "api", "environment": environment } });
     let open = async |environment, artifact: &str| {
         let options = governance::options::OptionsBody { artifact: Some(artifact.to_owned()), ..Default::default() };
-        requests::open_with_options(system, &cast.ana, body(release(environment)), &Default::default(), &options, None)
-            .await
-            .unwrap()
-            .request
+        requests::open(
+            system,
+            &cast.ana,
+            requests::Submission::new(
+                body::<governance::wire::requests::OpenBody>(release(environment)).with_options(options),
+            ),
+            None,
+        )
+        .await
+        .unwrap()
+        .request
+        .view
     };
     let staged = open("staging", "unannounced").await;
-    let claim =
-        requests::claim(system, &cast.ana, staged.id, body(json!({ "payloadDigest": staged.payload.digest })), None)
-            .await;
+    let claim = requests::claim(
+        system,
+        &cast.ana,
+        staged.id,
+        requests::ClaimCall::new(body(json!({ "payloadDigest": staged.payload.digest })), None),
+        None,
+    )
+    .await;
     let result = body(json!({ "claimId": claim.unwrap().claim_id, "status": "succeeded" }));
     requests::report(system, &cast.ana, staged.id, result).await.unwrap();
     let id = open("production", "v2").await.id;
@@ -299,7 +317,8 @@ async fn staging_first_names_no_private_artifact() {
     let mut scenario = release("production");
     scenario["actor"] = "ana@example.com".into();
     assert!(
-        field_error(simulations::simulate(system, &cast.el, body(scenario)).await, "target").contains("is private")
+        field_error(simulations::simulate(system, &cast.el, body(scenario), None).await, "target")
+            .contains("is private")
     );
 }
 
@@ -311,7 +330,7 @@ async fn add_webhook(
 ) -> governance::ids::WebhookId {
     (fields["name"], fields["url"]) = (name.into(), "https://hooks.example.com/a".into());
     fields["events"] = json!(["request.opened", "break_glass.started", "break_glass.bypassed", "team.created"]);
-    webhooks::create_with_targets(&world.system, &cast.di, body(fields), None).await.unwrap().0.webhook.id
+    webhooks::create(&world.system, &cast.di, body(fields), None).await.unwrap().webhook.id
 }
 
 #[tokio::test]
@@ -361,13 +380,13 @@ async fn the_alert_of_a_private_bypass_has_its_content_only_in_the_teams_channel
     for (name, projects) in [("everyone", &[][..]), ("team", &["api"])] {
         let url = format!("https://hooks.example.com/{name}");
         let channel = json!({ "name": name, "format": "slack", "url": url, "events": ["break_glass.bypassed"], "projects": projects });
-        webhooks::create_with_targets(system, &cast.di, body(channel), None).await.unwrap();
+        webhooks::create(system, &cast.di, body(channel), None).await.unwrap();
     }
     let session = json!({ "reason": "Outage", "actions": ["release.deploy"], "scope": { "organization": true }, "minutes": 30, "understood": true });
     break_glass::start(system, &cast.di, &body(session), None).await.unwrap();
     let request =
         json!({ "action": "release.deploy", "target": { "environment": "api/production" }, "reason": "unannounced" });
-    let id = requests::open(system, &cast.di, body(request), None).await.unwrap().request.id;
+    let id = requests::open(system, &cast.di, requests::Submission::new(body(request)), None).await.unwrap().request.id;
     // These first attempts never end, so each is repeated after its lease.
     assert!(Webhooks.lease_due(system, &[]).await.unwrap().iter().all(|message| message.body.contains("unannounced")));
     set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
@@ -402,7 +421,7 @@ async fn a_webhook_stays_limited_through_an_older_clients_change_and_a_deletion(
     let change = async |mut fields: Value| {
         (fields["name"], fields["url"], fields["events"]) =
             ("Lab".into(), "https://hooks.example.com/b".into(), json!(["*"]));
-        Ok::<_, Error>(webhooks::change_with_targets(system, &cast.di, id, &body(fields)).await?.1.describe())
+        Ok::<_, Error>(webhooks::change(system, &cast.di, id, &body(fields)).await?.targets().describe())
     };
     assert_eq!(change(json!({})).await.unwrap(), "cluster lab");
     clusters::delete(system, &cast.di, lab).await.unwrap();

@@ -9,9 +9,10 @@ use governance::wire::requests::RequestView;
 use governance::{Refusal, StateName};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use service::directory::Consent;
 use service::directory::{environments, teams};
 use service::page::PageRequest;
-use service::requests::RequestListFilter;
+use service::requests::RequestQuery;
 use service::{
     Caller, Error, System, bindings, break_glass, delegations, policies, requests, resource_access, simulations,
 };
@@ -55,7 +56,7 @@ pub fn approvals(count: u32) -> Value {
 pub async fn open(system: &System, caller: &Caller, action: &str, target: Value) -> Result<RequestView, Error> {
     let payload = json!({ "mediaType": "application/yaml", "text": "password: made-up-1" });
     let request = json!({ "action": action, "target": target, "payload": payload });
-    Ok(requests::open(system, caller, body(request), None).await?.request)
+    Ok(requests::open(system, caller, requests::Submission::new(body(request)), None).await?.request.view)
 }
 
 pub async fn deploy(system: &System, caller: &Caller, environment: &str) -> Result<RequestView, Error> {
@@ -68,7 +69,7 @@ pub async fn approve(system: &System, caller: &Caller, id: RequestId) -> Result<
 
 async fn claim(system: &System, caller: &Caller, request: &RequestView) -> Result<(), Error> {
     let claim = body(json!({ "payloadDigest": request.payload.digest }));
-    requests::claim(system, caller, request.id, claim, None).await.map(drop)
+    requests::claim(system, caller, request.id, requests::ClaimCall::new(claim, None), None).await.map(drop)
 }
 
 async fn start_session_for_commands(system: &System, holder: &Caller) {
@@ -126,7 +127,7 @@ async fn a_policy_without_approvers_means_the_projects_people_everywhere() {
     let (world, cast) = world_with(approvals(1)).await;
     let system = &world.system;
     let id = deploy(system, &cast.ana, "production").await.unwrap().id;
-    let listed = async |caller: &Caller, filter: RequestListFilter| {
+    let listed = async |caller: &Caller, filter: RequestQuery| {
         requests::list(system, caller, &filter, &PageRequest::first())
             .await
             .unwrap()
@@ -136,8 +137,8 @@ async fn a_policy_without_approvers_means_the_projects_people_everywhere() {
             .count()
     };
     let seen_by = async |caller: &Caller| {
-        let can_approve = |expected| RequestListFilter { can_approve: Some(expected), ..RequestListFilter::default() };
-        let needs_me = RequestListFilter { needs_me: Some(true), ..RequestListFilter::default() };
+        let can_approve = |expected| RequestQuery { can_approve: Some(expected), ..RequestQuery::default() };
+        let needs_me = RequestQuery { needs_me: Some(true), ..RequestQuery::default() };
         let is_eligible = requests::show(system, caller, id).await.unwrap().can_approve.eligible;
         (
             is_eligible,
@@ -160,7 +161,7 @@ async fn a_policy_without_approvers_means_the_projects_people_everywhere() {
         let reviews = json!([{ "by": "Cy", "verdict": "approve" }]);
         let target = json!({ "environment": "api/production" });
         let scenario = json!({ "actor": actor, "action": "release.deploy", "target": target, "reviews": reviews });
-        simulations::simulate(system, &cast.di, body(scenario)).await.unwrap()
+        simulations::simulate(system, &cast.di, body(scenario), None).await.unwrap()
     };
     assert_eq!(simulate("Ana").await.reviews[0].received, "not-eligible");
     assert_eq!(simulate("El").await.violations[0].code, "no-access");
@@ -204,13 +205,16 @@ async fn approvals_do_not_follow_an_environment_to_a_restricted_cluster() {
 
     let eu_2 = world.create_cluster(&cast.di, "eu-2", None).await;
     let moved = body(json!({ "project": "api", "name": "production", "cluster": "eu-2" }));
-    environments::update(system, &cast.di, cast.production, moved).await.unwrap();
-    assert!(requests::approval_warnings(system, &cast.bo, pending.id).await.unwrap().is_empty());
+    environments::update(system, &cast.di, cast.production, moved, Consent::Implied).await.unwrap();
+    assert!(requests::show_with_context(system, &cast.bo, pending.id).await.unwrap().context.warnings.is_empty());
 
     set(system, &cast.di, eu_2, restricted_to(&["SRE"])).await;
     let refusal = violation(claim(system, &cast.ana, &approved).await);
     assert!(refusal.starts_with("access-lost: This request would now reach cluster eu-2"), "{refusal}");
-    assert!(requests::approval_warnings(system, &cast.bo, pending.id).await.unwrap()[0].contains("cluster eu-2"));
+    assert!(
+        requests::show_with_context(system, &cast.bo, pending.id).await.unwrap().context.warnings[0]
+            .contains("cluster eu-2")
+    );
     let again = open_command().await;
     assert!(approve(system, &cast.cy, again.id).await.is_err());
     approve(system, &cast.bo, again.id).await.unwrap();
@@ -238,7 +242,10 @@ async fn a_claim_checks_the_opener_and_the_approvers_again() {
     let system = &world.system;
     let request = deploy(system, &cast.ana, "production").await.unwrap();
     set(system, &cast.di, cast.api, restricted_to(&["platform"])).await;
-    assert!(requests::approval_warnings(system, &cast.cy, request.id).await.unwrap()[0].contains("can't run"));
+    assert!(
+        requests::show_with_context(system, &cast.cy, request.id).await.unwrap().context.warnings[0]
+            .contains("can't run")
+    );
     approve(system, &cast.cy, request.id).await.unwrap();
     assert!(violation(claim(system, &cast.ana, &request).await).starts_with("access-lost: "));
     assert_eq!(requests::show(system, &cast.ana, request.id).await.unwrap().state, StateName::Approved);
@@ -248,7 +255,10 @@ async fn a_claim_checks_the_opener_and_the_approvers_again() {
     claim(system, &cast.ana, &request).await.unwrap();
     // From its claim on, a request shows the approvals that counted then.
     set(system, &cast.di, cast.api, restricted_to(&["security"])).await;
-    assert_eq!(requests::approvers(system, &cast.di, request.id).await.unwrap(), ["Bo (SRE, platform at the time)"]);
+    assert_eq!(
+        requests::overview(system, &cast.di, request.id).await.unwrap().approvers,
+        ["Bo (SRE, platform at the time)"]
+    );
 }
 
 #[tokio::test]
@@ -322,7 +332,7 @@ async fn break_glass_records_a_restricted_cluster_that_the_environment_moved_to(
     start_session_for_commands(system, &cast.di).await;
     let request = open(system, &cast.di, "command.execute", json!({ "environment": "api/production" })).await.unwrap();
     let moved = body(json!({ "project": "api", "name": "production", "cluster": "eu-2" }));
-    environments::update(system, &cast.di, cast.production, moved).await.unwrap();
+    environments::update(system, &cast.di, cast.production, moved, Consent::Implied).await.unwrap();
     claim(system, &cast.di, &request).await.unwrap();
     let bypass = requests::show(system, &cast.di, request.id).await.unwrap().bypass;
     assert!(json!(bypass).to_string().contains("cluster eu-2 is restricted"), "{bypass:?}");
@@ -336,7 +346,7 @@ async fn only_those_involved_get_the_secrets() {
     requests::payload(system, &cast.el, id).await.unwrap();
     set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await;
     for (caller, is_involved) in [(&cast.ana, true), (&cast.bo, true), (&cast.di, true), (&cast.el, false)] {
-        assert_eq!(requests::can_reveal_secrets(system, caller, id).await.unwrap(), is_involved);
+        assert_eq!(requests::overview(system, caller, id).await.unwrap().can_reveal_secrets, is_involved);
         assert_eq!(requests::payload(system, caller, id).await.is_ok(), is_involved);
     }
 }
@@ -371,7 +381,7 @@ async fn setup_and_delegations_count_only_the_projects_people() {
     let absence = body(json!({ "delegate": cast.el.member, "firstDay": today, "lastDay": today }));
     let delegation = [delegations::create(system, &cast.cy, absence, None).await.unwrap()];
     let state = async || {
-        let shortage = service::home::setup_status(system, &cast.di).await.unwrap().unwrap().shortage;
+        let shortage = service::home::setup_progress(system, &cast.di).await.unwrap().unwrap().shortage;
         let effective = delegations::effective_delegators(system, &cast.cy, &delegation).await.unwrap();
         (shortage.map(|shortage| (shortage.missing, shortage.is_open)), effective.len())
     };

@@ -6,6 +6,7 @@ use governance::request::Verdict;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, MemberBody, OrgRoleBody, ProjectBody};
 use governance::wire::policies::{BindBody, Gated};
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
+use service::directory::Consent;
 use service::directory::{clusters, environments, members, org_roles, projects};
 use service::{Caller, Error, bindings, policies, requests};
 
@@ -53,11 +54,13 @@ async fn resource_updates_are_saved_and_audited() {
     let changed = projects::update(system, &op, cast.api, project_body("api-2")).await.unwrap();
     assert_eq!(changed, projects::show(system, &op, cast.api).await.unwrap());
     let changed =
-        environments::update(system, &op, cast.staging, environment_body("", "Stage", Some("eu-1"))).await.unwrap();
+        environments::update(system, &op, cast.staging, environment_body("", "Stage", Some("eu-1")), Consent::Implied)
+            .await
+            .unwrap();
     assert_eq!(changed, environments::show(system, &op, cast.staging).await.unwrap());
-    let changed = clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None)).await.unwrap();
+    let changed = clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None), Consent::Implied).await.unwrap();
     assert_eq!(changed, clusters::show(system, &op, cast.eu_1).await.unwrap());
-    clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None)).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None), Consent::Implied).await.unwrap();
     let told = world.audit_lines(&cast.di).await;
     assert_eq!(
         told[told.len() - 3..],
@@ -74,16 +77,24 @@ async fn changing_resources_needs_resources_manage() {
     let (world, cast) = world_with_cast().await;
     let (system, bo) = (&world.system, &cast.bo);
     let needs = "you need the permission resources.manage for that";
-    assert_eq!(error_text(projects::create(system, bo, project_body("x"), None).await), needs);
+    assert_eq!(
+        error_text(projects::create(system, bo, &projects::NewProject::new(project_body("x"), Vec::new()), None).await),
+        needs
+    );
     assert_eq!(error_text(projects::update(system, bo, cast.api, project_body("x")).await), needs);
     assert_eq!(error_text(environments::create(system, bo, environment_body("api", "x", None), None).await), needs);
     assert_eq!(
-        error_text(environments::update(system, bo, cast.staging, environment_body("", "x", None)).await),
+        error_text(
+            environments::update(system, bo, cast.staging, environment_body("", "x", None), Consent::Implied).await
+        ),
         needs
     );
     assert_eq!(error_text(environments::delete(system, bo, cast.staging).await), needs);
     assert_eq!(error_text(clusters::create(system, bo, cluster_body("x", None), None).await), needs);
-    assert_eq!(error_text(clusters::update(system, bo, cast.eu_1, cluster_body("x", None)).await), needs);
+    assert_eq!(
+        error_text(clusters::update(system, bo, cast.eu_1, cluster_body("x", None), Consent::Implied).await),
+        needs
+    );
     assert_eq!(error_text(clusters::delete(system, bo, cast.eu_1).await), needs);
 }
 
@@ -92,14 +103,26 @@ async fn slugs_and_names_are_unique_and_well_formed() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let slug = "must be at most 63 lower-case letters, digits, '-', '_' or '.', and start with a letter or a digit";
-    assert_eq!(field_error(projects::create(system, di, project_body("API"), None).await, "slug"), slug);
     assert_eq!(
-        field_error(projects::create(system, di, project_body("api"), None).await, "slug"),
+        field_error(
+            projects::create(system, di, &projects::NewProject::new(project_body("API"), Vec::new()), None).await,
+            "slug"
+        ),
+        slug
+    );
+    assert_eq!(
+        field_error(
+            projects::create(system, di, &projects::NewProject::new(project_body("api"), Vec::new()), None).await,
+            "slug"
+        ),
         "is the slug of another project"
     );
     let id = cast.api.to_string();
     assert_eq!(
-        field_error(projects::create(system, di, project_body(&id), None).await, "slug"),
+        field_error(
+            projects::create(system, di, &projects::NewProject::new(project_body(&id), Vec::new()), None).await,
+            "slug"
+        ),
         "must not look like an id"
     );
     assert_eq!(
@@ -125,8 +148,14 @@ async fn slugs_and_names_are_unique_and_well_formed() {
 async fn an_environment_stays_in_its_project() {
     let (world, cast) = world_with_cast().await;
     world.create_project(&cast.di, "web").await;
-    let moved =
-        environments::update(&world.system, &cast.di, cast.staging, environment_body("web", "staging", None)).await;
+    let moved = environments::update(
+        &world.system,
+        &cast.di,
+        cast.staging,
+        environment_body("web", "staging", None),
+        Consent::Implied,
+    )
+    .await;
     assert_eq!(field_error(moved, "project"), "an environment can't move to another project");
 }
 
@@ -157,7 +186,9 @@ async fn only_a_cluster_without_environments_or_bindings_can_be_deleted() {
     let system = &world.system;
     let refused = clusters::delete(system, &cast.di, cast.eu_1).await;
     assert_eq!(error_text(refused), "eu-1 hosts 1 environment. Move it first");
-    environments::update(system, &cast.di, cast.production, environment_body("", "production", None)).await.unwrap();
+    environments::update(system, &cast.di, cast.production, environment_body("", "production", None), Consent::Implied)
+        .await
+        .unwrap();
     bind_new_policy(&world, &cast, "cluster", BoundResource::Cluster(cast.eu_1)).await;
     assert_eq!(
         error_text(clusters::delete(system, &cast.di, cast.eu_1).await),
@@ -215,7 +246,7 @@ async fn moving_an_environment_out_of_a_policy_needs_policies_manage() {
         };
         bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
-        let change = async |body| environments::update(system, &op, cast.production, body).await;
+        let change = async |body| environments::update(system, &op, cast.production, body, Consent::Implied).await;
         for refused in [
             change(environment_body("", "prod", Some("eu-1"))).await.map(|_| ()),
             change(environment_body("", "production", None)).await.map(|_| ()),
@@ -240,12 +271,14 @@ async fn moving_a_cluster_out_of_a_policy_needs_policies_manage() {
         bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
         for refused in [
-            clusters::update(system, &op, cast.eu_1, cluster_body("eu-1", None)).await.map(|_| ()),
+            clusters::update(system, &op, cast.eu_1, cluster_body("eu-1", None), Consent::Implied).await.map(|_| ()),
             clusters::delete(system, &op, cast.eu_1).await,
         ] {
             assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}");
         }
-        clusters::update(system, &op, cast.eu_1, cluster_body("eu-9", Some("production"))).await.unwrap();
+        clusters::update(system, &op, cast.eu_1, cluster_body("eu-9", Some("production")), Consent::Implied)
+            .await
+            .unwrap();
     }
 }
 
@@ -258,11 +291,14 @@ async fn another_organizations_resources_are_not_found() {
     assert_eq!(error_text(projects::update(system, &zoe, cast.api, project_body("x")).await), "project not found");
     assert_eq!(error_text(environments::show(system, &zoe, cast.staging).await), "environment not found");
     let body = environment_body("", "x", None);
-    assert_eq!(error_text(environments::update(system, &zoe, cast.staging, body).await), "environment not found");
+    assert_eq!(
+        error_text(environments::update(system, &zoe, cast.staging, body, Consent::Implied).await),
+        "environment not found"
+    );
     assert_eq!(error_text(environments::delete(system, &zoe, cast.staging).await), "environment not found");
     assert_eq!(error_text(clusters::show(system, &zoe, cast.eu_1).await), "cluster not found");
     assert_eq!(
-        error_text(clusters::update(system, &zoe, cast.eu_1, cluster_body("x", None)).await),
+        error_text(clusters::update(system, &zoe, cast.eu_1, cluster_body("x", None), Consent::Implied).await),
         "cluster not found"
     );
     assert_eq!(error_text(clusters::delete(system, &zoe, cast.eu_1).await), "cluster not found");
@@ -295,7 +331,7 @@ async fn deleting_a_project_with_bindings_needs_policies_manage() {
             reason: "retired".into(),
             ..OpenBody::default()
         };
-        let refused = requests::open(system, &op, body, None).await;
+        let refused = requests::open(system, &op, requests::Submission::new(body), None).await;
         assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}, as a request");
         let elsewhere = world.create_project(&cast.di, "web").await;
         requests::gated::delete_project(system, &op, elsewhere, "retired").await.unwrap();

@@ -6,7 +6,7 @@ use governance::wire::requests::{OpenBody, TargetBody};
 use serde_json::json;
 use service::actions;
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 use service::search::search;
 
 #[tokio::test]
@@ -16,10 +16,10 @@ async fn search_matches_non_ascii_letters_and_treats_wildcards_literally() {
     for reason in reasons {
         let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
         let body = OpenBody { action: "release.deploy".into(), target, reason: reason.into(), ..OpenBody::default() };
-        requests::open(&world.system, &cast.el, body, None).await.unwrap();
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap();
     }
     let found = async |text: &str| {
-        let filter = RequestListFilter { text: Some(text.into()), ..RequestListFilter::default() };
+        let filter = RequestQuery { text: Some(text.into()), ..RequestQuery::default() };
         let page = requests::list(&world.system, &cast.el, &filter, &PageRequest::default()).await.unwrap();
         page.items.into_iter().map(|request| request.reason).collect::<Vec<_>>()
     };
@@ -50,7 +50,7 @@ async fn global_search_finds_requests_teams_members_and_resources() {
     let open = async |environment: &str, reason: &str| {
         let target = TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None };
         let body = OpenBody { action: "release.deploy".into(), target, reason: reason.into(), ..OpenBody::default() };
-        requests::open(system, &cast.el, body, None).await.unwrap().request.number
+        requests::open(system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.number
     };
     let first = open("staging", "Retry failed webhooks").await;
     let numbers = async |text: &str| {
@@ -86,7 +86,7 @@ async fn list_filter_and_global_search_find_the_same_requests() {
     let open = async |action: &str, environment: &str, reason: String| {
         let target = TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None };
         let body = OpenBody { action: action.into(), target, reason, ..OpenBody::default() };
-        requests::open(system, &cast.el, body, None).await.unwrap().request.number
+        requests::open(system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.number
     };
     let deploy = open("release.deploy", "production", format!("{}Refs OPS-4711", "A long message. ".repeat(40))).await;
     let dns = open("dns.change", "staging", "Move to İstanbul".into()).await;
@@ -100,7 +100,7 @@ async fn list_filter_and_global_search_find_the_same_requests() {
         ("api", &[dns, deploy]),
         ("deploy staging", &[]),
     ] {
-        let filter = RequestListFilter { text: Some(text.into()), ..RequestListFilter::default() };
+        let filter = RequestQuery { text: Some(text.into()), ..RequestQuery::default() };
         let listed = requests::list(system, &cast.ana, &filter, &PageRequest::default()).await.unwrap().items;
         let found = search(system, &cast.ana, text).await.unwrap().requests;
         assert_eq!(listed.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "list: {text}");

@@ -59,11 +59,16 @@ fn deployment_body() -> OpenBody {
         payload: Some(PayloadBody { text: Some(PAYLOAD.into()), ..PayloadBody::default() }),
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     }
 }
 
 async fn open_deployment(world: &World, caller: &Caller) -> RequestView {
-    requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request
+    requests::open(&world.system, caller, requests::Submission::new(deployment_body()), None)
+        .await
+        .unwrap()
+        .request
+        .view
 }
 
 /// Opens a deployment in a new environment, where no other request is before it.
@@ -71,7 +76,7 @@ async fn open_deployment_elsewhere(world: &World, cast: &SampleOrganization, nam
     world.create_environment(&cast.di, "api", name, None).await;
     let mut body = deployment_body();
     body.target.environment = Some(name.into());
-    requests::open(&world.system, &cast.el, body, None).await.unwrap().request
+    requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 async fn show_request(world: &World, cast: &SampleOrganization, id: RequestId) -> RequestView {
@@ -124,7 +129,7 @@ async fn report_via_callback(world: &World, secret: &str, status: Report, detail
 
 async fn claim(world: &World, caller: &Caller, id: RequestId) -> Result<(), Error> {
     let body = ClaimBody::new(Digest::compute(PAYLOAD));
-    requests::claim(&world.system, caller, id, body, None).await.map(drop)
+    requests::claim(&world.system, caller, id, requests::ClaimCall::new(body, None), None).await.map(drop)
 }
 
 fn assert_callback_already_used(result: Result<S, Error>) {
@@ -625,7 +630,8 @@ async fn deleting_a_cluster_deletes_its_executor() {
         target: TargetBody { project: None, environment: None, cluster: Some("ap-1".into()) },
         ..deployment_body()
     };
-    let waiting = requests::open(system, &cast.el, command, None).await.unwrap().request;
+    let waiting =
+        requests::open(system, &cast.el, requests::Submission::new(command), None).await.unwrap().request.view;
     assert_eq!(waiting.execution.unwrap().state, S::Waiting);
     directory::clusters::delete(system, &cast.di, cluster.id.into()).await.unwrap();
     assert!(executors::list(system, &cast.di).await.unwrap().is_empty());

@@ -53,7 +53,7 @@ impl Team {
         let target = json!({ "project": "api", "environment": environment });
         let request =
             json!({ "action": action, "target": target, "payload": { "mediaType": "application/yaml", "text": text } });
-        requests::open(self.system(), by, body(request), None).await.unwrap().request
+        requests::open(self.system(), by, requests::Submission::new(body(request)), None).await.unwrap().request.view
     }
 
     async fn release(&self, by: &Caller, environment: &str) -> RequestView {

@@ -62,7 +62,7 @@ async fn open_with_payload(world: &World, caller: &Caller, payload: Option<Paylo
         payload,
         ..OpenBody::default()
     };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.id
 }
 
 async fn approve(world: &World, caller: &Caller, id: RequestId) {
@@ -158,7 +158,8 @@ async fn mail_uses_the_wording_of_a_custom_action() {
         reason: "New database".into(),
         ..OpenBody::default()
     };
-    let number = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.number;
+    let number =
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.number;
     let parcels = lease_due_mails(&world).await;
     let to_ana = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
     assert_eq!(to_ana.letter.subject, format!("Apply Terraform plan to api / production (#{number})"));
@@ -435,20 +436,11 @@ async fn urgent_mail_has_its_own_queue_and_the_longest_waiting_is_due_first() {
 }
 
 #[tokio::test]
-async fn worker_leases_no_more_mails_than_it_can_send_before_the_lease_ends() {
-    use service::mail::sending;
+async fn a_leased_mail_is_late_before_its_lease_ends() {
     let (world, cast) = world_with_mail().await;
-    for _ in 0..5 {
-        open_deployment(&world, &cast.el).await;
-    }
-    // Queue a mail for a fifth member, El.
-    let decided = open_deployment(&world, &cast.el).await;
-    approve(&world, &cast.di, decided).await;
+    open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::seconds(30));
-    let first = sending::take(&world.system).await.unwrap();
-    assert!(first.len() >= 4 * sending::AT_ONCE && first.len() < 4 * sending::AT_ONCE + 5, "{}", first.len());
-    let rest = sending::take(&world.system).await.unwrap();
-    assert!(!rest.is_empty(), "the rest is for the next round");
+    let first = lease_mails(&world.system).await.unwrap();
     assert!(!first[0].is_late(world.system.now() + TimeDelta::minutes(8)));
     assert!(first[0].is_late(world.system.now() + TimeDelta::minutes(8) + TimeDelta::seconds(1)));
 }
@@ -560,7 +552,15 @@ async fn outcome_mail_reports_the_approval_even_if_the_run_has_since_failed() {
     assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2));
     approve(&world, &cast.bo, id).await;
     let payload_digest = requests::show(&world.system, &cast.el, id).await.unwrap().payload.digest;
-    let claim = requests::claim(&world.system, &cast.el, id, ClaimBody::new(payload_digest), None).await.unwrap();
+    let claim = requests::claim(
+        &world.system,
+        &cast.el,
+        id,
+        requests::ClaimCall::new(ClaimBody::new(payload_digest), None),
+        None,
+    )
+    .await
+    .unwrap();
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: "exit 1".into() };
     requests::report(&world.system, &cast.el, id, result).await.unwrap();
     assert_eq!(send_due_mails(&world).await, ["Bo: #2 has failed", "El: #2 was approved"], "El ran it himself");

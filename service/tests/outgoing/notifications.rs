@@ -15,7 +15,7 @@ use governance::wire::policies::BindBody;
 use governance::wire::requests::{ClaimBody, ResultBody, ResultStatus, ReviewBody};
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
 use service::directory::{members, teams};
-use service::notifications::{bell, late, list, mark_read, mark_request_read, preferences, set_preferences, unread};
+use service::notifications::{bell, late, list, mark_read, mark_request_read, preferences, set_preferences};
 use service::page::PageRequest;
 use service::{Caller, Error, bindings, policies, requests};
 
@@ -197,7 +197,7 @@ async fn review_during_a_reminder_does_not_repeat_it() {
     world.clock.advance(TimeDelta::seconds(1));
     approve(&world, &cast.bo, id).await;
     assert_eq!(late::run(&world.system).await.unwrap(), 1);
-    assert_eq!(unread(&world.system, &cast.ana).await.unwrap(), 0);
+    assert_eq!(bell(&world.system, &cast.ana).await.unwrap().unread, 0);
 }
 
 #[tokio::test]
@@ -223,7 +223,7 @@ async fn background_job_resolves_notifications_after_an_immediate_claim() {
 
     approve(&world, &cast.bo, id).await;
     let digest = requests::show(system, &cast.di, id).await.unwrap().payload.digest;
-    requests::claim(system, &cast.di, id, ClaimBody::new(digest), None).await.unwrap();
+    requests::claim(system, &cast.di, id, requests::ClaimCall::new(ClaimBody::new(digest), None), None).await.unwrap();
     late::run(system).await.unwrap();
     let of_ana = notification_summaries(&world, &cast.ana).await;
     assert_eq!(of_ana.len(), 2, "{of_ana:?}");
@@ -263,13 +263,15 @@ async fn newer_notification_replaces_one_of_the_same_kind_and_request() {
     let (system, id) = (&world.system, open_deployment(&world, &cast.el).await);
     approve(&world, &cast.ana, id).await;
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
-    let claim = requests::claim(system, &cast.di, id, ClaimBody::new(digest), None).await.unwrap();
+    let claim = requests::claim(system, &cast.di, id, requests::ClaimCall::new(ClaimBody::new(digest), None), None)
+        .await
+        .unwrap();
     assert_eq!(
         notification_summaries(&world, &cast.el).await,
         [read_entry(Decided, "Your request is being run by Di")]
     );
     mark_request_read(system, &cast.el, id).await.unwrap();
-    assert_eq!(unread(system, &cast.el).await.unwrap(), 0);
+    assert_eq!(bell(system, &cast.el).await.unwrap().unread, 0);
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: "timeout".into() };
     requests::report(system, &cast.di, id, result).await.unwrap();
     assert_eq!(
@@ -325,7 +327,9 @@ async fn lost_approval_notifies_the_reviewer_and_the_remaining_approvers() {
     };
     members::update(system, &cast.di, cast.bo.member, body, Some(impact.digest())).await.unwrap();
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
-    requests::claim(system, &cast.el, id, ClaimBody::new(digest), None).await.unwrap_err();
+    requests::claim(system, &cast.el, id, requests::ClaimCall::new(ClaimBody::new(digest), None), None)
+        .await
+        .unwrap_err();
     let again = "Needs your approval again: it's no longer approved";
     assert_eq!(notification_summaries(&world, &cast.ana).await, [unread_entry(Waiting, again)]);
     let lapsed = unread_entry(Lapsed, "A request you reviewed needs approval again");
@@ -370,7 +374,7 @@ async fn expiry_warning_is_sent_once() {
     mark_request_read(&world.system, &cast.el, id).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     run_upkeep(&world).await;
-    assert_eq!(unread(&world.system, &cast.el).await.unwrap(), 0, "once");
+    assert_eq!(bell(&world.system, &cast.el).await.unwrap().unread, 0, "once");
     approve(&world, &cast.ana, id).await;
     assert!(
         notification_summaries(&world, &cast.el)
@@ -424,7 +428,7 @@ async fn upkeep_notifies_about_many_requests_over_several_rounds() {
     for _ in 0..5 {
         run_upkeep(&world).await;
     }
-    assert_eq!(unread(&world.system, &cast.cy).await.unwrap(), 60);
+    assert_eq!(bell(&world.system, &cast.cy).await.unwrap().unread, 60);
 }
 
 #[tokio::test]
@@ -486,7 +490,7 @@ async fn notifications_are_marked_read_by_id_or_up_to_a_time() {
     assert_eq!(left.iter().map(|told| told.request.id).collect::<Vec<_>>(), [ids[3]]);
     let everything = ReadBody { all: true, ..ReadBody::default() };
     assert_eq!(mark_read(system, &cast.ana, &everything).await.unwrap().unread, 0);
-    assert_eq!(unread(system, &cast.bo).await.unwrap(), 5, "others read for themselves");
+    assert_eq!(service::notifications::bell(system, &cast.bo).await.unwrap().unread, 5, "others read for themselves");
 
     assert!(!field_error(mark_read(system, &cast.ana, &ReadBody::default()).await, "ids").is_empty());
     let both = ReadBody { all: true, ..one };
@@ -528,7 +532,7 @@ async fn notifications_are_private_to_their_member_and_closed_to_tokens() {
     let body = ReadBody { ids, ..ReadBody::default() };
     mark_read(system, &zoe, &body).await.unwrap();
     mark_read(system, &cast.bo, &body).await.unwrap();
-    assert_eq!(unread(system, &cast.ana).await.unwrap(), 1, "nobody reads what is told to others");
+    assert_eq!(bell(system, &cast.ana).await.unwrap().unread, 1, "nobody reads what is told to others");
 
     let token = world.token(&cast.di, &["requests.read"]).await;
     let refused = |error: Error| assert!(matches!(error, Error::TokenForbidden(_)), "{error:?}");
@@ -569,7 +573,8 @@ async fn token_owner_is_notified_only_of_decisions_and_results() {
     assert_eq!(notification_summaries(&world, &cast.di).await, [unread_entry(Decided, "Your request is approved")]);
     let digest = requests::show(&world.system, &cast.di, second).await.unwrap().payload.digest;
     let body = ClaimBody::new(digest);
-    let claim = requests::claim(&world.system, &token, second, body, None).await.unwrap();
+    let claim =
+        requests::claim(&world.system, &token, second, requests::ClaimCall::new(body, None), None).await.unwrap();
     assert_eq!(notification_summaries(&world, &cast.di).await, [unread_entry(Decided, "Your request is approved")]);
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: String::new() };
     requests::report(&world.system, &token, second, result).await.unwrap();
@@ -601,7 +606,9 @@ async fn notifications_of_long_finished_requests_are_purged() {
     let running = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.ana, running).await;
     let digest = requests::show(&world.system, &cast.el, running).await.unwrap().payload.digest;
-    requests::claim(&world.system, &cast.el, running, ClaimBody::new(digest), None).await.unwrap();
+    requests::claim(&world.system, &cast.el, running, requests::ClaimCall::new(ClaimBody::new(digest), None), None)
+        .await
+        .unwrap();
     run_upkeep(&world).await;
     assert_eq!(list_notifications(&world, &cast.bo).await.len(), 2);
     world.clock.advance(TimeDelta::days(95));

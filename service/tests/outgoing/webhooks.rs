@@ -30,6 +30,8 @@ fn webhook_body(name: &str, events: &[&str]) -> WebhookBody {
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     }
 }
 
@@ -501,7 +503,8 @@ async fn slack_message_uses_the_wording_of_a_custom_action() {
         reason: "New database".into(),
         ..OpenBody::default()
     };
-    let number = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.number;
+    let number =
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.number;
     let message: serde_json::Value = serde_json::from_str(&lease_deliveries(&world).await[0].body).unwrap();
     let title = format!("#{number} needs approval: Apply Terraform plan to api / production");
     assert_eq!(message["blocks"][0]["text"]["text"], title);
@@ -557,7 +560,7 @@ async fn a_webhook_keeps_its_version_of_cdevents_until_another_one_is_chosen() {
         reason: "Fix checkout".into(),
         ..OpenBody::default()
     };
-    requests::open(&world.system, &cast.el, ask, None).await.unwrap();
+    requests::open(&world.system, &cast.el, requests::Submission::new(ask), None).await.unwrap();
     let body: serde_json::Value = serde_json::from_str(&lease_deliveries(&world).await[0].body).unwrap();
     assert_eq!(body["data"]["context"]["specversion"], "0.6.0-draft");
 }
@@ -605,7 +608,7 @@ async fn rejection_reason_is_posted_once_in_each_subscribed_channel() {
         reason: "Fix checkout".into(),
         ..OpenBody::default()
     };
-    let id = requests::open(&world.system, &cast.el, ask, None).await.unwrap().request.id;
+    let id = requests::open(&world.system, &cast.el, requests::Submission::new(ask), None).await.unwrap().request.id;
     let says = ReviewBody::new(Verdict::Reject, "Not on a Friday");
     requests::review(&world.system, &cast.ana, id, says).await.unwrap();
     let mut told: Vec<(String, bool)> = Vec::new();

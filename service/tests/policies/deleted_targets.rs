@@ -3,6 +3,7 @@
 use crate::support::{SampleOrganization, World, error_text, open_deployment, world_with_cast};
 use governance::analysis::ApprovalNeed;
 use governance::ids::{RequestId, TemplateId};
+use governance::options::OptionsBody;
 use governance::request::{StateName, Verdict};
 use governance::wire::policies::Gated;
 use governance::wire::requests::{RequestView, ReviewBody};
@@ -174,11 +175,12 @@ async fn deleting_a_target_cancels_its_open_requests_and_lets_a_running_one_repo
     let (system, cast) = (&setup.world.system, &setup.cast);
     let open = async |action: &str, target: Value| {
         let request = body(json!({ "action": action, "target": target }));
-        requests::open(system, &cast.el, request, None).await.unwrap().request
+        requests::open(system, &cast.el, requests::Submission::new(request), None).await.unwrap().request.view
     };
     let running = open("command.execute", json!({ "project": "api", "environment": "production" })).await;
     let claim = body(json!({ "payloadDigest": running.payload.digest }));
-    let claim = requests::claim(system, &cast.el, running.id, claim, None).await.unwrap();
+    let claim =
+        requests::claim(system, &cast.el, running.id, requests::ClaimCall::new(claim, None), None).await.unwrap();
     let in_production = open_deployment(&setup.world, &cast.el).await;
     let in_staging = open("release.deploy", json!({ "project": "api", "environment": "staging" })).await.id;
     let on_cluster = open("command.execute", json!({ "cluster": "eu-1" })).await.id;
@@ -209,7 +211,7 @@ async fn ending_a_schedule_with_its_project_needs_approval_and_frees_the_names()
     let window = json!({ "kind": "deny", "start": "2026-12-24T00:00", "end": "2026-12-27T00:00" });
     let schedule =
         json!({ "schedule": { "name": "Holidays", "windows": [window] }, "bindings": [{ "project": "api" }] });
-    let created = schedules::create(system, &cast.di, &body(schedule)).await.unwrap().change;
+    let created = schedules::save(system, &cast.di, None, &body(schedule)).await.unwrap().change;
     setup.review(pending(created), Verdict::Approve).await;
 
     let deletion = pending(setup.delete_project().await);
@@ -229,10 +231,12 @@ async fn the_preview_the_simulator_and_coverage_count_a_deleted_environment() {
     environments::delete(system, di, cast.production).await.unwrap();
 
     let target = json!({ "project": "api" });
-    let preview = requests::preview(system, di, "project.delete", &body(target.clone()), "").await.unwrap();
+    let preview = requests::preview(system, di, "project.delete", &body(target.clone()), "", &OptionsBody::default())
+        .await
+        .unwrap();
     assert_eq!(preview.gate, governance::gate::Gate::Pending);
     let simulation = body(json!({ "action": "project.delete", "target": target }));
-    assert_eq!(service::simulations::simulate(system, di, simulation).await.unwrap().gate, preview.gate);
+    assert_eq!(service::simulations::simulate(system, di, simulation, None).await.unwrap().gate, preview.gate);
     let shown = coverage::show(system, di, Place::Project(cast.api)).await.unwrap().actions;
     let (_, protection) = shown.iter().find(|(action, _)| *action == Action::ProjectDelete).unwrap();
     assert_eq!(protection.needs_approval, ApprovalNeed::Always);

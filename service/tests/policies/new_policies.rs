@@ -5,7 +5,9 @@ use governance::Mode;
 use governance::policy::PolicyBody;
 use governance::policy::presets::presets;
 use governance::samples::production_gate_body;
+use governance::wire::directory::{EnvironmentBody, ProjectBody};
 use governance::wire::policies::{Gated, PlaceBody, VersionBody};
+use service::directory::{environments, production, projects};
 use service::policies::{ChangeReason, NewPolicy, create_bound};
 use service::{Caller, Error, Idempotency, directory, policies};
 
@@ -121,11 +123,11 @@ async fn new_version_and_new_binding_are_saved_atomically() {
 async fn production_policy_is_reported_if_it_misses_a_new_environment() {
     let (world, di) = world_with_sole_owner().await;
     create_bound(&world.system, &di, &new_production_policy(), "", None).await.unwrap();
+    let project = ProjectBody { slug: "web".into(), name: "Web".into(), aliases: None };
+    projects::create(&world.system, &di, &projects::NewProject::new(project, Vec::new()), None).await.unwrap();
     for (name, missing) in [("prod-us", &["Production Deploy Gate"][..]), ("Production", &[]), ("pre-prod", &[])] {
-        assert_eq!(
-            policies::production_policies_not_covering(&world.system, &di, name).await.unwrap(),
-            missing,
-            "{name}"
-        );
+        let body = EnvironmentBody { project: "web".into(), name: name.into(), ..EnvironmentBody::default() };
+        let environment = environments::create(&world.system, &di, body, None).await.unwrap();
+        assert_eq!(production::policies_missing(&world.system, &di, &environment).await.unwrap(), missing, "{name}");
     }
 }

@@ -11,6 +11,7 @@ use governance::wire::directory::{ClusterBody, EnvironmentBody, OrganizationBody
 use governance::wire::policies::{BindBody, Gated, VersionBody};
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use governance::{Mode, Refusal};
+use service::directory::Consent;
 use service::directory::{clusters, environments, organization};
 use service::policies::files;
 use service::requests;
@@ -193,7 +194,7 @@ async fn admin_can_reevaluate_a_pending_request_under_a_newer_version() {
         reason: "Fix".into(),
         ..OpenBody::default()
     };
-    let request = requests::open(system, &cast.el, body, None).await.unwrap().request.id;
+    let request = requests::open(system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.id;
     let nothing = requests::reevaluate(system, &cast.di, request).await.unwrap_err();
     assert!(matches!(nothing, Error::Refused(Refusal::NothingNewer)), "{nothing:?}");
 
@@ -250,6 +251,7 @@ async fn renames_and_time_zone_changes_cannot_escape_a_protected_policy() {
         cluster: Some("eu-1".into()),
         aliases: None,
         labels: None,
+        counts_as: None,
     };
     let settings = |zone: &str| OrganizationBody {
         name: "Acme".into(),
@@ -258,9 +260,9 @@ async fn renames_and_time_zone_changes_cannot_escape_a_protected_policy() {
         approval_ttl_hours: 24,
         ..OrganizationBody::default()
     };
-    let update = environments::update(system, &cast.di, cast.production, rename("prod")).await;
+    let update = environments::update(system, &cast.di, cast.production, rename("prod"), Consent::Implied).await;
     assert_eq!(update.unwrap().name, "prod", "nothing protects changes of policies yet");
-    environments::update(system, &cast.di, cast.production, rename("production")).await.unwrap();
+    environments::update(system, &cast.di, cast.production, rename("production"), Consent::Implied).await.unwrap();
     organization::update(system, &cast.di, settings("Europe/Istanbul")).await.unwrap();
 
     create_and_bind(
@@ -270,12 +272,13 @@ async fn renames_and_time_zone_changes_cannot_escape_a_protected_policy() {
         everywhere(),
     )
     .await;
-    let refused = error_text(environments::update(system, &cast.di, cast.production, rename("prod")).await);
+    let refused =
+        error_text(environments::update(system, &cast.di, cast.production, rename("prod"), Consent::Implied).await);
     assert!(refused.starts_with("after this change, By name would no longer apply to api / production"), "{refused}");
     let refused = error_text(organization::update(system, &cast.di, settings("Pacific/Auckland")).await);
     assert!(refused.starts_with("By name uses the organization's time zone"), "{refused}");
     let label = ClusterBody { slug: "eu-1".into(), name: "EU".into(), environment: None, aliases: None, labels: None };
-    let refused = error_text(clusters::update(system, &cast.di, cast.eu_1, label).await);
+    let refused = error_text(clusters::update(system, &cast.di, cast.eu_1, label, Consent::Implied).await);
     assert!(refused.starts_with("after this change, By name would no longer apply to eu-1"), "{refused}");
     let longer = OrganizationBody { request_ttl_hours: 48, ..settings("Europe/Istanbul") };
     organization::update(system, &cast.di, longer).await.unwrap();

@@ -1,8 +1,8 @@
 //! The policy editor's validation and preview, and the data that the preview uses.
 
 use crate::support::{field_error, world_with_cast};
-use governance::preview::DraftPreview;
 use governance::samples::production_gate_body;
+use governance::wire::studio::Draft;
 use service::{Error, policies};
 
 #[tokio::test]
@@ -39,7 +39,9 @@ async fn preview_needs_policies_manage() {
     let (world, cast) = world_with_cast().await;
     let facts = policies::editor_facts(&world.system, &cast.bo).await.map(drop);
     let checked = policies::check(&world.system, &cast.bo, &production_gate_body()).await;
-    let drawn = policies::preview(&world.system, &cast.bo, production_gate_body(), Vec::new()).await.map(drop);
+    let drawn = policies::summarize_draft(&world.system, &cast.bo, Draft::new(production_gate_body(), Vec::new()))
+        .await
+        .map(drop);
     for refused in [facts, checked, drawn] {
         assert!(matches!(refused, Err(Error::Forbidden(_))), "{refused:?}");
     }
@@ -55,9 +57,9 @@ async fn server_preview_matches_the_browser_preview_for_successive_drafts() {
         body.quorum.min_approvals = approvals;
         body.quorum.required_team_ids = vec![team.to_owned()];
         let new_teams = if is_new { vec![team.to_owned()] } else { Vec::new() };
-        let expected =
-            DraftPreview::new(&body, &facts.roster_with(&new_teams), &facts.actions(), facts.zone, facts.now);
+        let draft = Draft::new(body, new_teams);
+        let expected = facts.to_editor_data().summarize(&draft).preview;
         assert!(expected.preview.is_some(), "{expected:?}");
-        assert_eq!(policies::preview(system, di, body, new_teams).await.unwrap(), expected);
+        assert_eq!(policies::summarize_draft(system, di, draft).await.unwrap().preview, expected);
     }
 }

@@ -45,7 +45,7 @@ fn deployment_simulation(actor: &str, approvals: &[&str]) -> SimulationBody {
 
 async fn open_deployment(world: &World, caller: &Caller) -> governance::wire::requests::RequestView {
     let body = OpenBody { action: "release.deploy".into(), target: production_target(), ..OpenBody::default() };
-    requests::open(&world.system, caller, body, None).await.unwrap().request
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 async fn request_and_event_counts(world: &World) -> (u64, u64) {
@@ -58,7 +58,7 @@ async fn simulation_predicts_the_outcome_and_writes_nothing() {
     let (world, cast, _) = world_with_policy().await;
     let before = request_and_event_counts(&world).await;
     let told = |approvals: &'static [&str]| {
-        simulations::simulate(&world.system, &cast.el, deployment_simulation("El", approvals))
+        simulations::simulate(&world.system, &cast.el, deployment_simulation("El", approvals), None)
     };
     let waits = told(&["Bo"]).await.unwrap();
     assert_eq!((waits.state, waits.finish.unwrap().says.as_str()), (Some(StateName::Pending), "Ana"));
@@ -70,12 +70,12 @@ async fn simulation_predicts_the_outcome_and_writes_nothing() {
 async fn existing_request_can_be_simulated() {
     let (world, cast, _) = world_with_policy().await;
     let request = open_deployment(&world, &cast.el).await;
-    let body = simulations::body_from_request(&world.system, &cast.ana, request.id).await.unwrap();
+    let body = simulations::scenario_from_request(&world.system, &cast.ana, request.id).await.unwrap();
     assert_eq!(
         (body.actor.as_deref(), &body.target),
         (Some(cast.el.member.to_string().as_str()), &production_target())
     );
-    let told = simulations::simulate(&world.system, &cast.ana, body).await.unwrap();
+    let told = simulations::simulate(&world.system, &cast.ana, body, None).await.unwrap();
     assert_eq!(told.says, "approval required by Production Deploy Gate");
 }
 
@@ -85,10 +85,10 @@ async fn simulations_and_replays_cannot_reference_another_organization() {
     let zoe = world.other_owner().await;
     let system = &world.system;
     let request = open_deployment(&world, &cast.el).await.id;
-    let missing = simulations::body_from_request(system, &zoe, request).await;
+    let missing = simulations::scenario_from_request(system, &zoe, request).await;
     assert_eq!(error_text(missing), "request not found");
     let foreign = SimulationBody { actor: Some(cast.el.member.to_string()), ..deployment_simulation("El", &[]) };
-    let actor = field_error(simulations::simulate(system, &zoe, foreign).await, "actor");
+    let actor = field_error(simulations::simulate(system, &zoe, foreign, None).await, "actor");
     assert!(actor.ends_with("not found"), "{actor}");
     let replayed = replay::replay_policy(system, &zoe, policy, &ReplayBody::default()).await;
     assert!(matches!(replayed, Err(Error::NotFound("policy"))), "{replayed:?}");

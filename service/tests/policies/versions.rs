@@ -110,11 +110,12 @@ async fn pending_requests_under_an_older_version_are_counted_until_they_are_re_e
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
         ..OpenBody::default()
     };
-    let older = requests::open(system, &cast.el, body.clone(), None).await.unwrap().request;
+    let older =
+        requests::open(system, &cast.el, requests::Submission::new(body.clone()), None).await.unwrap().request.view;
     let count = async || requests::count_on_older_versions(system, &cast.el, id).await.unwrap();
     assert_eq!(count().await, 0);
     save_version(&world, &cast, id, policy_requiring(2)).await;
-    requests::open(system, &cast.el, body, None).await.unwrap();
+    requests::open(system, &cast.el, requests::Submission::new(body), None).await.unwrap();
     assert_eq!(count().await, 1, "the second one is under the new version");
     requests::reevaluate(system, &cast.di, older.id).await.unwrap();
     assert_eq!(count().await, 0);

@@ -5,11 +5,11 @@ use chrono::TimeDelta;
 use governance::samples::noon;
 use governance::wire::requests::OpenBody;
 use service::page::{MAX_PAGE_SIZE, PageRequest};
-use service::requests::{self, OpenedIn, RequestListFilter, StatusFilter, export};
+use service::requests::{self, OpenedIn, RequestQuery, StatusFilter, export};
 use std::collections::BTreeMap;
 
-async fn export_rows(scene: &BreakGlassFixture, filter: RequestListFilter) -> Vec<BTreeMap<String, String>> {
-    let mut export = export::begin(&scene.world.system, &scene.cast.el, filter, OpenedIn::default()).await.unwrap();
+async fn export_rows(scene: &BreakGlassFixture, filter: RequestQuery) -> Vec<BTreeMap<String, String>> {
+    let mut export = export::begin(&scene.world.system, &scene.cast.el, filter).await.unwrap();
     let mut file = Vec::new();
     while let Some(chunk) = export.next().await.unwrap() {
         file.extend(chunk);
@@ -22,7 +22,7 @@ async fn row_has_approvers_policies_and_text_that_is_no_formula() {
     let scene = break_glass_fixture().await;
     let (system, cast) = (&scene.world.system, &scene.cast);
     let body = OpenBody { reason: "=HYPERLINK(\"x\"),\nsecond line".into(), ..deployment() };
-    let approved = requests::open(system, &cast.el, body, None).await.unwrap().request;
+    let approved = requests::open(system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.view;
     scene.approve(&cast.ana, approved.id).await;
     scene.advance_minutes(5);
     let reviews = scene.approve(&cast.cy, approved.id).await.reviews;
@@ -30,8 +30,7 @@ async fn row_has_approvers_policies_and_text_that_is_no_formula() {
     let session = scene.start(&cast.di).await;
     scene.deploy(&cast.di).await;
 
-    let rows =
-        export_rows(&scene, RequestListFilter { status: Some(StatusFilter::Decided), ..Default::default() }).await;
+    let rows = export_rows(&scene, RequestQuery { status: Some(StatusFilter::Decided), ..Default::default() }).await;
     let [.., first, _start, bypassed] = rows.as_slice() else { panic!("{rows:?}") };
     assert_eq!(first["number"], approved.number.to_string());
     assert_eq!(first["reason"], "'=HYPERLINK(\"x\"),\nsecond line");
@@ -53,7 +52,7 @@ async fn export_continues_beyond_one_page_in_order() {
     for _ in 0..=MAX_PAGE_SIZE {
         numbers.push(scene.deploy(&scene.cast.el).await.number.to_string());
     }
-    let filter = RequestListFilter { requester: Some("me".into()), ..Default::default() };
+    let filter = RequestQuery { requester: Some("me".into()), ..Default::default() };
     let exported: Vec<String> =
         export_rows(&scene, filter).await.into_iter().map(|row| row["number"].clone()).collect();
     assert_eq!(exported, numbers);
@@ -70,11 +69,11 @@ async fn period_includes_its_start_and_excludes_its_end() {
     let listed = async |from: Option<i64>, until: Option<i64>| {
         let at = |minutes| noon() + TimeDelta::minutes(minutes);
         let period = OpenedIn { from: from.map(at), until: until.map(at) };
-        let filter = RequestListFilter { requester: Some("me".into()), ..Default::default() };
-        let page = requests::list_matching(
+        let filter = RequestQuery { requester: Some("me".into()), ..Default::default() };
+        let page = requests::list(
             &scene.world.system,
             &scene.cast.el,
-            &requests::RequestQuery::new(filter, period),
+            &requests::RequestQuery { period, ..filter },
             &PageRequest::first(),
         )
         .await;
@@ -91,16 +90,7 @@ async fn period_includes_its_start_and_excludes_its_end() {
 async fn period_that_ends_before_it_starts_is_refused() {
     let scene = break_glass_fixture().await;
     let period = OpenedIn { from: Some(noon()), until: Some(noon() - TimeDelta::days(1)) };
-    let refused = export::begin(&scene.world.system, &scene.cast.el, RequestListFilter::default(), period).await;
+    let refused =
+        export::begin(&scene.world.system, &scene.cast.el, RequestQuery { period, ..RequestQuery::default() }).await;
     assert!(format!("{:?}", refused.unwrap_err()).contains("from"));
-}
-
-#[tokio::test]
-async fn lines_summarize_the_listed_requests() {
-    let scene = break_glass_fixture().await;
-    let (system, caller) = (&scene.world.system, &scene.cast.el);
-    let request = requests::open(system, caller, deployment(), None).await.unwrap().request;
-    let lines = requests::lines(system, caller, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
-    let line = &lines.items[0];
-    assert_eq!((line.id, &*line.target, &line.requester), (request.id, "api / production", &request.requester.name));
 }

@@ -13,7 +13,7 @@ use governance::wire::requests::{OpenBody, RequestView, ReviewBody, TargetBody};
 use governance::{ActionType, Mode, Risk, StateName};
 use sea_orm::{EntityTrait, QueryOrder};
 use service::page::PageRequest;
-use service::requests::{self, Order, RequestListFilter, StatusFilter};
+use service::requests::{self, Order, RequestQuery, StatusFilter};
 use service::store::Store;
 use service::store::database::cache::open_requests::ApprovablePolicies;
 use service::store::entities::{pending_policies, request_places, request_policies, requests as rows};
@@ -73,7 +73,7 @@ async fn bind_to_organization(world: &World, cast: &SampleOrganization, policy: 
 async fn open_request(world: &World, caller: &Caller, action: &str, environment: &str, reason: &str) -> RequestView {
     let target = TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None };
     let body = OpenBody { action: action.into(), target, reason: reason.into(), ..OpenBody::default() };
-    requests::open(&world.system, caller, body, None).await.unwrap().request
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 /// Opens a production request with an API token, as a pipeline that `starter` triggered.
@@ -81,7 +81,7 @@ async fn open_from_pipeline(world: &World, token: &Caller, starter: &Caller, act
     let target = TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None };
     let triggered_by = Some(starter.member.to_string());
     let body = OpenBody { action: action.into(), target, triggered_by, ..OpenBody::default() };
-    requests::open(&world.system, token, body, None).await.unwrap().request
+    requests::open(&world.system, token, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 async fn try_review(world: &World, caller: &Caller, request: &RequestView, verdict: Verdict) {
@@ -91,7 +91,7 @@ async fn try_review(world: &World, caller: &Caller, request: &RequestView, verdi
 }
 
 /// Loads all matching requests, in pages of `limit`.
-async fn list_all(world: &World, caller: &Caller, filter: &RequestListFilter, limit: u64) -> Vec<RequestView> {
+async fn list_all(world: &World, caller: &Caller, filter: &RequestQuery, limit: u64) -> Vec<RequestView> {
     let mut seek = PageRequest { after: None, limit: Some(limit) };
     let mut all = Vec::new();
     loop {
@@ -194,10 +194,9 @@ async fn inbox_filters_and_counts_match_per_request_evaluation() {
         }
         for caller in [&cast.ana, &cast.cy, &cast.di, &cast.el] {
             for order in Order::ALL {
-                let every =
-                    list_all(&world, caller, &RequestListFilter { order, ..RequestListFilter::default() }, 200).await;
+                let every = list_all(&world, caller, &RequestQuery { order, ..RequestQuery::default() }, 200).await;
                 for wanted in [true, false] {
-                    let filter = RequestListFilter { can_approve: Some(wanted), order, ..RequestListFilter::default() };
+                    let filter = RequestQuery { can_approve: Some(wanted), order, ..RequestQuery::default() };
                     let expected: Vec<u64> = every
                         .iter()
                         .filter(|request| request.can_approve.eligible == wanted)
@@ -218,7 +217,7 @@ async fn inbox_filters_and_counts_match_per_request_evaluation() {
                     counted.waiting_for_me,
                     count(&|one| needing.contains(&one.number) && one.superseded_by.is_none())
                 );
-                let filter = RequestListFilter { needs_me: Some(true), order, ..RequestListFilter::default() };
+                let filter = RequestQuery { needs_me: Some(true), order, ..RequestQuery::default() };
                 assert_eq!(
                     request_numbers(&list_all(&world, caller, &filter, 3).await),
                     needing,
@@ -226,7 +225,7 @@ async fn inbox_filters_and_counts_match_per_request_evaluation() {
                     caller.name
                 );
                 // Repeat with a filter that forces a database query, then check the remaining pending requests.
-                let filter = RequestListFilter { project: Some("api".into()), ..filter };
+                let filter = RequestQuery { project: Some("api".into()), ..filter };
                 assert_eq!(
                     request_numbers(&list_all(&world, caller, &filter, 3).await),
                     needing,
@@ -236,14 +235,14 @@ async fn inbox_filters_and_counts_match_per_request_evaluation() {
                 let pending = every.iter().filter(|one| one.state == StateName::Pending).map(|one| one.number);
                 let others: Vec<u64> = pending.filter(|number| !needing.contains(number)).collect();
                 let status = Some(StatusFilter::Pending);
-                let filter = RequestListFilter { needs_me: Some(false), status, order, ..RequestListFilter::default() };
+                let filter = RequestQuery { needs_me: Some(false), status, order, ..RequestQuery::default() };
                 assert_eq!(
                     request_numbers(&list_all(&world, caller, &filter, 3).await),
                     others,
                     "{} {seed}",
                     caller.name
                 );
-                let filter = RequestListFilter { project: Some("api".into()), ..filter };
+                let filter = RequestQuery { project: Some("api".into()), ..filter };
                 assert_eq!(
                     request_numbers(&list_all(&world, caller, &filter, 3).await),
                     others,
@@ -260,7 +259,7 @@ async fn inbox_filters_and_counts_match_per_request_evaluation() {
             }
         }
         let token = world.token(&cast.di, &["requests.read"]).await;
-        let filter = RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() };
+        let filter = RequestQuery { can_approve: Some(true), ..RequestQuery::default() };
         assert!(list_all(&world, &token, &filter, 200).await.is_empty(), "tokens never review");
         assert_eq!(requests::counts(&world.system, &token).await.unwrap().waiting_for_me, 0);
     }
@@ -272,7 +271,7 @@ async fn pagination_is_stable_while_requests_are_opened_and_decided() {
     for order in Order::ALL {
         for can_approve in [None, Some(true)] {
             let (world, cast) = random_world(3).await;
-            let filter = RequestListFilter { order, can_approve, ..RequestListFilter::default() };
+            let filter = RequestQuery { order, can_approve, ..RequestQuery::default() };
             let before = request_numbers(&list_all(&world, &cast.ana, &filter, 200).await);
             let (mut seek, mut read, mut decided) =
                 (PageRequest { after: None, limit: Some(2) }, Vec::new(), Vec::new());
@@ -358,7 +357,7 @@ async fn policy_is_evicted_from_the_cache_when_it_has_no_pending_requests() {
 #[tokio::test]
 async fn cursor_is_valid_only_for_its_sort_order() {
     let (world, cast) = random_world(1).await;
-    let by = |order| RequestListFilter { order, ..RequestListFilter::default() };
+    let by = |order| RequestQuery { order, ..RequestQuery::default() };
     let first = PageRequest { after: None, limit: Some(1) };
     let next = requests::list(&world.system, &cast.ana, &by(Order::Risk), &first).await.unwrap().next;
     let seek = PageRequest { after: next, limit: None };
@@ -380,14 +379,11 @@ async fn risk_order_sorts_by_highest_risk_then_oldest() {
     for action in ["cluster.scale", "release.deploy", "command.execute", "release.deploy", "resource.delete"] {
         open_request(&world, &cast.el, action, "production", "").await;
     }
-    let found =
-        list_all(&world, &cast.el, &RequestListFilter { order: Order::Risk, ..RequestListFilter::default() }, 2).await;
+    let found = list_all(&world, &cast.el, &RequestQuery { order: Order::Risk, ..RequestQuery::default() }, 2).await;
     assert_eq!(request_numbers(&found), [3, 5, 2, 4, 1]);
     let risks: Vec<Risk> = found.iter().map(|request| request.risk).collect();
     assert_eq!(risks, [Risk::Critical, Risk::Critical, Risk::High, Risk::High, Risk::Medium]);
-    let found =
-        list_all(&world, &cast.el, &RequestListFilter { order: Order::Oldest, ..RequestListFilter::default() }, 2)
-            .await;
+    let found = list_all(&world, &cast.el, &RequestQuery { order: Order::Oldest, ..RequestQuery::default() }, 2).await;
     assert_eq!(request_numbers(&found), [1, 2, 3, 4, 5]);
 }
 
@@ -401,21 +397,21 @@ async fn break_glass_requests_come_first_in_every_order_without_duplicates() {
     for _ in 0..4 {
         scene.deploy(&cast.el).await;
     }
-    let by_database = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
-    let by_memory = RequestListFilter { needs_me: Some(true), ..by_database.clone() };
+    let by_database = RequestQuery { status: Some(StatusFilter::Pending), ..RequestQuery::default() };
+    let by_memory = RequestQuery { needs_me: Some(true), ..by_database.clone() };
     for filter in [by_database, by_memory] {
         for order in Order::ALL {
-            let filter = RequestListFilter { order, ..filter.clone() };
+            let filter = RequestQuery { order, ..filter.clone() };
             let mut expected = request_numbers(&list_all(world, &cast.cy, &filter, 2).await);
             assert_eq!(expected.len(), 5, "{filter:?}");
             expected.sort_by_key(|number| *number != emergency);
-            let filter = RequestListFilter { emergencies_first: true, ..filter };
+            let filter = RequestQuery { emergencies_first: true, ..filter };
             assert_eq!(request_numbers(&list_all(world, &cast.cy, &filter, 2).await), expected, "{filter:?}");
         }
     }
     scene.approve(&cast.cy, id).await;
-    let every = RequestListFilter { emergencies_first: true, ..RequestListFilter::default() };
-    let expected = request_numbers(&list_all(world, &cast.cy, &RequestListFilter::default(), 2).await);
+    let every = RequestQuery { emergencies_first: true, ..RequestQuery::default() };
+    let expected = request_numbers(&list_all(world, &cast.cy, &RequestQuery::default(), 2).await);
     assert_eq!(request_numbers(&list_all(world, &cast.cy, &every, 2).await), expected, "it is decided");
 }
 
@@ -445,31 +441,31 @@ async fn world_with_project_wide_change() -> (World, SampleOrganization, Templat
 async fn resource_filter_finds_requests_that_target_or_affect_it() {
     let (world, cast, guard) = world_with_project_wide_change().await;
     world.create_project(&cast.di, "web").await;
-    let found = async |filter: RequestListFilter| request_numbers(&list_all(&world, &cast.ana, &filter, 1).await);
+    let found = async |filter: RequestQuery| request_numbers(&list_all(&world, &cast.ana, &filter, 1).await);
     let text = |text: &str| Some(text.to_owned());
-    let none = RequestListFilter::default;
+    let none = RequestQuery::default;
     // Request #1 bound the policy "Guard", #2 waits to bind the policy "Gate", #3 targets staging, and #4 targets
     // production on eu-1.
     for (filter, expected) in [
-        (RequestListFilter { environment: text("staging"), ..none() }, vec![3, 2, 1]),
-        (RequestListFilter { environment: text("Production"), ..none() }, vec![4, 2, 1]),
-        (RequestListFilter { environment: Some(cast.production.to_string()), ..none() }, vec![4, 2, 1]),
-        (RequestListFilter { environment: text("production"), project: text("api"), ..none() }, vec![4, 2, 1]),
-        (RequestListFilter { environment: text("production"), project: text("web"), ..none() }, vec![]),
-        (RequestListFilter { project: text("api"), ..none() }, vec![4, 3, 2, 1]),
-        (RequestListFilter { project: text("web"), ..none() }, vec![]),
-        (RequestListFilter { cluster: text("eu-1"), ..none() }, vec![4, 2, 1]),
-        (RequestListFilter { cluster: text("eu-1"), status: Some(StatusFilter::Pending), ..none() }, vec![2]),
-        (RequestListFilter { cluster: text("eu-1"), environment: text("staging"), ..none() }, vec![2, 1]),
-        (RequestListFilter { policy: Some(guard.to_string()), order: Order::Oldest, ..none() }, vec![2]),
-        (RequestListFilter { policy: text("Guard"), project: text("api"), ..none() }, vec![2]),
-        (RequestListFilter { kind: Some(ActionType::Cluster), project: text("api"), ..none() }, vec![4]),
-        (RequestListFilter { text: text("checkout"), ..none() }, vec![3]),
-        (RequestListFilter { text: text("#4"), ..none() }, vec![4]),
-        (RequestListFilter { text: text("CLUSTER.SC"), ..none() }, vec![4]),
-        (RequestListFilter { text: text("release deploy"), ..none() }, vec![3]),
-        (RequestListFilter { text: text("ana"), ..none() }, vec![4]),
-        (RequestListFilter { requester: text("El"), ..none() }, vec![3]),
+        (RequestQuery { environment: text("staging"), ..none() }, vec![3, 2, 1]),
+        (RequestQuery { environment: text("Production"), ..none() }, vec![4, 2, 1]),
+        (RequestQuery { environment: Some(cast.production.to_string()), ..none() }, vec![4, 2, 1]),
+        (RequestQuery { environment: text("production"), project: text("api"), ..none() }, vec![4, 2, 1]),
+        (RequestQuery { environment: text("production"), project: text("web"), ..none() }, vec![]),
+        (RequestQuery { project: text("api"), ..none() }, vec![4, 3, 2, 1]),
+        (RequestQuery { project: text("web"), ..none() }, vec![]),
+        (RequestQuery { cluster: text("eu-1"), ..none() }, vec![4, 2, 1]),
+        (RequestQuery { cluster: text("eu-1"), status: Some(StatusFilter::Pending), ..none() }, vec![2]),
+        (RequestQuery { cluster: text("eu-1"), environment: text("staging"), ..none() }, vec![2, 1]),
+        (RequestQuery { policy: Some(guard.to_string()), order: Order::Oldest, ..none() }, vec![2]),
+        (RequestQuery { policy: text("Guard"), project: text("api"), ..none() }, vec![2]),
+        (RequestQuery { kind: Some(ActionType::Cluster), project: text("api"), ..none() }, vec![4]),
+        (RequestQuery { text: text("checkout"), ..none() }, vec![3]),
+        (RequestQuery { text: text("#4"), ..none() }, vec![4]),
+        (RequestQuery { text: text("CLUSTER.SC"), ..none() }, vec![4]),
+        (RequestQuery { text: text("release deploy"), ..none() }, vec![3]),
+        (RequestQuery { text: text("ana"), ..none() }, vec![4]),
+        (RequestQuery { requester: text("El"), ..none() }, vec![3]),
     ] {
         assert_eq!(found(filter.clone()).await, expected, "{filter:?}");
     }

@@ -1,6 +1,5 @@
 //! Insights: wait times are aggregated from events, and each request counts exactly once.
 
-use crate::break_glass::break_glass_fixture;
 use crate::requests::inbox_plans::{has_sort_step, has_table_scan, query_plan};
 use crate::support::{SampleOrganization, World, error_text, field_error, open_deployment, world_with_cast};
 use chrono::{Days, TimeDelta};
@@ -14,7 +13,7 @@ use governance::wire::insights::InsightsView;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::ReviewBody;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, QueryTrait, Set};
-use service::insights::{self, NamedSegment, PeriodComparison, RequestFilter, RequestSegment, upkeep};
+use service::insights::{self, NamedSegment, RequestFilter, RequestSegment, upkeep};
 use service::page::PageRequest;
 use service::store::entities::insight_requests;
 use service::store::requests::insights::{
@@ -214,10 +213,10 @@ async fn each_age_bucket_lists_exactly_the_requests_that_it_counts() {
     assert_eq!(counts, [1, 1, 1, 0, 0]);
     let expected = [&ids[2..], &ids[1..2], &ids[..1], &[], &[]];
     for (age, ids) in Age::ALL.into_iter().zip(expected) {
-        let filter = requests::RequestListFilter {
+        let filter = requests::RequestQuery {
             status: Some(requests::StatusFilter::Pending),
             age: Some(age),
-            ..requests::RequestListFilter::default()
+            ..requests::RequestQuery::default()
         };
         let page = requests::list(&world.system, &cast.di, &filter, &PageRequest::first()).await.unwrap();
         assert_eq!(page.items.iter().map(|request| request.id).collect::<Vec<_>>(), ids, "{age:?}");
@@ -248,40 +247,6 @@ async fn first_request_marks_the_policy_as_used_and_appears_in_the_gauges() {
     let gauges = insights::gauges(&world.system).await.unwrap();
     assert_eq!(gauges.len(), 1);
     assert_eq!((gauges[0].organization.as_str(), gauges[0].week.pending[0].count), ("acme", 1));
-}
-
-#[tokio::test]
-async fn the_last_7_days_are_compared_with_the_7_before() {
-    let scene = break_glass_fixture().await;
-    let (world, cast) = (&scene.world, &scene.cast);
-    let session = scene.start(&cast.ana).await;
-    scene.deploy(&cast.ana).await;
-    scene.revoke(&cast.ana, session.id).await.unwrap();
-    for _ in 0..2 {
-        open_and_review(world, &cast.el, &cast.ana, Verdict::Reject, 30).await;
-    }
-    world.clock.advance(TimeDelta::days(7));
-    open_and_review(world, &cast.el, &cast.ana, Verdict::Reject, 120).await;
-    open_deployment(world, &cast.el).await;
-    let opened = world.system.now();
-    world.clock.advance(TimeDelta::minutes(5));
-    open_deployment(world, &cast.bo).await;
-    upkeep::run(&world.system).await.unwrap();
-
-    let recent = insights::recent_figures(&world.system, &cast.di).await.unwrap();
-    assert_eq!(recent.days, Period::Week.until(world.system.now().date_naive()));
-    assert_eq!(recent.decided, PeriodComparison { now: 1, before: 2 });
-    let PeriodComparison { now, before } = recent.median_seconds;
-    assert!(
-        is_close_to_minutes(now.unwrap(), 120) && is_close_to_minutes(before.unwrap(), 30),
-        "{now:?}, before {before:?}"
-    );
-    assert_eq!(recent.skipped, PeriodComparison { now: 0, before: 1 });
-    assert_eq!(recent.oldest_pending, Some(opened));
-    assert_eq!(
-        error_text(insights::recent_figures(&world.system, &cast.el).await),
-        "you need the permission audit.read for that"
-    );
 }
 
 #[tokio::test]

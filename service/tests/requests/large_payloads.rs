@@ -3,7 +3,8 @@
 use crate::support::world_with_cast;
 use governance::ids::RequestId;
 use governance::wire::requests::{OpenBody, PayloadBody, TargetBody};
-use service::requests;
+use service::memory::Reservation;
+use service::{Caller, requests};
 
 #[tokio::test]
 async fn large_payload_is_detected_on_a_request_and_on_its_resubmission() {
@@ -21,14 +22,19 @@ async fn large_payload_is_detected_on_a_request_and_on_its_resubmission() {
             payload: Some(payload),
             resubmission_of,
             triggered_by: None,
+            ..OpenBody::default()
         };
-        requests::open(&world.system, &cast.el, body, None).await.unwrap().request.id
+        requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.id
     };
     let large = open(300_000, None).await;
     let small = open(200_000, None).await;
-    let is_large = async |id| requests::has_large_payload(&world.system, &cast.ana, id).await.unwrap();
+    let reserves = async |caller: &Caller, id| {
+        let reserved = requests::reserve_for_payload(&world.system, caller, id).await.unwrap();
+        format!("{reserved:?}") != format!("{:?}", Reservation::default())
+    };
+    let is_large = async |id| reserves(&cast.ana, id).await;
     assert!(is_large(large).await && !is_large(small).await);
     assert!(is_large(open(10, Some(large)).await).await);
     let other = world.other_owner().await;
-    assert!(!requests::has_large_payload(&world.system, &other, large).await.unwrap(), "another organization's");
+    assert!(!reserves(&other, large).await, "another organization's");
 }

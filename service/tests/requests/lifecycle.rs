@@ -15,7 +15,7 @@ use governance::wire::requests::{
 };
 use governance::{Digest, Mode, Refusal};
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter, StatusFilter};
+use service::requests::{self, RequestQuery, StatusFilter};
 use service::{Caller, Error, Idempotency, audit, bindings, policies, tokens};
 use std::time::Duration;
 
@@ -34,6 +34,7 @@ fn deployment_body() -> OpenBody {
         }),
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     }
 }
 
@@ -70,7 +71,11 @@ async fn create_and_bind(
 }
 
 async fn open_deployment(world: &World, caller: &Caller) -> RequestView {
-    requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request
+    requests::open(&world.system, caller, requests::Submission::new(deployment_body()), None)
+        .await
+        .unwrap()
+        .request
+        .view
 }
 
 async fn open_and_approve(world: &World, cast: &SampleOrganization) -> RequestId {
@@ -115,10 +120,16 @@ async fn deployment_is_opened_approved_by_two_teams_claimed_once_and_reported() 
     assert_eq!(twice.state, StateName::Approved);
 
     let wrong = ClaimBody::new(Digest::compute("image: evil"));
-    let refused = requests::claim(system, &token, opened.id, wrong, None).await.unwrap_err();
+    let refused =
+        requests::claim(system, &token, opened.id, requests::ClaimCall::new(wrong, None), None).await.unwrap_err();
     assert_eq!(violation_codes(refused), ["payload-mismatch"]);
-    let claim = requests::claim(system, &token, opened.id, matching_claim_body(), None).await.unwrap();
-    let second = requests::claim(system, &token, opened.id, matching_claim_body(), None).await.unwrap_err();
+    let claim = requests::claim(system, &token, opened.id, requests::ClaimCall::new(matching_claim_body(), None), None)
+        .await
+        .unwrap();
+    let second =
+        requests::claim(system, &token, opened.id, requests::ClaimCall::new(matching_claim_body(), None), None)
+            .await
+            .unwrap_err();
     assert!(matches!(second, Error::Refused(Refusal::AlreadyClaimed)), "{second:?}");
 
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Succeeded, detail: "rolled out".into() };
@@ -181,14 +192,20 @@ async fn invalid_request_reports_all_field_errors_at_once() {
         target: TargetBody { project: Some("nope".into()), ..TargetBody::default() },
         ..OpenBody::default()
     };
-    let Err(Error::Invalid(errors)) = requests::open(system, &cast.el, body, None).await else { panic!() };
+    let Err(Error::Invalid(errors)) = requests::open(system, &cast.el, requests::Submission::new(body), None).await
+    else {
+        panic!()
+    };
     assert!(errors.message_for("action").is_some() && errors.message_for("target.project").is_some(), "{errors:?}");
 
     let no_environment =
         OpenBody { target: TargetBody { project: Some("api".into()), ..TargetBody::default() }, ..deployment_body() };
     assert!(
-        field_error(requests::open(system, &cast.el, no_environment, None).await, "target.environment")
-            .contains("needs")
+        field_error(
+            requests::open(system, &cast.el, requests::Submission::new(no_environment), None).await,
+            "target.environment"
+        )
+        .contains("needs")
     );
 }
 
@@ -197,17 +214,20 @@ async fn idempotency_key_returns_the_request_that_it_opened() {
     let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let key = Idempotency::new("build-7", "request", &deployment_body()).unwrap();
-    let first = requests::open(system, &cast.el, deployment_body(), Some(&key)).await.unwrap();
-    let again = requests::open(system, &cast.el, deployment_body(), Some(&key)).await.unwrap();
+    let first =
+        requests::open(system, &cast.el, requests::Submission::new(deployment_body()), Some(&key)).await.unwrap();
+    let again =
+        requests::open(system, &cast.el, requests::Submission::new(deployment_body()), Some(&key)).await.unwrap();
     assert!(first.created && !again.created);
     assert_eq!(first.request.id, again.request.id);
 
     let other = OpenBody { reason: "something else".into(), ..deployment_body() };
     let clash = Idempotency::new("build-7", "request", &other).unwrap();
-    let refused = requests::open(system, &cast.el, other, Some(&clash)).await.unwrap_err();
+    let refused = requests::open(system, &cast.el, requests::Submission::new(other), Some(&clash)).await.unwrap_err();
     assert!(matches!(refused, Error::Conflict(_)), "{refused:?}");
 
-    let somebody_elses = requests::open(system, &cast.cy, deployment_body(), Some(&key)).await.unwrap();
+    let somebody_elses =
+        requests::open(system, &cast.cy, requests::Submission::new(deployment_body()), Some(&key)).await.unwrap();
     assert!(somebody_elses.created, "keys belong to their caller");
 }
 
@@ -222,7 +242,9 @@ async fn request_expires_on_time_even_before_upkeep_runs() {
     assert_eq!(requests::show(system, &cast.el, waiting).await.unwrap().state, StateName::Approved);
     world.clock.advance(chrono::TimeDelta::seconds(1));
     assert_eq!(requests::show(system, &cast.el, waiting).await.unwrap().state, StateName::Expired);
-    let late = requests::claim(system, &cast.el, waiting, matching_claim_body(), None).await.unwrap_err();
+    let late = requests::claim(system, &cast.el, waiting, requests::ClaimCall::new(matching_claim_body(), None), None)
+        .await
+        .unwrap_err();
     assert!(matches!(late, Error::Refused(Refusal::NotApproved(StateName::Expired))), "{late:?}");
 
     world.clock.advance(chrono::TimeDelta::days(6));
@@ -238,7 +260,10 @@ async fn claim_reopens_a_request_that_lost_its_quorum() {
     let (world, cast) = world_with_policy().await;
     let id = open_and_approve(&world, &cast).await;
     world.deactivate(&cast.di, cast.ana.member).await;
-    let refused = requests::claim(&world.system, &cast.el, id, matching_claim_body(), None).await.unwrap_err();
+    let refused =
+        requests::claim(&world.system, &cast.el, id, requests::ClaimCall::new(matching_claim_body(), None), None)
+            .await
+            .unwrap_err();
     assert_eq!(violation_codes(refused), ["quorum-lost"]);
     let view = requests::show(&world.system, &cast.el, id).await.unwrap();
     assert_eq!(view.state, StateName::Pending);
@@ -268,7 +293,9 @@ async fn gate_check_and_request_view_report_the_same_violations_as_a_claim() {
     assert_eq!(said().await, ["environment-frozen", "policy-added"]);
     world.deactivate(&cast.di, cast.ana.member).await;
     assert_eq!(said().await, ["environment-frozen", "policy-added", "quorum-lost"]);
-    let refused = requests::claim(system, &cast.el, id, matching_claim_body(), None).await.unwrap_err();
+    let refused = requests::claim(system, &cast.el, id, requests::ClaimCall::new(matching_claim_body(), None), None)
+        .await
+        .unwrap_err();
     assert_eq!(violation_codes(refused), ["environment-frozen", "policy-added", "quorum-lost"]);
     assert!(said().await.is_empty(), "it is pending again, which says enough");
 }
@@ -337,7 +364,7 @@ async fn long_poll_returns_the_latest_state_and_fails_if_its_token_is_revoked() 
     });
     let waited = waited.unwrap();
     assert_eq!((waited.state, waited.reviews.len()), (StateName::Pending, 1));
-    assert_eq!(waited, requests::show(&world.system, &token, id).await.unwrap());
+    assert_eq!(waited.view, requests::show(&world.system, &token, id).await.unwrap());
 
     let (refused, ()) = tokio::join!(wait(None, 30), async {
         let all = service::tokens::list(&world.system, &cast.di).await.unwrap();
@@ -373,7 +400,7 @@ async fn claim_retried_with_its_idempotency_key_returns_the_same_claim() {
     let key = |body: &ClaimBody| Idempotency::new("run-1", &format!("claim of {id}"), body).unwrap();
     let claim = async |by: &Caller, body: ClaimBody| {
         let key = key(&body);
-        requests::claim(system, by, id, body, Some(&key)).await
+        requests::claim(system, by, id, requests::ClaimCall::new(body, None), Some(&key)).await
     };
     let early = claim(&cast.el, matching_claim_body()).await.unwrap_err();
     assert!(matches!(early, Error::Refused(Refusal::NotApproved(_))), "{early:?}");
@@ -433,17 +460,23 @@ async fn a_frozen_environment_blocks_opening_and_claiming() {
     assert!(matches!(gated, Gated::Done { request: Some(_) }), "{gated:?}");
 
     assert_eq!(
-        violation_codes(requests::open(system, &cast.el, deployment_body(), None).await.unwrap_err()),
+        violation_codes(
+            requests::open(system, &cast.el, requests::Submission::new(deployment_body()), None).await.unwrap_err()
+        ),
         ["environment-frozen"]
     );
     assert_eq!(
-        violation_codes(requests::claim(system, &cast.el, id, matching_claim_body(), None).await.unwrap_err()),
+        violation_codes(
+            requests::claim(system, &cast.el, id, requests::ClaimCall::new(matching_claim_body(), None), None)
+                .await
+                .unwrap_err()
+        ),
         ["environment-frozen"]
     );
     let again = requests::gated::freeze(system, &cast.di, cast.production, "").await.unwrap_err();
     assert!(matches!(again, Error::Conflict(_)), "{again:?}");
     requests::gated::unfreeze(system, &cast.di, cast.production, "").await.unwrap();
-    requests::claim(system, &cast.el, id, matching_claim_body(), None).await.unwrap();
+    requests::claim(system, &cast.el, id, requests::ClaimCall::new(matching_claim_body(), None), None).await.unwrap();
 }
 
 #[tokio::test]
@@ -492,7 +525,10 @@ async fn binding_a_policy_to_a_protected_environment_requires_approval() {
 async fn policy_update_request_cannot_be_opened_directly() {
     let (world, cast) = world_with_policy().await;
     let body = OpenBody { action: "environment.policy_update".into(), ..deployment_body() };
-    assert!(!field_error(requests::open(&world.system, &cast.di, body, None).await, "action").is_empty());
+    assert!(
+        !field_error(requests::open(&world.system, &cast.di, requests::Submission::new(body), None).await, "action")
+            .is_empty()
+    );
 }
 
 #[tokio::test]
@@ -504,7 +540,10 @@ async fn deleting_a_project_deletes_its_environments_and_bindings() {
     assert!(matches!(done, Gated::Done { .. }), "{done:?}");
     assert!(bindings::list(system, &cast.di, &bindings::BindingFilter::default()).await.unwrap().is_empty());
     assert!(service::directory::projects::list(system, &cast.di).await.unwrap().is_empty());
-    let refused = requests::claim(system, &cast.el, pending, matching_claim_body(), None).await.unwrap_err();
+    let refused =
+        requests::claim(system, &cast.el, pending, requests::ClaimCall::new(matching_claim_body(), None), None)
+            .await
+            .unwrap_err();
     assert!(matches!(refused, Error::Refused(Refusal::NotApproved(StateName::Cancelled))), "{refused:?}");
 }
 
@@ -518,7 +557,7 @@ async fn freezing_and_deleting_need_permission_even_without_a_policy() {
         target: TargetBody { project: Some("api".into()), ..TargetBody::default() },
         ..OpenBody::default()
     };
-    let refused = requests::open(&world.system, &cast.el, body, None).await.unwrap_err();
+    let refused = requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap_err();
     assert!(matches!(refused, Error::Forbidden(_)), "{refused:?}");
 }
 
@@ -548,85 +587,63 @@ async fn request_list_supports_every_filter_and_pagination() {
         ids.push(open_deployment(&world, &cast.el).await.id);
     }
     requests::cancel(system, &cast.el, ids[0], "").await.unwrap();
-    let list = async |caller: &Caller, filter: RequestListFilter| {
+    let list = async |caller: &Caller, filter: RequestQuery| {
         let page = requests::list(system, caller, &filter, &PageRequest::default()).await.unwrap();
         page.items.iter().map(|view| view.number).collect::<Vec<_>>()
     };
     // Request 1 bound the policy.
-    assert_eq!(list(&cast.ana, RequestListFilter::default()).await, [6, 5, 4, 3, 2, 1]);
+    assert_eq!(list(&cast.ana, RequestQuery::default()).await, [6, 5, 4, 3, 2, 1]);
     assert_eq!(
-        list(&cast.ana, RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() })
-            .await,
+        list(&cast.ana, RequestQuery { status: Some(StatusFilter::Pending), ..RequestQuery::default() }).await,
         [6, 5, 4, 3]
     );
     assert_eq!(
-        list(&cast.ana, RequestListFilter { status: Some(StatusFilter::Decided), ..RequestListFilter::default() })
-            .await,
+        list(&cast.ana, RequestQuery { status: Some(StatusFilter::Decided), ..RequestQuery::default() }).await,
         [2, 1]
     );
     assert_eq!(
-        list(&cast.ana, RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() }).await,
+        list(&cast.ana, RequestQuery { can_approve: Some(true), ..RequestQuery::default() }).await,
         [6, 5, 4, 3]
     );
-    assert!(
-        list(&cast.el, RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() }).await.is_empty()
-    );
+    assert!(list(&cast.el, RequestQuery { can_approve: Some(true), ..RequestQuery::default() }).await.is_empty());
+    assert_eq!(list(&cast.ana, RequestQuery { text: Some("#3".into()), ..RequestQuery::default() }).await, [3]);
     assert_eq!(
-        list(&cast.ana, RequestListFilter { text: Some("#3".into()), ..RequestListFilter::default() }).await,
-        [3]
-    );
-    assert_eq!(
-        list(&cast.ana, RequestListFilter { text: Some("CHECKOUT".into()), ..RequestListFilter::default() })
-            .await
-            .len(),
+        list(&cast.ana, RequestQuery { text: Some("CHECKOUT".into()), ..RequestQuery::default() }).await.len(),
         5
     );
-    assert!(
-        list(&cast.ana, RequestListFilter { text: Some("100%".into()), ..RequestListFilter::default() })
-            .await
-            .is_empty()
-    );
+    assert!(list(&cast.ana, RequestQuery { text: Some("100%".into()), ..RequestQuery::default() }).await.is_empty());
     let each = [
-        (5, RequestListFilter { requester: Some("el@example.com".into()), ..RequestListFilter::default() }),
-        (6, RequestListFilter { project: Some("api".into()), ..RequestListFilter::default() }),
-        (6, RequestListFilter { environment: Some("Production".into()), ..RequestListFilter::default() }),
-        (6, RequestListFilter { cluster: Some("eu-1".into()), ..RequestListFilter::default() }),
-        (5, RequestListFilter { policy: Some("Production Deploy Gate".into()), ..RequestListFilter::default() }),
-        (5, RequestListFilter { kind: Some(governance::ActionType::Release), ..RequestListFilter::default() }),
+        (5, RequestQuery { requester: Some("el@example.com".into()), ..RequestQuery::default() }),
+        (6, RequestQuery { project: Some("api".into()), ..RequestQuery::default() }),
+        (6, RequestQuery { environment: Some("Production".into()), ..RequestQuery::default() }),
+        (6, RequestQuery { cluster: Some("eu-1".into()), ..RequestQuery::default() }),
+        (5, RequestQuery { policy: Some("Production Deploy Gate".into()), ..RequestQuery::default() }),
+        (5, RequestQuery { kind: Some(governance::ActionType::Release), ..RequestQuery::default() }),
     ];
     for (count, filter) in each {
         assert_eq!(list(&cast.ana, filter.clone()).await.len(), count, "{filter:?}");
     }
     assert!(
-        list(&cast.ana, RequestListFilter { project: Some("other".into()), ..RequestListFilter::default() })
+        list(&cast.ana, RequestQuery { project: Some("other".into()), ..RequestQuery::default() }).await.is_empty()
+    );
+    assert!(
+        list(&cast.ana, RequestQuery { kind: Some(governance::ActionType::Cluster), ..RequestQuery::default() })
             .await
             .is_empty()
     );
-    assert!(
-        list(
-            &cast.ana,
-            RequestListFilter { kind: Some(governance::ActionType::Cluster), ..RequestListFilter::default() }
-        )
-        .await
-        .is_empty()
-    );
 
     let first =
-        requests::list(system, &cast.ana, &RequestListFilter::default(), &PageRequest { after: None, limit: Some(2) })
+        requests::list(system, &cast.ana, &RequestQuery::default(), &PageRequest { after: None, limit: Some(2) })
             .await
             .unwrap();
-    let rest = requests::list(
-        system,
-        &cast.ana,
-        &RequestListFilter::default(),
-        &PageRequest { after: first.next, limit: Some(9) },
-    )
-    .await
-    .unwrap();
+    let rest =
+        requests::list(system, &cast.ana, &RequestQuery::default(), &PageRequest { after: first.next, limit: Some(9) })
+            .await
+            .unwrap();
     assert_eq!((first.items.len(), rest.items.len(), rest.next), (2, 4, None));
 
     world.clock.advance(chrono::TimeDelta::hours(25));
-    assert_eq!(list(&cast.ana, RequestListFilter { stale: true, ..RequestListFilter::default() }).await, [6, 5, 4, 3]);
+    assert_eq!(list(&cast.ana, RequestQuery { stale: true, ..RequestQuery::default() }).await, [6, 5, 4, 3]);
     let counts = requests::counts(system, &cast.ana).await.unwrap();
     assert_eq!((counts.waiting_for_me, counts.pending, counts.mine), (1, 4, 0), "three are replaced");
 }
@@ -641,18 +658,28 @@ async fn request_is_invisible_to_another_organization() {
     assert_eq!(error_text(requests::detail(system, &zoe, id).await), "request not found");
     assert_eq!(error_text(requests::review(system, &zoe, id, approval_body()).await), "request not found");
     assert_eq!(error_text(requests::cancel(system, &zoe, id, "").await), "request not found");
-    assert_eq!(error_text(requests::claim(system, &zoe, id, matching_claim_body(), None).await), "request not found");
+    assert_eq!(
+        error_text(
+            requests::claim(system, &zoe, id, requests::ClaimCall::new(matching_claim_body(), None), None).await
+        ),
+        "request not found"
+    );
     assert_eq!(error_text(requests::comment(system, &zoe, id, "hello", None).await), "request not found");
     assert!(
-        requests::list(system, &zoe, &RequestListFilter::default(), &PageRequest::default())
-            .await
-            .unwrap()
-            .items
-            .is_empty()
+        requests::list(system, &zoe, &RequestQuery::default(), &PageRequest::default()).await.unwrap().items.is_empty()
     );
     let elsewhere = OpenBody { resubmission_of: Some(id), ..deployment_body() };
-    assert!(!field_error(requests::open(system, &zoe, elsewhere.clone(), None).await, "resubmissionOf").is_empty());
-    assert!(!field_error(requests::open(system, &zoe, elsewhere, None).await, "target.project").is_empty());
+    assert!(
+        !field_error(
+            requests::open(system, &zoe, requests::Submission::new(elsewhere.clone()), None).await,
+            "resubmissionOf"
+        )
+        .is_empty()
+    );
+    assert!(
+        !field_error(requests::open(system, &zoe, requests::Submission::new(elsewhere), None).await, "target.project")
+            .is_empty()
+    );
     let events = audit::list(system, &zoe, &audit::AuditFilter::default(), &PageRequest::default()).await.unwrap();
     assert!(events.items.iter().all(|event| event.request.is_none()));
 }
@@ -691,7 +718,8 @@ async fn resubmission_shows_what_changed_and_is_linked_from_the_original() {
     let first = open_deployment(&world, &cast.el).await;
     let mut body = deployment_body();
     body.resubmission_of = Some(first.id);
-    let same = requests::open(system, &cast.el, body.clone(), None).await.unwrap().request;
+    let same =
+        requests::open(system, &cast.el, requests::Submission::new(body.clone()), None).await.unwrap().request.view;
     let detail = requests::detail(system, &cast.ana, same.id).await.unwrap();
     let earlier = detail.earlier.unwrap();
     assert_eq!((earlier.request.id, earlier.request.number), (first.id, first.number));
@@ -699,7 +727,7 @@ async fn resubmission_shows_what_changed_and_is_linked_from_the_original() {
 
     body.reason = "Fix checkout, for good".into();
     body.payload.as_mut().unwrap().text = Some("image: api:1.4.3".into());
-    let changed = requests::open(system, &cast.el, body, None).await.unwrap().request;
+    let changed = requests::open(system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.view;
     let earlier = requests::detail(system, &cast.ana, changed.id).await.unwrap().earlier.unwrap();
     assert!(earlier.since.reason && earlier.since.payload && !earlier.since.target);
     assert_eq!(earlier.reason, "Fix checkout");

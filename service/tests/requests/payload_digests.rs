@@ -3,7 +3,7 @@
 use crate::support::{World, world_with_cast};
 use governance::ids::RequestId;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, RequestView, TargetBody};
-use governance::{Digest, Payload, Refusal};
+use governance::{Digest, Refusal};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use service::store::entities::requests::{Column, Entity};
@@ -14,15 +14,18 @@ pub fn payload_with_id(id: u64) -> PayloadBody {
     PayloadBody { json: Some(format!("{{\"id\":{id}}}").parse().unwrap()), ..PayloadBody::default() }
 }
 
-/// Replaces a request's digest with the one that earlier releases computed from rounded numbers, and returns it.
-pub async fn set_legacy_digest(world: &World, caller: &Caller, id: RequestId) -> Digest {
-    let stored: Payload = requests::payload(&world.system, caller, id).await.unwrap().1.unwrap();
-    let rounded = stored.rounded_digest().unwrap();
+/// Replaces a request's digest with the one that release 0.1.0 computed from rounded numbers, and returns it.
+pub async fn set_legacy_digest(world: &World, id: RequestId) -> Digest {
+    let rounded = rounded_digest();
     let tx = world.system.store.write().await.unwrap();
     let update = Entity::update_many().col_expr(Column::Digest, Expr::value(rounded.to_string()));
     update.filter(Column::Id.eq(id.0)).exec(&*tx).await.unwrap();
     tx.commit().await.unwrap();
     rounded
+}
+
+fn rounded_digest() -> Digest {
+    Digest::compute(r#"{"id":900719925474099300}"#)
 }
 
 async fn open_with_payload_id(world: &World, caller: &Caller, id: u64) -> RequestView {
@@ -33,15 +36,22 @@ async fn open_with_payload_id(world: &World, caller: &Caller, id: u64) -> Reques
         payload: Some(payload_with_id(id)),
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     };
-    requests::open(&world.system, caller, body, None).await.unwrap().request
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 #[tokio::test]
-async fn only_the_approved_payload_can_be_claimed_with_exact_or_legacy_digests() {
+async fn a_request_is_claimed_only_with_its_stored_digest() {
     let (world, cast) = world_with_cast().await;
     let claim = |id: RequestId, payload_digest: Digest| {
-        requests::claim(&world.system, &cast.el, id, ClaimBody { payload_digest, allow_older: false }, None)
+        requests::claim(
+            &world.system,
+            &cast.el,
+            id,
+            requests::ClaimCall::new(ClaimBody::new(payload_digest), None),
+            None,
+        )
     };
     let refused = |answer| matches!(answer, Err(Error::Refused(Refusal::Violations(_))));
     let (one, other) = (900_719_925_474_099_301, 900_719_925_474_099_302);
@@ -49,18 +59,13 @@ async fn only_the_approved_payload_can_be_claimed_with_exact_or_legacy_digests()
 
     let request = open_with_payload_id(&world, &cast.el, one).await;
     assert_eq!(request.payload.digest, exact);
-    let rounded = payload_with_id(one).check().unwrap().rounded_digest().unwrap();
     assert!(refused(claim(request.id, different).await));
-    let Err(Error::Refused(Refusal::Violations(violations))) = claim(request.id, rounded).await else { panic!() };
-    assert!(violations[0].message.ends_with("Update the countersign command"), "{violations:?}");
+    assert!(refused(claim(request.id, rounded_digest()).await));
     claim(request.id, exact).await.unwrap();
 
     let earlier = open_with_payload_id(&world, &cast.el, one).await;
-    let rounded = set_legacy_digest(&world, &cast.el, earlier.id).await;
+    let rounded = set_legacy_digest(&world, earlier.id).await;
     assert!(refused(claim(earlier.id, different).await));
-    claim(earlier.id, exact).await.unwrap();
-
-    let earlier = open_with_payload_id(&world, &cast.el, one).await;
-    set_legacy_digest(&world, &cast.el, earlier.id).await;
+    assert!(refused(claim(earlier.id, exact).await));
     claim(earlier.id, rounded).await.unwrap();
 }

@@ -226,7 +226,9 @@ async fn reopening_a_request_restarts_the_reminder_timer() {
     assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (0, 0), "it is decided");
     world.deactivate(&cast.di, cast.ana.member).await;
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
-    requests::claim(system, &cast.el, id, ClaimBody::new(digest), None).await.unwrap_err();
+    requests::claim(system, &cast.el, id, requests::ClaimCall::new(ClaimBody::new(digest), None), None)
+        .await
+        .unwrap_err();
     advance_and_run_upkeep(&world, 3).await;
     assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (0, 0));
     advance_and_run_upkeep(&world, 1).await;

@@ -10,7 +10,7 @@ use governance::samples::production_gate_body;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, PayloadBody, ReviewBody, TargetBody};
 use governance::{Action, Refusal};
-use service::requests::{self, review_many, show_for_bulk_review};
+use service::requests::{self, review_many};
 use service::{Caller, Error, bindings, policies};
 
 const PAYLOAD: &str = "image: api:1.4.2";
@@ -50,8 +50,9 @@ async fn open_with_payload(
         payload: Some(payload),
         resubmission_of: None,
         triggered_by: None,
+        ..OpenBody::default()
     };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.id
 }
 
 async fn open_deployment(world: &World, caller: &Caller, environment: &str) -> RequestId {
@@ -80,7 +81,7 @@ async fn matching_requests_are_approved_together_with_the_same_comment() {
         assert_eq!(view.state, StateName::Approved);
         assert_eq!(view.reviews[0].comment, "Read it");
     }
-    let seen = show_for_bulk_review(&world.system, &cast.ana, &twice).await.unwrap();
+    let seen = requests::show_all(&world.system, &cast.ana, &ids).await.unwrap();
     assert_eq!(seen.iter().map(|request| request.id).collect::<Vec<_>>(), ids);
     assert!(seen.iter().all(|request| request.state == StateName::Approved));
 }
@@ -167,7 +168,7 @@ async fn unknown_or_foreign_request_fails_the_whole_bulk_review() {
         let caller = if ids.len() == 1 { &other } else { &cast.ana };
         let result = review_many(&world.system, caller, &ids, &review_body(Verdict::Approve)).await;
         assert_eq!(error_text(result), "request not found");
-        assert_eq!(error_text(show_for_bulk_review(&world.system, caller, &ids).await), "request not found");
+        assert_eq!(error_text(requests::show_with_context(&world.system, caller, ids[0]).await), "request not found");
     }
     assert_eq!(request_state(&world, &cast, id).await, StateName::Pending);
 }
@@ -188,7 +189,7 @@ async fn payloads_that_shared_a_rounded_digest_are_not_decided_together() {
     let mut ids = Vec::new();
     for (environment, id) in [("production", 900_719_925_474_099_301), ("staging", 900_719_925_474_099_302)] {
         let opened = open_with_payload(&world, &cast.el, Action::ReleaseDeploy, environment, payload_with_id(id)).await;
-        ids.push((opened, set_legacy_digest(&world, &cast.el, opened).await));
+        ids.push((opened, set_legacy_digest(&world, opened).await));
     }
     assert_eq!(ids[0].1, ids[1].1);
     let ids = [ids[0].0, ids[1].0];
@@ -207,7 +208,7 @@ async fn requests_that_bind_different_commands_are_not_decided_together() {
         let body = OpenBody { action: "release.deploy".into(), target, payload: Some(payload), ..OpenBody::default() };
         let bound = BoundInputs { command: vec!["tofu".into(), verb.into()], ..BoundInputs::default() };
         ids.push(
-            requests::open_with_options(&world.system, &cast.el, body, &bound, &Default::default(), None)
+            requests::open(&world.system, &cast.el, requests::Submission::new(OpenBody { bound, ..body }), None)
                 .await
                 .unwrap()
                 .request

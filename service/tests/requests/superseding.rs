@@ -16,7 +16,7 @@ use governance::{Digest, Refusal, Superseding, Violation};
 use sea_orm::{ConnectionTrait, Database};
 use service::directory::organization;
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 use service::{Caller, Error, bindings, policies};
 
 /// Creates a world in which production needs one approval by anyone.
@@ -43,7 +43,7 @@ async fn open_deployment_to(world: &World, caller: &Caller, environment: &str) -
         reason: "Fix checkout".into(),
         ..OpenBody::default()
     };
-    requests::open(&world.system, caller, body, None).await.unwrap().request
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.view
 }
 
 pub(super) async fn enable_auto_cancel(world: &World, cast: &SampleOrganization) {
@@ -70,8 +70,7 @@ async fn approve(
 
 async fn superseding_number(world: &World, cast: &SampleOrganization, id: RequestId) -> Option<u64> {
     let shown = requests::show(&world.system, &cast.di, id).await.unwrap().superseded_by.map(|newer| newer.number);
-    let list =
-        requests::list(&world.system, &cast.di, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
+    let list = requests::list(&world.system, &cast.di, &RequestQuery::default(), &PageRequest::first()).await.unwrap();
     let listed = list.items.into_iter().find(|request| request.id == id).unwrap();
     assert_eq!(listed.superseded_by.map(|newer| newer.number), shown, "lists tell the same");
     shown
@@ -145,7 +144,7 @@ async fn approving_a_superseded_request_must_acknowledge_the_newest() {
 
 async fn claim(world: &World, caller: &Caller, id: RequestId, allow_older: bool) -> Result<ClaimView, Error> {
     let body = ClaimBody { allow_older, ..ClaimBody::new(Digest::compute("")) };
-    requests::claim(&world.system, caller, id, body, None).await
+    requests::claim(&world.system, caller, id, requests::ClaimCall::new(body, None), None).await
 }
 
 async fn report_result(world: &World, caller: &Caller, id: RequestId, status: ResultStatus) {
@@ -261,7 +260,7 @@ async fn freeze_requests_supersede_and_invalid_requests_do_not() {
 
     let older = open_deployment(&world, &cast.el).await;
     let body = OpenBody { action: "release.deploy".into(), reason: "x".into(), ..OpenBody::default() };
-    assert!(requests::open(&world.system, &cast.bo, body, None).await.is_err());
+    assert!(requests::open(&world.system, &cast.bo, requests::Submission::new(body), None).await.is_err());
     assert_eq!(superseding_number(&world, &cast, older.id).await, None);
 }
 

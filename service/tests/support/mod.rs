@@ -213,7 +213,11 @@ impl World {
 
     pub async fn create_project(&self, caller: &Caller, slug: &str) -> ProjectId {
         let body = ProjectBody { slug: slug.into(), name: slug.to_uppercase(), aliases: None };
-        directory::projects::create(&self.system, caller, body, None).await.unwrap().id.into()
+        directory::projects::create(&self.system, caller, &directory::projects::NewProject::new(body, Vec::new()), None)
+            .await
+            .unwrap()
+            .id
+            .into()
     }
 
     pub async fn create_environment(
@@ -224,8 +228,15 @@ impl World {
         cluster: Option<&str>,
     ) -> EnvironmentId {
         let cluster = cluster.map(str::to_owned);
-        let body = EnvironmentBody { project: project.into(), name: name.into(), cluster, aliases: None, labels: None };
-        directory::environments::create_input(&self.system, caller, body.into(), None).await.unwrap().view.id.into()
+        let body = EnvironmentBody {
+            project: project.into(),
+            name: name.into(),
+            cluster,
+            aliases: None,
+            labels: None,
+            counts_as: None,
+        };
+        directory::environments::create(&self.system, caller, body, None).await.unwrap().id.into()
     }
 
     pub async fn create_cluster(&self, caller: &Caller, slug: &str, label: Option<&str>) -> ClusterId {
@@ -311,5 +322,5 @@ pub async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
         reason: "Fix checkout".into(),
         ..OpenBody::default()
     };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.id
 }

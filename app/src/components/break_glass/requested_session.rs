@@ -4,7 +4,7 @@ use chrono::TimeDelta;
 use governance::Action;
 use governance::payload::Payload;
 use governance::time::length_in_words;
-use governance::wire::break_glass::{SessionPayload, SessionPurpose, SessionRequest};
+use governance::wire::break_glass::{SessionPayload, SessionPurpose};
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
@@ -15,23 +15,22 @@ use crate::kit::{Card, Code, Fact, Facts};
 
 /// Returns a title such as "Start break-glass for api / production", or `None` for other kinds of request.
 pub fn requested_session_title(request: &RequestView, payload: Option<&Payload>) -> Option<String> {
-    let SessionRequest { session, purpose, .. } = SessionRequest::read(request.action, payload?)?;
-    let targets = match session.scope.as_slice() {
+    let SessionPayload { scope, purpose, .. } = SessionPayload::read(request.action, payload?)?;
+    let targets = match scope.as_slice() {
         [one] => reveal_hidden(&one.name).0,
         several => t!(break_glass.target_count, count = several.len()),
     };
     Some(match purpose {
         Some(SessionPurpose::AddsTo { .. }) => t!(break_glass_add.request_title, targets),
         Some(SessionPurpose::RecordedLater { .. }) => t!(break_glass_record.request_title, targets),
-        _ => t!(request.start_break_glass_for, targets),
+        None => t!(request.start_break_glass_for, targets),
     })
 }
 
 /// Lists the requested session's actions, scope, duration and tokens. Renders nothing for other kinds of request.
 #[component]
 pub fn RequestedSession(request: RequestView, payload: Option<Payload>) -> impl IntoView {
-    let SessionRequest { session, purpose, .. } = SessionRequest::read(request.action, &payload?)?;
-    let SessionPayload { actions, scope, minutes, tokens } = session;
+    let SessionPayload { actions, scope, minutes, tokens, purpose } = SessionPayload::read(request.action, &payload?)?;
     let (title, duration) = match purpose {
         None => {
             let duration = length_in_words(TimeDelta::minutes(minutes));

@@ -1,7 +1,8 @@
 //! Lists a project's environments, with a form to add one.
 
 use governance::wire::directory::ClusterView;
-use governance::wire::environments::{EnvironmentDetails, ProjectDetails};
+use governance::wire::directory::EnvironmentView;
+use governance::wire::directory::ProjectView;
 use leptos::prelude::*;
 use words::view;
 
@@ -18,7 +19,7 @@ const NEW_FORM_ID_PREFIX: &str = "new-";
 /// A table of the project's environments, with a form to add one.
 #[component]
 pub fn EnvironmentsCard(
-    project: ProjectDetails,
+    project: ProjectView,
     /// The clusters that can host a new environment.
     clusters: Vec<ClusterView>,
     /// Whether the user can add an environment.
@@ -52,9 +53,8 @@ pub fn EnvironmentsCard(
 }
 
 #[component]
-fn EnvironmentRow(environment: EnvironmentDetails) -> impl IntoView {
-    let EnvironmentDetails { view: environment, counts_as, .. } = environment;
-    let counts_as = counts_as.map(|name| view! { <Badge>{t!(environments.counts_as_badge, name)}</Badge> });
+fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
+    let counts_as = environment.counts_as.map(|name| view! { <Badge>{t!(environments.counts_as_badge, name)}</Badge> });
     let cluster = match environment.cluster {
         Some(cluster) => {
             view! { <Chip icon=Glyph::Server href=format!("/settings/clusters/{}", cluster.id)>{cluster.name}</Chip> }

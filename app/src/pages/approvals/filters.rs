@@ -6,7 +6,7 @@ use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;
 use governance::insights::Age;
 use governance::zone::Tz;
-use service::requests::{OpenedIn, Order, RequestDate, RequestListFilter, RequestQuery, StatusFilter};
+use service::requests::{OpenedIn, Order, RequestDate, RequestQuery, StatusFilter};
 
 use crate::page;
 use crate::pages::filters::{DayRange, FROM, UNTIL, format_timestamp, parse_or_none, parse_query_param};
@@ -29,11 +29,7 @@ impl InboxTab {
     pub const ALL: [Self; 4] = [Self::Waiting, Self::Pending, Self::Mine, Self::Decided];
 
     fn from_key(key: Option<&str>) -> Self {
-        match key {
-            // Links of earlier releases have this key.
-            Some("others") => Self::Pending,
-            _ => Self::ALL.into_iter().find(|tab| tab.key() == key).unwrap_or_default(),
-        }
+        Self::ALL.into_iter().find(|tab| tab.key() == key).unwrap_or_default()
     }
 
     /// Returns the value of the `view` query parameter, or `None` for the default tab.
@@ -162,13 +158,13 @@ impl InboxQuery {
     }
 
     /// Converts the query to the service's filter.
-    pub fn filter(&self) -> RequestListFilter {
+    pub fn filter(&self) -> RequestQuery {
         let status = match self.view {
             InboxTab::Waiting | InboxTab::Pending => Some(StatusFilter::Pending),
             InboxTab::Mine => self.status.map(StatusFilter::Only),
             InboxTab::Decided => Some(self.status.map_or(StatusFilter::Decided, StatusFilter::Only)),
         };
-        RequestListFilter {
+        RequestQuery {
             status,
             kind: self.kind,
             can_approve: None,
@@ -184,17 +180,21 @@ impl InboxQuery {
             text: self.text.clone(),
             order: self.order,
             emergencies_first: true,
+            ..RequestQuery::default()
         }
     }
 
     pub fn to_service_query(&self, zone: Tz) -> RequestQuery {
         let [from, until] = self.days.instants(zone);
-        let mut query = RequestQuery::new(self.filter(), OpenedIn { from, until });
-        (query.date, query.basis) = (self.date, self.basis);
-        query.overtaken_is_decided = self.view != InboxTab::Mine;
-        query.finds_cluster_rollbacks = true;
-        query.hides_free_session_starts = self.view == InboxTab::Decided;
-        query
+        RequestQuery {
+            period: OpenedIn { from, until },
+            date: self.date,
+            basis: self.basis,
+            overtaken_is_decided: self.view != InboxTab::Mine,
+            finds_cluster_rollbacks: true,
+            hides_free_session_starts: self.view == InboxTab::Decided,
+            ..self.filter()
+        }
     }
 
     /// Returns the first page's URL for other days.

@@ -65,7 +65,7 @@ async fn load_page() -> Result<InboxPageData, AppError> {
     let position = PageRequest { after: query.after.clone(), limit: None };
     let selected = query.to_service_query(viewer.moment.zone);
     let results = requests::list_with_context(&system, caller, &selected, &position).await?;
-    let unknown = requests::unknown_names(&system, caller, &selected.filter).await?;
+    let unknown = requests::unknown_names(&system, caller, &selected).await?;
 
     let (pending, decided): (Vec<_>, Vec<_>) =
         results.items.iter().partition(|request| request.state == StateName::Pending);
@@ -78,7 +78,7 @@ async fn load_page() -> Result<InboxPageData, AppError> {
     let has_no_resources = choices.projects.is_empty() && choices.clusters.is_empty();
     let context = InboxContext {
         counts: viewer.counts,
-        pending_for_others: viewer.pending_for_others,
+        pending_for_others: viewer.counts.others,
         can_open_requests: viewer.can(Permission::RequestsOpen),
         needs_first_resource: has_no_resources && viewer.can(Permission::ResourcesManage),
     };

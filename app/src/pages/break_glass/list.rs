@@ -3,7 +3,7 @@
 use governance::Permission;
 use governance::ids::MemberId;
 use governance::wire::Page;
-use governance::wire::break_glass::SessionWithContext;
+use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -29,7 +29,7 @@ use crate::{AppError, page};
 
 struct SessionsPageData {
     query: SessionListQuery,
-    results: Page<SessionWithContext>,
+    results: Page<SessionView>,
     /// The number of sessions that need a review.
     unreviewed_count: u64,
     /// Requests to start a session that are waiting for approval.
@@ -53,10 +53,6 @@ pub fn SessionsPage() -> impl IntoView {
             let (caller, moment) = (&viewer.caller, viewer.moment);
             let seek = PageRequest { after: query.after.clone(), limit: None };
             let results = break_glass::find(&system, caller, &query.filter(moment.zone), &seek).await?;
-            let results = Page {
-                items: break_glass::all_with_context(&system, caller, results.items).await?,
-                next: results.next,
-            };
             let unreviewed_count = break_glass::count(&system, caller, SessionFilter::Owing).await?;
             let mut waiting = Vec::new();
             for start in break_glass::pending_starts(&system, caller, false).await? {

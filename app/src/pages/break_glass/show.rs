@@ -81,8 +81,7 @@ pub fn SessionPage() -> impl IntoView {
             }
             let is_mine = viewer.active_break_glass.mine.as_ref().is_some_and(|mine| mine.id == id);
             let waiting = if is_mine { break_glass::waiting_requests(&system, caller).await? } else { Vec::new() };
-            let recorded_later =
-                break_glass::with_context(&system, caller, session_details.session.clone()).await?.recorded_later;
+            let recorded_later = session_details.session.recorded_later.clone();
             let ending = session_details.session.can_revoke && page::query("end").is_some();
             Ok::<_, AppError>(SessionPageData {
                 session_details,

@@ -2,7 +2,7 @@
 
 use chrono::{SecondsFormat, TimeDelta};
 use governance::time::duration_in_words;
-use governance::wire::break_glass::{SessionState, SessionWithContext, SkippedView};
+use governance::wire::break_glass::{SessionState, SessionView, SkippedView};
 use leptos::prelude::*;
 use words::view;
 
@@ -23,7 +23,7 @@ const COLUMNS: [&str; 6] = [
 
 /// Lists each session's start, holder, scope, duration, bypassed policies and review status.
 #[component]
-pub fn SessionsTable(sessions: Vec<SessionWithContext>, moment: Moment) -> impl IntoView {
+pub fn SessionsTable(sessions: Vec<SessionView>, moment: Moment) -> impl IntoView {
     let rows: Vec<_> = sessions.into_iter().map(|session| view! { <SessionTableRow session moment /> }).collect();
     view! {
         <div class="sessions">
@@ -33,8 +33,8 @@ pub fn SessionsTable(sessions: Vec<SessionWithContext>, moment: Moment) -> impl 
 }
 
 #[component]
-fn SessionTableRow(session: SessionWithContext, moment: Moment) -> impl IntoView {
-    let SessionWithContext { view: session, recorded_later, .. } = session;
+fn SessionTableRow(session: SessionView, moment: Moment) -> impl IntoView {
+    let recorded_later = session.recorded_later.clone();
     let href = format!("/break-glass/{}", session.id);
     let started = moment.local(session.started_at);
     let instant = session.started_at.to_rfc3339_opts(SecondsFormat::Secs, true);

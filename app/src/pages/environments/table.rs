@@ -45,7 +45,7 @@ async fn load() -> Result<PageData, AppError> {
     let clusters = directory::clusters::list(&system, &viewer.caller).await?;
     Ok(PageData {
         cluster_labels: clusters.iter().map(|cluster| (cluster.id, cluster_label(cluster))).collect(),
-        table: coverage::filtered_table(&system, &viewer.caller, &frame.query).await?,
+        table: coverage::table(&system, &viewer.caller, &frame.query).await?,
         selected: frame.can_bind.then_some(selected),
         moment: viewer.moment,
         frame,

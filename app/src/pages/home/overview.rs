@@ -11,7 +11,7 @@ use leptos_meta::Title;
 use service::break_glass::{self, OtherActiveSession, SessionFilter, VisibleActiveSessions};
 use service::home::{self, OwnFollowUp};
 use service::page::PageRequest;
-use service::requests::{self, InboxCounts, RequestListFilter, RequestQuery, StatusFilter};
+use service::requests::{self, InboxCounts, RequestQuery, StatusFilter};
 use service::{Caller, System, coverage};
 use std::collections::BTreeMap;
 use words::view;
@@ -55,14 +55,14 @@ async fn load() -> Result<HomePageData, AppError> {
     let (system, viewer) = (system()?, viewer().await?);
     let caller = &viewer.caller;
     let few = PageRequest { after: None, limit: Some(MAX_ITEMS_PER_LIST) };
-    let waiting = RequestListFilter {
+    let waiting = RequestQuery {
         status: Some(StatusFilter::Pending),
         needs_me: Some(true),
         emergencies_first: true,
-        ..RequestListFilter::default()
+        ..RequestQuery::default()
     };
     let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
-    let mut approvals = requests::list_with_context(&system, caller, &(&waiting).into(), &more).await?.items;
+    let mut approvals = requests::list_with_context(&system, caller, &waiting, &more).await?.items;
     approvals.sort_by_key(|request| request.superseded_by.is_some());
     approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     let (mut reviews, mut active_sessions) = (Vec::new(), viewer.active_break_glass.clone());
@@ -101,7 +101,7 @@ async fn load() -> Result<HomePageData, AppError> {
     });
     let sees_gaps = viewer.can(Permission::PoliciesManage) || viewer.can(Permission::AuditRead);
     Ok(HomePageData {
-        gaps: if sees_gaps { coverage::production_gaps_by_kind(&system, caller).await? } else { Default::default() },
+        gaps: if sees_gaps { coverage::production_gaps(&system, caller).await? } else { Default::default() },
         set_up,
         counts,
         approvals,
@@ -121,10 +121,8 @@ async fn load_own_open_requests(system: &System, caller: &Caller) -> Result<Vec<
     let mut own = Vec::new();
     for state in [StateName::Approved, StateName::Executing, StateName::Pending] {
         let requester = Some("me".to_owned());
-        let filter =
-            RequestListFilter { status: Some(StatusFilter::Only(state)), requester, ..RequestListFilter::default() };
-        let mut query = RequestQuery::from(&filter);
-        query.overtaken_is_decided = true;
+        let filter = RequestQuery { status: Some(StatusFilter::Only(state)), requester, ..RequestQuery::default() };
+        let query = RequestQuery { overtaken_is_decided: true, ..filter };
         own.extend(requests::list_with_context(system, caller, &query, &few).await?.items);
     }
     Ok(own)

@@ -6,7 +6,7 @@ use governance::wire::events::EventView;
 use governance::wire::requests::{RequestView, RequestWithContext};
 use service::coverage::{self, BoardRow, PlaceCoverage, Release, TableQuery};
 use service::page::PageRequest;
-use service::requests::RequestListFilter;
+use service::requests::RequestQuery;
 use service::{directory, requests};
 use uuid::Uuid;
 
@@ -61,9 +61,7 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
         releases,
         coverage: coverage::show(&system, caller, resource.place).await?,
         history: coverage::history(&system, caller, resource.place, &changes).await?,
-        recent_requests: requests::list_with_context(&system, caller, &(&request_filter(kind, id)).into(), &recent)
-            .await?
-            .items,
+        recent_requests: requests::list_with_context(&system, caller, &request_filter(kind, id), &recent).await?.items,
         waiting: load_pending_change(&system, caller).await?,
         frozen_by,
         can_change_freeze: kind == Scope::Environment && viewer.can_change_freeze(&system, id.into()).await?,
@@ -72,12 +70,12 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
     })
 }
 
-fn request_filter(kind: Scope, id: Uuid) -> RequestListFilter {
+fn request_filter(kind: Scope, id: Uuid) -> RequestQuery {
     let id = Some(id.to_string());
     match kind {
-        Scope::Organization => RequestListFilter::default(),
-        Scope::Project => RequestListFilter { project: id, ..RequestListFilter::default() },
-        Scope::Environment => RequestListFilter { environment: id, ..RequestListFilter::default() },
-        Scope::Cluster => RequestListFilter { cluster: id, ..RequestListFilter::default() },
+        Scope::Organization => RequestQuery::default(),
+        Scope::Project => RequestQuery { project: id, ..RequestQuery::default() },
+        Scope::Environment => RequestQuery { environment: id, ..RequestQuery::default() },
+        Scope::Cluster => RequestQuery { cluster: id, ..RequestQuery::default() },
     }
 }

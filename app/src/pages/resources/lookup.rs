@@ -6,7 +6,6 @@ use governance::policy::production::means_production;
 use governance::resources::Freeze;
 use governance::wire::Ref;
 use governance::wire::directory::EnvironmentView;
-use governance::wire::environments::EnvironmentDetails;
 use governance::{Place, Scope};
 use service::{Caller, Error, System, directory};
 use uuid::Uuid;
@@ -79,8 +78,8 @@ pub(super) async fn find_resource(
             }
         }
         Scope::Environment => {
-            let EnvironmentDetails { view: environment, counts_as, .. } =
-                directory::environments::show_details(system, caller, EnvironmentId(id)).await?;
+            let environment = directory::environments::show(system, caller, EnvironmentId(id)).await?;
+            let counts_as = environment.counts_as.clone();
             let project = environment.project.clone();
             let name = format!("{} / {}", project.name, environment.name);
             let mut attributes = Vec::from_iter(counts_as.clone().map(|name| (t!(environments.counts_as), name)));

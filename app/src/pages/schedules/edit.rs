@@ -48,8 +48,8 @@ async fn load(id: Option<ScheduleId>) -> Result<EditorPageData, AppError> {
     let facts = load_form_facts().await?;
     let (title, mut fields) = match id {
         Some(id) => {
-            let stored = schedules::show_details(&system, &caller, id).await?;
-            (t!(schedules.edit_title, name = stored.view.schedule.name), ScheduleForm::from_view(stored, &facts))
+            let stored = schedules::show(&system, &caller, id).await?;
+            (t!(schedules.edit_title, name = stored.schedule.name), ScheduleForm::from_view(stored, &facts))
         }
         None => (t!(schedules.new).to_owned(), ScheduleForm::default()),
     };
@@ -88,7 +88,7 @@ async fn apply_intent(
         "preview" => {
             // Weekly windows count as if they had begun before the replayed month.
             let facts = FormFacts { today: facts.today - chrono::Days::new(35), production: facts.production.clone() };
-            let replay = schedules::replay_input(system, caller, &fields.clone().try_into_body(&facts)?).await?;
+            let replay = schedules::replay(system, caller, &fields.clone().try_into_body(&facts)?).await?;
             let ScheduleReplay { days, covered, refused } = replay;
             Ok(Some(match covered {
                 0 => t!(schedules.replay_none, days),

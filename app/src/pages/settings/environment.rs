@@ -3,7 +3,6 @@
 use governance::Permission;
 use governance::ids::EnvironmentId;
 use governance::wire::directory::{ClusterView, EnvironmentView};
-use governance::wire::environments::EnvironmentDetails;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use service::directory::{clusters, environments, members};
@@ -46,14 +45,13 @@ pub fn EnvironmentPage() -> impl IntoView {
 async fn load() -> Result<EnvironmentPageData, AppError> {
     let id: EnvironmentId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
-    let EnvironmentDetails { view: environment, counts_as, .. } =
-        environments::show_details(&system, &viewer.caller, id).await?;
+    let environment = environments::show(&system, &viewer.caller, id).await?;
     let frozen_by = match &environment.freeze {
         Some(freeze) => members::show(&system, &viewer.caller, freeze.by).await?.name,
         None => String::new(),
     };
     Ok(EnvironmentPageData {
-        counts_as,
+        counts_as: environment.counts_as.clone(),
         frozen_by,
         can_change_freeze: viewer.can_change_freeze(&system, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,

@@ -1,5 +1,11 @@
 //! The simulator's form. It submits with GET and works without JavaScript.
 
+use crate::components::people::PeopleList;
+use crate::kit::Card;
+use crate::kit::CheckboxGroup;
+use crate::kit::LinkButton;
+use crate::kit::Size;
+use crate::kit::TextArea;
 use std::collections::BTreeMap;
 
 use governance::danger::Danger;
@@ -10,11 +16,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::input::{ROUTINE, SimulatorInput};
-use crate::components::people::PeopleList;
-use crate::kit::{
-    Button, Card, CheckboxGroup, Choice, Disclosure, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea,
-    TextInput, Variant,
-};
+use crate::kit::{Button, Choice, Disclosure, Field, FormRow, Glyph, Select, TextInput, Variant};
 use crate::pages::requests::fields;
 
 /// The data for the form's pickers.

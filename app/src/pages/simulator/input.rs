@@ -7,7 +7,7 @@ use governance::options::OptionsBody;
 use governance::request::Verdict;
 use governance::wire::directory::ProjectView;
 use governance::wire::requests::TargetBody;
-use governance::wire::simulations::{NewSimulationBody, SimulatedReview, SimulationBody};
+use governance::wire::simulations::{SimulatedReview, SimulationBody};
 use governance::zone::Tz;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -73,8 +73,8 @@ impl SimulatorInput {
     }
 
     /// Converts a simulation body, such as one built from an earlier request, to form values.
-    pub fn from_body(body: NewSimulationBody, zone: Tz) -> Self {
-        let (body, options) = body.into_parts();
+    pub fn from_body(body: SimulationBody, zone: Tz) -> Self {
+        let options = body.options();
         let word = |verdict| if verdict == Verdict::Reject { "reject" } else { "approve" };
         Self {
             actor: body.actor.unwrap_or_default(),
@@ -141,6 +141,7 @@ impl SimulatorInput {
             reviews: (self.reviews.iter())
                 .map(|(by, how)| SimulatedReview { by: by.clone(), verdict: verdict(how) })
                 .collect(),
+            ..SimulationBody::default()
         })
     }
 
@@ -190,6 +191,7 @@ mod tests {
             aliases: vec!["prod/eu".into()],
             labels: Default::default(),
             inherited_labels: Default::default(),
+            counts_as: None,
         };
         let (id, name) = (environment.id.to_string(), "API".to_owned());
         let api = ProjectView {

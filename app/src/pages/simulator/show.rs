@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use governance::Permission;
 use governance::ids::{RequestId, TemplateId};
-use governance::wire::simulations::{NewSimulationBody, SimulationView};
+use governance::wire::simulations::SimulationView;
 use governance::zone::Tz;
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -123,13 +123,10 @@ async fn run_simulation(
     zone: Tz,
 ) -> Result<Result<SimulationView, BTreeMap<String, String>>, AppError> {
     let body = match input.to_body(zone) {
-        Ok(body) => NewSimulationBody::new(body, input.options.clone()),
+        Ok(body) => body.with_options(input.options.clone()),
         Err(message) => return Ok(Err(BTreeMap::from([("at".to_owned(), message.to_owned())]))),
     };
-    match simulations::simulate_with_options(system, caller, body, Some(input.assessment()))
-        .await
-        .map_err(AppError::from)
-    {
+    match simulations::simulate(system, caller, body, Some(input.assessment())).await.map_err(AppError::from) {
         Ok(simulation) => Ok(Ok(simulation)),
         Err(refused) if !refused.errors.is_empty() => Ok(Err(refused.errors)),
         Err(refused) => Err(refused),

@@ -20,7 +20,7 @@ pub async fn add_to_session(
     #[server(default)] code: String,
     #[server(default)] passkey: String,
 ) -> Result<(), AppError> {
-    let body = AdditionBody::new(reason, actions, scope.into(), understood == "true");
+    let body = AdditionBody { reason, actions, scope: scope.into(), understood: understood == "true" };
     let key = Idempotency::for_form(&once, "break-glass-additions", &body)?;
     let caller = confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?;
     let added = service::break_glass::add_to_session(&system()?, &caller, session, &body, key.as_ref()).await;

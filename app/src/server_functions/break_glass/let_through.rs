@@ -28,7 +28,7 @@ pub async fn let_request_through(
     let offer = break_glass::offer(&system, &caller, request).await?;
     // The box confirms only the run that the page showed.
     let newer = offer.as_ref().and_then(|offer| offer.ran_since.as_ref());
-    let body = LetThroughBody::new(newer.is_some_and(|newer| newer.number.to_string() == older));
+    let body = LetThroughBody { allow_older: newer.is_some_and(|newer| newer.number.to_string() == older) };
     let start = offer.zip(minutes).map(|(offer, minutes)| StartBody {
         reason,
         minutes: minutes.trim().parse().unwrap_or(0),

@@ -17,7 +17,7 @@ pub async fn record_session(
     #[server(default)] until: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let body = RecordBody::new(reason, actions, scope.into(), from, until);
+    let body = RecordBody { reason, actions, scope: scope.into(), from, until };
     let key = Idempotency::for_form(&once, "break-glass-records", &body)?;
     let recorded = service::break_glass::record_later(&system()?, &caller().await?, &body, key.as_ref()).await;
     let session = recorded.map_err(flatten_error_fields)?;

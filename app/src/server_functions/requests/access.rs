@@ -25,9 +25,11 @@ pub async fn request_access(
     let media_type = Some(ACCESS_MEDIA_TYPE.to_owned());
     let payload = Some(PayloadBody { media_type, text: Some(access.text()), ..PayloadBody::default() });
     let action = access.main_action().to_string();
-    let body = OpenBody { action, target, reason, payload, resubmission_of: None, triggered_by: None };
+    let body =
+        OpenBody { action, target, reason, payload, resubmission_of: None, triggered_by: None, ..OpenBody::default() };
     let key = Idempotency::for_form(&once, "requests", &body)?;
-    let opened = requests::open(&system()?, &caller().await?, body, key.as_ref()).await?.request;
+    let opened =
+        requests::open(&system()?, &caller().await?, requests::Submission::new(body), key.as_ref()).await?.request;
     form::redirect_with_notice(&super::request_url(opened.id), &t!(access.requested, number = opened.number));
     Ok(())
 }

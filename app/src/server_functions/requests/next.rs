@@ -2,7 +2,7 @@
 
 use governance::ids::RequestId;
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 use service::{Caller, System};
 
 use super::request_url;
@@ -22,8 +22,7 @@ pub(super) async fn next_to_review(system: &System, caller: &Caller, number: Opt
 }
 
 async fn first_needing_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
-    let filter =
-        RequestListFilter { needs_me: Some(true), number, emergencies_first: true, ..RequestListFilter::default() };
+    let filter = RequestQuery { needs_me: Some(true), number, emergencies_first: true, ..RequestQuery::default() };
     let found = requests::list(system, caller, &filter, &PageRequest { after: None, limit: Some(MAX_SEARCHED) }).await;
     found.ok()?.items.iter().find(|request| request.superseded_by.is_none()).map(|request| request.id)
 }

@@ -58,12 +58,13 @@ pub async fn open_request(
         reason,
         payload: parse_payload(&media_type, &text, &before)?,
         resubmission_of: resubmission_of.parse().ok(),
-        triggered_by: None,
+        ..OpenBody::default()
     };
-    let (options, bound) = (options.try_into_body()?, Default::default());
-    let key = Idempotency::for_form(&once, "requests", &(&body, &options))?;
+    let body = body.with_options(options.try_into_body()?);
+    let key = Idempotency::for_form(&once, "requests", &body)?;
     let opened =
-        service::requests::open_with_options(&system()?, &caller().await?, body, &bound, &options, key.as_ref()).await;
+        service::requests::open(&system()?, &caller().await?, service::requests::Submission::new(body), key.as_ref())
+            .await;
     let opened = opened.map_err(|error| merge_payload_errors(error.into()))?.request;
     let number = opened.number;
     let no_approval_notice = match &opened.bypass {

@@ -95,8 +95,7 @@ pub async fn load_gate_preview(
 
     let (system, caller) = (system()?, caller().await?);
     let options = options.try_into_body()?;
-    let preview_with =
-        |reason| service::requests::preview_with_options(&system, &caller, action, target, reason, &options);
+    let preview_with = |reason| service::requests::preview(&system, &caller, action, target, reason, &options);
     let mut preview = preview_with(reason).await?;
     let mut lacks_only_reason = false;
     if preview.gate == Gate::Blocked && reason.trim().is_empty() {

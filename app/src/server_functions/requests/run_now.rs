@@ -15,7 +15,14 @@ pub async fn run_request_now(request: RequestId) -> Result<(), AppError> {
 
     let (system, caller) = (system()?, caller().await?);
     let current = service::requests::show(&system, &caller, request).await?;
-    service::requests::claim(&system, &caller, request, ClaimBody::new(current.payload.digest), None).await?;
+    service::requests::claim(
+        &system,
+        &caller,
+        request,
+        service::requests::ClaimCall::new(ClaimBody::new(current.payload.digest), None),
+        None,
+    )
+    .await?;
     form::redirect_with_notice(&super::request_url(request), &t!(request_run.ran_notice, number = current.number));
     Ok(())
 }

@@ -17,7 +17,15 @@ pub async fn start_run(request: RequestId) -> Result<(), AppError> {
 
     let (system, caller) = (system()?, caller().await?);
     let current = service::requests::show(&system, &caller, request).await?;
-    match service::requests::claim(&system, &caller, request, ClaimBody::new(current.payload.digest), None).await {
+    match service::requests::claim(
+        &system,
+        &caller,
+        request,
+        service::requests::ClaimCall::new(ClaimBody::new(current.payload.digest), None),
+        None,
+    )
+    .await
+    {
         Ok(_) | Err(Error::Refused(Refusal::AlreadyClaimed)) => {}
         Err(error) => return Err(error.into()),
     }

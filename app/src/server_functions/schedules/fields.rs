@@ -7,8 +7,8 @@ use governance::ids::ScheduleId;
 use governance::policy::Mode;
 use governance::policy_file::BindingEntry;
 use governance::schedule::{ScheduleBody, WindowBody, WindowKind, format_local, parse_local};
-use governance::wire::schedule_limits::{ScheduleDetails, ScheduleInput};
-use governance::wire::schedules::{SaveScheduleBody, ScheduleView};
+use governance::wire::schedules::SaveScheduleBody;
+use governance::wire::schedules::ScheduleView;
 use serde::{Deserialize, Serialize};
 
 use super::repeat::{CUSTOM, EVERY_WEEK, choice_for, rule_for};
@@ -141,7 +141,7 @@ impl ScheduleForm {
     }
 
     /// Converts the form without validating the schedule. Fails only for mistakes that the body can't express.
-    pub fn try_into_body(self, facts: &FormFacts) -> Result<ScheduleInput, AppError> {
+    pub fn try_into_body(self, facts: &FormFacts) -> Result<SaveScheduleBody, AppError> {
         let (mut refused, rows) = (AppError::invalid(), self.windows());
         let mut windows = Vec::new();
         for (index, row) in rows.into_iter().enumerate() {
@@ -174,13 +174,13 @@ impl ScheduleForm {
         }
         let enforced = enforced.iter().map(|place| parse_place(place, Mode::Enforce));
         let (name, description, timezone) = (self.name, self.description, Some(self.timezone.trim().to_owned()));
-        let body = SaveScheduleBody {
+        Ok(SaveScheduleBody {
             schedule: ScheduleBody { name, description, timezone, actions, except_actions, windows },
             bindings: enforced.chain(observed.iter().map(|place| parse_place(place, Mode::Observe))).collect(),
+            environments: Some(limit),
             base_version: self.base_version.parse().ok(),
             reason: self.reason,
-        };
-        Ok(ScheduleInput::from(body).limited_to(limit))
+        })
     }
 }
 
@@ -219,8 +219,8 @@ impl From<&FormState> for ScheduleForm {
 }
 
 impl ScheduleForm {
-    pub fn from_view(ScheduleDetails { view, environments, .. }: ScheduleDetails, facts: &FormFacts) -> Self {
-        let ScheduleView { id, version, schedule, bindings, .. } = view;
+    pub fn from_view(view: ScheduleView, facts: &FormFacts) -> Self {
+        let ScheduleView { id, version, schedule, bindings, environments, .. } = view;
         let places = |mode: Mode| {
             let mut places: Vec<_> = bindings.iter().filter(|binding| binding.mode == mode).map(place_value).collect();
             if !environments.is_empty()

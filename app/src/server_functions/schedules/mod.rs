@@ -31,7 +31,7 @@ pub async fn save_schedule(#[server(flatten)] schedule: ScheduleForm) -> Result<
     }
     let (system, caller, id) = (system()?, caller().await?, schedule.id()?);
     let body = schedule.try_into_body(&load_form_facts().await?)?;
-    let saved = schedules::save_input(&system, &caller, id, &body).await?;
+    let saved = schedules::save(&system, &caller, id, &body).await?;
     // A new schedule has no page until its change is approved.
     let exists = id.is_some() || matches!(saved.change, Gated::Done { .. });
     let page = if exists { schedule_path(saved.id) } else { "/schedules".to_owned() };
@@ -65,13 +65,8 @@ pub async fn load_preview(mut schedule: ScheduleForm) -> Option<Result<ScheduleP
     }
     let load = async {
         let id = schedule.id()?;
-        Ok(schedules::preview_input(
-            &system()?,
-            &caller().await?,
-            id,
-            schedule.try_into_body(&load_form_facts().await?)?,
-        )
-        .await?)
+        Ok(schedules::preview(&system()?, &caller().await?, id, schedule.try_into_body(&load_form_facts().await?)?)
+            .await?)
     };
     Some(load.await)
 }

@@ -10,8 +10,7 @@ use crate::danger::{Assessment, Danger};
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId};
 use crate::names;
-use crate::options::{OptionsBody, RequestOptions};
-use crate::payload;
+use crate::options::OptionsBody;
 use crate::request::{ArtifactHistory, ArtifactRun, RequestInput, Verdict};
 use crate::resources::{Directory, Target};
 use crate::yaml::Path;
@@ -23,9 +22,7 @@ pub(super) struct ResolvedCase {
     pub path: Path,
     pub name: String,
     pub input: RequestInput,
-    pub options: RequestOptions,
     pub history: ArtifactHistory,
-    pub assessment: Assessment,
     pub at: Timestamp,
     pub reviews: Vec<ResolvedReview>,
     pub expect: CaseExpectations,
@@ -91,21 +88,11 @@ fn resolve_case(
     });
     Some(ResolvedCase {
         history: resolve_history(request, &target, &request_path.key("succeededIn"), facts, errors),
-        options: options.ok()?,
-        assessment,
         input: RequestInput {
-            id: RequestId(Uuid::from_u128(1)),
-            number: 1,
-            action: entry.request.action,
-            target,
-            touches: Default::default(),
-            requester: requester?,
-            token: None,
-            opened_by: None,
-            triggered_by: None,
-            reason: entry.request.reason.clone(),
-            digest: payload::digest(None),
-            resubmission_of: None,
+            reason: request.reason.clone(),
+            options: options.ok()?,
+            assessment: Some(assessment),
+            ..RequestInput::new(RequestId(Uuid::from_u128(1)), 1, request.action, target, requester?)
         },
         path,
         name: entry.name.clone(),

@@ -1,5 +1,5 @@
 //! Policy test files: an administrator's tests for policies, run against the production decision functions
-//! ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::add_review`]).
+//! ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::review`]).
 //!
 //! # Format
 //!
@@ -60,7 +60,7 @@ pub use report::{CaseReport, Difference, Report, ReportValue};
 
 use crate::policy::Policy;
 use crate::policy_file::empty_approvers_warnings;
-use crate::simulation::dry_run_with_options;
+use crate::simulation::dry_run;
 use crate::yaml::{Path, locate, parse_documents};
 use file::TestDocument;
 use policy_files::{TestedFile, is_policy_file, trace};
@@ -166,8 +166,7 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
         let first_case = report.cases.len();
         for case in cases {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();
-            let mut actual =
-                dry_run_with_options(&case.input, &case.options, case.assessment, &reviews, &facts, case.at);
+            let mut actual = dry_run(&case.input, &reviews, &facts, case.at);
             actual.opened.iter_mut().for_each(|request| request.history = Some(case.history.clone()));
             let differences = compare::differences(&case, &actual, &facts);
             // Finding the line parses the file again, so do it only for failed cases.
@@ -183,6 +182,3 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
 
 #[cfg(test)]
 mod tests;
-
-#[doc(hidden)]
-pub use crate::deprecated::cases::*;

@@ -3,7 +3,7 @@
 use super::file::TestDocument;
 use super::{DocumentIssue, Problem};
 use crate::people::parse_people_list;
-use crate::policy_file::{PolicyDocument, PolicyFile};
+use crate::policy_file::PolicyFile;
 use crate::yaml::parse_documents;
 use serde::de::IgnoredAny;
 
@@ -18,14 +18,14 @@ pub(super) fn is_policy_file(text: &str) -> bool {
 pub(super) struct TestedFile<'a> {
     text: &'a str,
     /// `None` if it can't be read.
-    content: Option<PolicyDocument>,
+    content: Option<PolicyFile>,
     pub problems: Vec<Problem>,
     pub warnings: Vec<Problem>,
 }
 
 impl<'a> TestedFile<'a> {
     pub fn read(text: &'a str) -> Self {
-        match PolicyDocument::read(text) {
+        match PolicyFile::read(text) {
             Ok(content) => {
                 Self { text, content: Some(content), problems: Vec::new(), warnings: PolicyFile::warnings(text) }
             }
@@ -47,7 +47,7 @@ impl<'a> TestedFile<'a> {
 
     /// Appends the file's lists to the document's.
     pub fn add_to(&self, document: &mut TestDocument) {
-        let Some(PolicyDocument { actions, schedules, policies, bindings, .. }) = self.content.clone() else { return };
+        let Some(PolicyFile { actions, schedules, policies, bindings, .. }) = self.content.clone() else { return };
         // A policy file defines no people and no resources, so those that it names exist without being declared.
         for policy in &policies {
             let approvers = policy.approvers.iter().flat_map(|approvers| &approvers.users);

@@ -18,7 +18,6 @@ use uuid::Uuid;
 
 /// A policy that could be bound to some targets, and the result for one action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BindingOption {
     pub id: TemplateId,
     pub name: String,

@@ -68,6 +68,3 @@ impl ChangeSet {
         })
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::changes::*;

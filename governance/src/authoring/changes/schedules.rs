@@ -110,7 +110,7 @@ fn event(name: &str, happening: Happening) -> ChangeEvent {
 
 pub(crate) fn is_same(current: &BoundSchedule, next: &BoundSchedule, directory: &Directory) -> bool {
     current.schedule == next.schedule
-        && current.environments(directory) == next.environments(directory)
+        && current.environments == next.environments
         && current.live_bindings(directory) == next.bindings
 }
 
@@ -122,8 +122,7 @@ pub(super) fn affected_places(id: ScheduleId, next: Option<&BoundSchedule>, fact
         bound.into_iter().flat_map(|bound| bound.live_bindings(&facts.directory)).collect()
     };
     let (before, after) = (bindings(current), bindings(next));
-    let [old, new] =
-        [current, next].map(|bound| bound.map(|bound| (&bound.schedule, bound.environments(&facts.directory))));
+    let [old, new] = [current, next].map(|bound| bound.map(|bound| (&bound.schedule, &bound.environments)));
     if old == new {
         return before.symmetric_difference(&after).map(|binding| binding.place).collect();
     }
@@ -172,7 +171,7 @@ pub(crate) fn differences(
         };
         add(&t!(schedules.field_binding, place = place.describe(directory)), mode(&old_bindings), mode(&new_bindings));
     }
-    let limit = |bound: &BoundSchedule| bound.environments(directory).join(", ");
+    let limit = |bound: &BoundSchedule| bound.environments.join(", ");
     add(t!(schedules.field_limit), before.map(limit), Some(limit(after)));
     changes
 }
@@ -208,7 +207,7 @@ pub(crate) fn effect(
         let Some(other) = other else { return !places.is_empty() };
         let is_covered = |place: &Place| {
             other_places.iter().any(|wider| match wider {
-                Place::Organization => is_within_limit(*place, one, other.environments(directory), directory),
+                Place::Organization => is_within_limit(*place, one, &other.environments, directory),
                 _ => wider.contains_target(&place.target(directory), directory),
             })
         };
@@ -238,7 +237,7 @@ fn is_within_limit(place: Place, bound: &BoundSchedule, limit: &[String], direct
     }
     match place {
         Place::Organization => {
-            let own = bound.environments(directory);
+            let own = &bound.environments;
             !own.is_empty() && own.iter().all(|name| limit.iter().any(|other| names::same(name, other)))
         }
         Place::Environment(_) => directory.environment_names(&place.target(directory)).find_in(limit).is_some(),

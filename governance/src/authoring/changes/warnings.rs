@@ -80,7 +80,7 @@ fn limit_warnings(change: &Change, Facts { directory, .. }: &Facts) -> Vec<Polic
         policy: next.schedule.name.clone(),
         says: t!(schedules.limit_unknown, name),
     };
-    next.environments(directory).iter().filter(|name| !is_known(name)).map(warning).collect()
+    next.environments.iter().filter(|name| !is_known(name)).map(warning).collect()
 }
 
 fn action_warnings(change: &Change) -> Vec<PolicyWarning> {

@@ -292,6 +292,3 @@ fn newly_blocked_reasons(old: &VersionAnalysis<'_>, new: &VersionAnalysis<'_>, a
     let possible = |requester| old.reasons(Some(requester)).is_empty();
     describe_blocked_requesters(&blocked_requesters_among(new, after, possible), after)
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::impact::*;

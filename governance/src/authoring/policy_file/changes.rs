@@ -1,6 +1,6 @@
 //! Computes the changes that make an organization match a policy file.
 
-use super::{DeclaredSchedules, MAX_LISTED_NAMES, PolicyDocument, PolicyFile, export, lookup_error};
+use super::{DeclaredSchedules, MAX_LISTED_NAMES, PolicyFile, export, lookup_error};
 use crate::action::{Action, Actions, CustomAction, Definition};
 use crate::changes::schedules::is_same;
 use crate::facts::Facts;
@@ -49,14 +49,7 @@ impl PolicyFile {
     /// Removals come first and new bindings last, so each change is valid when it's applied. Actions are created before
     /// policies refer to them, and archived afterwards. Errors are reported with paths such as
     /// `policies[2].quorum.requiredTeamIds`.
-    pub fn changes(&self, facts: &Facts, new_id: impl FnMut() -> Uuid) -> Result<ChangeSet, FieldErrors> {
-        PolicyDocument::from(self.clone()).changes(&mut facts.clone(), new_id)
-    }
-}
-
-impl PolicyDocument {
-    /// Like [`PolicyFile::changes`], and adds the limits of the saved schedules to `facts`.
-    pub fn changes(&self, facts: &mut Facts, mut new_id: impl FnMut() -> Uuid) -> Result<ChangeSet, FieldErrors> {
+    pub fn changes(&self, facts: &Facts, mut new_id: impl FnMut() -> Uuid) -> Result<ChangeSet, FieldErrors> {
         let mut errors = FieldErrors::default();
         let action_diff = self.action_changes(facts.directory.actions(), &mut errors);
         let (declared_policies, changes) = self.policy_changes(facts, &action_diff, &mut new_id, &mut errors);
@@ -108,12 +101,12 @@ impl PolicyDocument {
     /// it has no `schedules` key.
     fn schedule_changes(
         &self,
-        facts: &mut Facts,
+        facts: &Facts,
         known_actions: &Actions,
         new_id: &mut impl FnMut() -> Uuid,
         errors: &mut FieldErrors,
     ) -> (Vec<Change>, Vec<Change>) {
-        let (directory, schedules) = (&mut facts.directory, self.schedules.as_deref());
+        let (directory, schedules) = (&facts.directory, self.schedules.as_deref());
         let declared = DeclaredSchedules {
             schedules,
             bindings: &self.bindings,

@@ -22,17 +22,17 @@
 mod binding;
 mod changes;
 mod compact;
-mod document;
 mod export;
 mod plan;
+mod schedule_entry;
 mod schedules;
 #[cfg(feature = "cases")]
 mod yaml;
 
 pub use binding::BindingEntry;
 pub(crate) use binding::{MAX_LISTED_NAMES, lookup_error};
-pub use document::{PolicyDocument, ScheduleEntry};
 pub use plan::{CurrentVersion, Plan, Planned, Verb};
+pub use schedule_entry::ScheduleEntry;
 pub(crate) use schedules::DeclaredSchedules;
 #[cfg(feature = "cases")]
 pub(crate) use yaml::empty_approvers_warnings;
@@ -41,7 +41,6 @@ use crate::action::ActionBody;
 use crate::facts::Facts;
 use crate::payload::{Digest, Payload};
 use crate::policy::PolicyBody;
-use crate::schedule::ScheduleBody;
 use serde::{Deserialize, Serialize};
 
 /// All policies, bindings and custom actions of an organization.
@@ -54,7 +53,7 @@ pub struct PolicyFile {
     pub actions: Option<Vec<ActionBody>>,
     /// The organization's schedules. Omit to keep them and their bindings unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub schedules: Option<Vec<ScheduleBody>>,
+    pub schedules: Option<Vec<ScheduleEntry>>,
     #[serde(serialize_with = "compact::policies")]
     pub policies: Vec<PolicyBody>,
     pub bindings: Vec<BindingEntry>,
@@ -88,19 +87,27 @@ impl PolicyFile {
             entries.map(|entry| BindingEntry { schedule: Some(bound.schedule.name.clone()), ..entry })
         });
         Self {
-            schedules: (!schedules.is_empty())
-                .then(|| schedules.iter().map(|bound| (&bound.schedule).into()).collect()),
+            schedules: (!schedules.is_empty()).then(|| schedules.iter().map(ScheduleEntry::from).collect()),
             actions: (!actions.is_empty()).then_some(actions),
             policies,
             bindings: bindings.into_iter().map(|(.., entry)| entry).chain(schedule_bindings).collect(),
         }
     }
 
+    /// Leaves out the `environments` of schedules. Applying such a file keeps their limits.
+    #[must_use]
+    pub fn without_limits(mut self) -> Self {
+        for entry in self.schedules.iter_mut().flatten() {
+            entry.environments = None;
+        }
+        self
+    }
+
     /// Returns a digest that identifies the organization's policy state. Files with the same content in the same order
-    /// have the same digest.
+    /// have the same digest. The limits of schedules don't count.
     pub fn digest(&self) -> Digest {
         // Strings, numbers and lists always serialize to JSON.
-        let json = serde_json::to_value(self).unwrap_or_default();
+        let json = serde_json::to_value(self.clone().without_limits()).unwrap_or_default();
         Payload::Json { json: json.into(), before: None }.digest()
     }
 }

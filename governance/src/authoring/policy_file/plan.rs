@@ -1,6 +1,6 @@
 //! Plans, which describe what applying a policy file would change, and whether protection gets weaker or stronger.
 
-use super::{PolicyDocument, PolicyFile, ScheduleEntry};
+use super::{PolicyFile, ScheduleEntry};
 use crate::Timestamp;
 use crate::action::{Action, CustomAction};
 use crate::analysis::{self, compare_within};
@@ -109,14 +109,6 @@ impl PolicyFile {
     /// Returns the plan for applying the file at `now`. Errors are reported with paths such as
     /// `policies[2].quorum.requiredTeamIds`.
     pub fn plan(&self, facts: &Facts, now: Timestamp) -> Result<Plan, FieldErrors> {
-        PolicyDocument::from(self.clone()).plan(facts, now)
-    }
-}
-
-impl PolicyDocument {
-    /// Like [`PolicyFile::plan`].
-    pub fn plan(&self, facts: &Facts, now: Timestamp) -> Result<Plan, FieldErrors> {
-        let facts = &mut facts.clone();
         // Nothing is stored, so the IDs only have to be unique within the plan.
         let mut last_id = 0;
         let set = self.changes(facts, || {
@@ -411,7 +403,7 @@ fn unstated_limit(entry: &ScheduleEntry, set: &ChangeSet, facts: &Facts) -> Opti
         Change::SaveSchedule { next } if next.id == current.id => Some(next),
         _ => None,
     });
-    let limit = saved.unwrap_or(current).environments(&facts.directory);
+    let limit = &saved.unwrap_or(current).environments;
     (entry.environments.is_none() && !limit.is_empty()).then(|| PolicyWarning {
         code: "keeps-limit".to_owned(),
         policy: entry.name.clone(),

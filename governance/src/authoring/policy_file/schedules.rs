@@ -21,10 +21,10 @@ pub(crate) struct DeclaredSchedules<'a> {
 }
 
 impl DeclaredSchedules<'_> {
-    /// Returns the valid schedules, each as the version that follows the one in `directory`. Adds their limits to it.
+    /// Returns the valid schedules, each as the version that follows the one in `directory`.
     pub fn check(
         &self,
-        directory: &mut Directory,
+        directory: &Directory,
         known_actions: &Actions,
         zone: Tz,
         new_id: &mut impl FnMut() -> Uuid,
@@ -44,7 +44,7 @@ impl DeclaredSchedules<'_> {
                     let current = directory.schedule_named(&schedule.name);
                     let id = current.map_or_else(|| ScheduleId(new_id()), |current| current.id);
                     let version = current.map_or(1, |current| current.version + 1);
-                    all.push(BoundSchedule { id, version, schedule, bindings: Vec::new() });
+                    all.push(BoundSchedule { id, version, schedule, bindings: Vec::new(), environments: Vec::new() });
                 }
             }
         }
@@ -64,11 +64,11 @@ impl DeclaredSchedules<'_> {
             }
         }
         for (number, body) in bodies.iter().enumerate() {
-            let bound = all.iter().find(|bound| names::same(&bound.schedule.name, &body.name));
-            let Some((bound, texts)) = bound.zip(body.environments.as_ref()) else { continue };
-            match bound.check_limit(texts) {
-                Ok(limit) => *directory = directory.clone().with_schedule_limit(bound, limit),
-                Err(found) => errors.add_under(&format!("schedules[{number}]"), found),
+            let Some(bound) = all.iter_mut().find(|bound| names::same(&bound.schedule.name, &body.name)) else {
+                continue;
+            };
+            if let Err(found) = bound.set_limit(body.environments.as_deref(), directory) {
+                errors.add_under(&format!("schedules[{number}]"), found);
             }
         }
         for (number, policy) in self.policies.iter().enumerate() {

@@ -1,13 +1,22 @@
 //! Reads and writes policy files as YAML. JSON works too, because it's valid YAML.
 
-use super::{PolicyDocument, PolicyFile};
+use super::PolicyFile;
 use crate::yaml::{Path, Problem, Tree, parse_documents, write};
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::de::IgnoredAny;
 
 impl PolicyFile {
     /// Parses a file with exactly one document. An error gives the line, column and field.
     pub fn read(text: &str) -> Result<Self, Problem> {
-        read_one(text)
+        let empty = t!(policy_files.empty);
+        let mut documents = parse_documents::<Self>(text, empty)?.into_iter();
+        let (first, second) = (documents.next(), documents.next());
+        match (first, second) {
+            (Some(first), None) => Ok(first.value),
+            (_, Some(second)) => {
+                Err(Problem::at(text, second.number, &Path::default(), t!(policy_files.several_documents)))
+            }
+            (None, None) => Err(Problem::at(text, 1, &Path::default(), empty)),
+        }
     }
 
     /// Returns warnings about content that's valid but probably unintended.
@@ -19,31 +28,6 @@ impl PolicyFile {
     /// Serializes the file as YAML that YAML 1.1 tools read the same way.
     pub fn to_yaml(&self) -> String {
         write(self)
-    }
-}
-
-impl PolicyDocument {
-    /// Like [`PolicyFile::read`].
-    pub fn read(text: &str) -> Result<Self, Problem> {
-        read_one(text)
-    }
-
-    /// Like [`PolicyFile::to_yaml`].
-    pub fn to_yaml(&self) -> String {
-        write(self)
-    }
-}
-
-fn read_one<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
-    let empty = t!(policy_files.empty);
-    let mut documents = parse_documents::<T>(text, empty)?.into_iter();
-    let (first, second) = (documents.next(), documents.next());
-    match (first, second) {
-        (Some(first), None) => Ok(first.value),
-        (_, Some(second)) => {
-            Err(Problem::at(text, second.number, &Path::default(), t!(policy_files.several_documents)))
-        }
-        (None, None) => Err(Problem::at(text, 1, &Path::default(), empty)),
     }
 }
 

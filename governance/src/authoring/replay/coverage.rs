@@ -19,7 +19,7 @@ impl Coverage<'_> {
     /// Returns whether the template applies to the request, or `None` if all of the request's targets were deleted.
     ///
     /// Checks the resource, action, environment, labels and time like [`crate::policy::resolve`], without explanations.
-    /// The `changes` condition is left to [`super::Replay::add_assessed`].
+    /// The `changes` condition is left to [`super::Replay::add_request`].
     pub fn applies_to_request(&self, past: &PastRequest) -> Option<bool> {
         let targets = targets(past.target, &past.touches);
         let known: Vec<&Target> = targets.iter().filter(|target| self.facts.directory.has_target(target)).collect();

@@ -200,11 +200,6 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Like [`Self::add_assessed`], for a request whose payload wasn't read.
-    pub fn add_request(&mut self, past: &PastRequest) -> Option<Difference> {
-        self.add_assessed(past, Assessment::NOT_READ)
-    }
-
     /// Counts a request that a break-glass session bypassed. No version of a policy would have changed it.
     pub fn add_bypassed(&mut self, past: &PastRequest, assessment: Assessment) {
         self.tally.seen += 1;
@@ -217,7 +212,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Replays one request and updates the tally. Returns `None` if nothing changes or the target was deleted.
-    pub fn add_assessed(&mut self, past: &PastRequest, assessment: Assessment) -> Option<Difference> {
+    pub fn add_request(&mut self, past: &PastRequest, assessment: Assessment) -> Option<Difference> {
         self.tally.seen += 1;
         let Some(applies_now) = self.coverage.applies_to_request(past) else {
             self.tally.gone += 1;
@@ -265,6 +260,3 @@ impl<'a> Replay<'a> {
 fn only_holds_back(template: &Template) -> bool {
     template.quorum.asks_for_nothing() && !template.requirement_clauses().is_empty()
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::replay::*;

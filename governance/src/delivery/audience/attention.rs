@@ -7,7 +7,6 @@ use crate::people::Roster;
 use crate::request::Request;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Attention {
     /// In the bell's list, as already read.
     Listed,

@@ -19,6 +19,3 @@ pub use progress::{
     LIMIT_MINUTES, Report, ReportEffect, SendAttemptResult,
 };
 pub use routing::{ExecutorRoute, find_executor};
-
-#[doc(hidden)]
-pub use crate::deprecated::execution::*;

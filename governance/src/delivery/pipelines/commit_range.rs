@@ -14,7 +14,6 @@ const MAX_SHOWN_COMMITS: usize = 5;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CommitRange {
     pub base: CommitBase,
     /// The code host's comparison of the two commits.
@@ -27,7 +26,6 @@ pub struct CommitRange {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CommitBase {
     pub id: RequestId,
     pub number: u64,

@@ -5,7 +5,6 @@ use crate::people::CodeHost;
 
 /// A workflow run at GitHub, or a pipeline at GitLab.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostRun {
     pub is_finished: bool,
     /// The number of the newest attempt, at GitHub.
@@ -16,7 +15,6 @@ pub struct HostRun {
 
 /// One attempt of a job.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostJob {
     /// The ID that re-runs the job.
     pub id: u64,
@@ -29,7 +27,6 @@ pub struct HostJob {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum JobStatus {
     Unfinished,
     Failed,

@@ -30,7 +30,6 @@ const MAX_NAME_CHARS: usize = 255;
 /// A job with a verified ID token.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct VerifiedJob {
     pub origin: Option<Origin>,
     /// The issuer of the job's ID token.

@@ -15,7 +15,6 @@ const SHORT_COMMIT_DIGITS: usize = 7;
 
 /// The claims of an ID token about the job's commit and run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-#[non_exhaustive]
 pub struct RunClaims {
     #[serde(default, deserialize_with = "id")]
     pub sha: Option<String>,
@@ -47,7 +46,6 @@ impl RunClaims {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Origin {
     pub host: CodeHost,
     /// The repository, such as `acme/shop`.
@@ -101,7 +99,7 @@ impl Origin {
         let git_ref = self.git_ref.as_deref()?;
         let name = if git_ref.starts_with("refs/tags/") { "refs/tags" } else { git_ref };
         let branch = format!("{} {name}", self.repository_url);
-        Some(RunRank::new(branch, self.run.as_ref()?.parse().ok()?))
+        Some(RunRank { branch, run_id: self.run.as_ref()?.parse().ok()? })
     }
 
     /// Returns the lineage of a new request from this run. A leg counts only if the run is known.

@@ -31,7 +31,6 @@ const MAX_LOOK_INTERVAL: TimeDelta = TimeDelta::minutes(5);
 const MAX_LATENESS: TimeDelta = TimeDelta::minutes(15);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rerun {
     /// The time of the next look. Before the request can run, a look only checks that the token can read the run.
     pub next_at: Option<Timestamp>,
@@ -52,7 +51,6 @@ pub struct Rerun {
 /// A call that asks the host to re-run the job.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RerunPost {
     /// The attempt of the job that had failed.
     pub job: u64,
@@ -74,30 +72,19 @@ impl RerunPost {
 
 /// A job's page at its code host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct JobLink {
     pub host: CodeHost,
     pub url: String,
 }
 
-impl JobLink {
-    pub const fn new(host: CodeHost, url: String) -> Self {
-        Self { host, url }
-    }
-}
-
 /// The reason why people must re-run a job themselves.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RerunFailure {
     /// The host's answer, or the reason why there was none.
-    #[non_exhaustive]
     Host(String),
     /// The answer of a host that knows the token, and won't do this.
-    #[non_exhaustive]
     Refused(String),
     /// The reason why a claim would be refused.
-    #[non_exhaustive]
     Blocked(String),
     NoToken,
     NotFound,
@@ -107,7 +94,6 @@ pub enum RerunFailure {
     NoClaim,
     TooOften,
     /// The answer of a host that has re-run the job, and no longer shows it.
-    #[non_exhaustive]
     Unreadable(String),
     Outage,
 }

@@ -1,17 +1,16 @@
 //! The input that makes a service account trust a pipeline.
 
-use super::NewPipelineBody;
-use crate::fields::FieldErrors;
+use super::TrustedPipeline;
+use crate::fields::{FieldErrors, required_line};
 use crate::people::CodeHost;
 use crate::visible::one_line;
 use serde::{Deserialize, Serialize};
 
 /// The body of `POST /service-accounts/{id}/pipelines`. In each pattern, `*` matches any text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = TrustedPipelineBody))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
-pub struct PipelineTrustBody {
+pub struct TrustedPipelineBody {
     pub host: CodeHost,
     /// The issuer of the ID tokens, for a self-hosted server: `https://gitlab.example.com`, or
     /// `https://github.example.com/_services/token`. Defaults to the issuer of github.com or gitlab.com.
@@ -38,14 +37,37 @@ pub struct PipelineTrustBody {
     pub bots: Vec<String>,
 }
 
+const MAX_PATTERN_CHARS: usize = 255;
 const MAX_BOTS: usize = 10;
 const MAX_BOT_NAME_CHARS: usize = 255;
 
-impl PipelineTrustBody {
-    /// Returns the fields that select the jobs.
-    pub fn jobs(&self) -> NewPipelineBody {
-        let Self { host, issuer, repository, branch, environment, allow_outside_events, .. } = self.clone();
-        NewPipelineBody { host, issuer, repository, branch, environment, allow_outside_events }
+impl TrustedPipelineBody {
+    /// Validates the fields that select the jobs, and applies defaults. Doesn't check that the issuer is reachable.
+    pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
+        let given =
+            |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
+        let mut errors = FieldErrors::default();
+        let repository = required_line(&mut errors, "repository", &self.repository, MAX_PATTERN_CHARS);
+        // The owner must be exact, because anyone can create a repository with any name.
+        let owner = repository.split_once('/').filter(|(owner, name)| !owner.is_empty() && !name.is_empty());
+        if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains('*')) {
+            errors.add("repository", t!(people.repository_needs_owner));
+        }
+        let (branch, environment) = (given(&self.branch), given(&self.environment));
+        for (field, text) in [("branch", &branch), ("environment", &environment)] {
+            if let Some(text) = text {
+                required_line(&mut errors, field, text, MAX_PATTERN_CHARS);
+            }
+        }
+        let issuer = given(&self.issuer).map(|issuer| issuer.trim_end_matches('/').to_owned());
+        errors.or(TrustedPipeline {
+            host: self.host,
+            issuer: issuer.unwrap_or_else(|| self.host.issuer().to_owned()),
+            repository,
+            branch,
+            environment,
+            allow_outside_events: self.allow_outside_events.filter(|allow| !allow && self.host == CodeHost::GitHub),
+        })
     }
 
     /// Returns the bots' names without repeats. A pattern is refused, because it could admit people.
@@ -69,21 +91,5 @@ impl PipelineTrustBody {
             }
         }
         Ok(names)
-    }
-}
-
-impl From<NewPipelineBody> for PipelineTrustBody {
-    fn from(body: NewPipelineBody) -> Self {
-        let NewPipelineBody { host, issuer, repository, branch, environment, allow_outside_events } = body;
-        Self {
-            host,
-            issuer,
-            repository,
-            branch,
-            environment,
-            allow_outside_events,
-            allow_merge_queue: false,
-            bots: Vec::new(),
-        }
     }
 }

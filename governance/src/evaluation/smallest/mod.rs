@@ -109,6 +109,3 @@ pub fn find_at_most(
 pub(super) fn solve(problem: &CoverProblem) -> Option<(SearchState, bool)> {
     search::solve(problem, &SearchBudget::default())
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::evaluation_smallest::*;

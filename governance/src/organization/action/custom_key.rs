@@ -26,7 +26,6 @@ impl CustomKey {
 
 /// The error for text that isn't a valid custom action key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ParseCustomKeyError;
 
 impl FromStr for CustomKey {

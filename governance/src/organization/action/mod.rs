@@ -240,9 +240,6 @@ impl From<Action> for String {
     }
 }
 
-#[doc(hidden)]
-pub use crate::deprecated::action::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

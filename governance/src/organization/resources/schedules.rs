@@ -24,6 +24,9 @@ pub struct BoundSchedule {
     pub schedule: Schedule,
     /// Sorted, with one binding for each place.
     pub bindings: Vec<ScheduleBinding>,
+    /// The environment names that the binding to the organization is limited to, sorted. Empty if it has no limit.
+    #[serde(default)]
+    pub environments: Vec<String>,
 }
 
 impl BoundSchedule {
@@ -37,7 +40,7 @@ impl BoundSchedule {
     pub fn mode_at(&self, targets: &[Target], directory: &Directory) -> Option<Mode> {
         let reaches = |place: Place, target: &Target| match place {
             Place::Organization => {
-                let limit = self.environments(directory);
+                let limit = &self.environments;
                 limit.is_empty() || directory.environment_names(target).find_in(limit).is_some()
             }
             _ => place.contains_target(target, directory),
@@ -46,19 +49,19 @@ impl BoundSchedule {
         self.bindings.iter().filter(covers).map(|binding| binding.mode).max()
     }
 
-    /// Returns the environment names that the binding to the organization is limited to. Empty if it has no limit.
-    ///
-    /// A version keeps the limit of the one before it, unless [`Directory::with_schedule_limit`] sets its own.
-    pub fn environments<'a>(&self, directory: &'a Directory) -> &'a [String] {
-        let mut limits = directory.0.schedule_limits.range((self.id, 0)..=(self.id, self.version));
-        match limits.next_back() {
-            Some((_, names)) if self.is_bound_to_organization() => names,
-            _ => &[],
-        }
+    /// Limits a new version to these environment names. Without any, it keeps the limit of the current version. Set its
+    /// bindings first.
+    pub(crate) fn set_limit(&mut self, texts: Option<&[String]>, directory: &Directory) -> Result<(), FieldErrors> {
+        self.environments = match (texts, directory.schedule(self.id)) {
+            (Some(texts), _) => self.check_limit(texts)?,
+            (None, Some(current)) if self.is_bound_to_organization() => current.environments.clone(),
+            (None, _) => Vec::new(),
+        };
+        Ok(())
     }
 
-    /// Validates a limit for this version, and returns its names sorted, and without duplicates.
-    pub(crate) fn check_limit(&self, texts: &[String]) -> Result<Vec<String>, FieldErrors> {
+    /// Returns the names sorted, and without duplicates.
+    fn check_limit(&self, texts: &[String]) -> Result<Vec<String>, FieldErrors> {
         const MAX_NAMES: usize = 100;
         const MAX_NAME_LENGTH: usize = 63;
         const FIELD: &str = "environments";
@@ -95,13 +98,6 @@ impl Directory {
     pub fn with_schedules(mut self, mut schedules: Vec<BoundSchedule>) -> Self {
         schedules.sort_by_cached_key(|bound| (names::sort_key(&bound.schedule.name), bound.id));
         self.0.schedules = schedules.into();
-        self
-    }
-
-    /// Sets the [`BoundSchedule::environments`] of a stored or proposed version.
-    #[must_use]
-    pub fn with_schedule_limit(mut self, version: &BoundSchedule, environments: Vec<String>) -> Self {
-        self.0.schedule_limits.insert((version.id, version.version), environments);
         self
     }
 

@@ -15,7 +15,6 @@ const MAX_NAMED_CHANGES: usize = 2;
 const MAX_CHANGE_CHARS: usize = 70;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Heading {
     pub text: String,
     /// The lines that the text stands for, and that a list below it can leave out.

@@ -7,20 +7,12 @@ use serde::{Deserialize, Serialize};
 
 /// A release that succeeded on the target.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PastRelease {
     pub id: RequestId,
     pub outline: ReleaseOutline,
 }
 
-impl PastRelease {
-    pub const fn new(id: RequestId, outline: ReleaseOutline) -> Self {
-        Self { id, outline }
-    }
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChosenBase {
     pub id: RequestId,
     /// A later deployment of the same payload, which can have been another leg.
@@ -32,7 +24,6 @@ pub struct ChosenBase {
 /// The reason why a release has no base, although its target has had deployments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum BaseDoubt {
     OtherPart,
     SeveralParts,

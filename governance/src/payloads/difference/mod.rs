@@ -32,6 +32,3 @@ pub use reader::{
 };
 pub use redacted::{redacted_diff, redacted_text};
 pub use word_diff::changed_ranges;
-
-#[doc(hidden)]
-pub use crate::deprecated::difference::*;

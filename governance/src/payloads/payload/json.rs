@@ -70,21 +70,6 @@ impl ExactJson {
         Tokens(self.as_str()).map(spelled).collect()
     }
 
-    /// Returns the text that digests covered in earlier releases: RFC 8785 with numbers rounded to doubles. `None` if a
-    /// number is too large for a double.
-    pub fn rounded(&self) -> Option<Vec<u8>> {
-        // Token by token, because a whole `Value` can take 80 times the size of its text.
-        let mut out = Vec::with_capacity(self.as_str().len());
-        for token in Tokens(self.as_str()) {
-            if is_number(token) {
-                serde_json_canonicalizer::to_writer(&token.parse::<Value>().ok()?, &mut out).ok()?;
-            } else {
-                out.extend_from_slice(token.as_bytes());
-            }
-        }
-        Some(out)
-    }
-
     /// Returns the numbers that fit neither a 64-bit integer nor a double exactly, each rounded to a double.
     pub fn rounded_numbers(&self) -> impl Iterator<Item = f64> {
         let is_integer = |token: &str| token.parse::<i64>().is_ok() || token.parse::<u64>().is_ok();
@@ -314,14 +299,6 @@ mod tests {
 
     fn parse_json(text: &str) -> ExactJson {
         text.parse().unwrap()
-    }
-
-    #[test]
-    fn rounded_text_is_that_of_rfc_8785() {
-        let text = r#"{"\ud83d\ude00":[1e2,-0,-0.0,1e21,1.50,18446744073709551615,-9223372036854775807,1e-7],"\ufb33":"\u001f\u007f\/1","":{}}"#;
-        let whole = serde_json_canonicalizer::to_vec(&text.parse::<Value>().unwrap()).unwrap();
-        assert_eq!(parse_json(text).rounded(), Some(whole));
-        assert_eq!(parse_json("[1e999]").rounded(), None);
     }
 
     #[test]

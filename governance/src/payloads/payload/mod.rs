@@ -158,14 +158,6 @@ impl Payload {
         Digest::compute(self.bytes())
     }
 
-    /// Returns the digest that earlier releases computed from rounded JSON numbers, or `None` if they couldn't.
-    pub fn rounded_digest(&self) -> Option<Digest> {
-        match self {
-            Self::Json { json, .. } => json.rounded().map(Digest::compute),
-            Self::Text { .. } => Some(self.digest()),
-        }
-    }
-
     /// Returns the bytes that the digest covers.
     pub fn bytes(&self) -> Cow<'_, [u8]> {
         match self {
@@ -230,16 +222,6 @@ pub fn digest(payload: Option<&Payload>) -> Digest {
     payload.map_or_else(|| Digest::compute(""), Payload::digest)
 }
 
-/// Returns the digest to compare with `approved` during a claim, normally `presented`. Returns `approved` if it's the
-/// rounded digest of `payload` and `presented` is the exact one, because both then describe the same content.
-pub fn digest_to_compare(approved: Digest, presented: Digest, payload: Option<&Payload>) -> Digest {
-    let same = |payload: &Payload| payload.digest() == presented && payload.rounded_digest() == Some(approved);
-    if approved != presented && payload.is_some_and(same) { approved } else { presented }
-}
-
-#[doc(hidden)]
-pub use crate::deprecated::payload::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -273,19 +255,6 @@ mod tests {
             assert_eq!(serde_json::from_str::<Payload>(&stored).unwrap(), payload);
         }
         assert!(serde_json::from_str::<Payload>(r#"{"text":"a"}"#).is_err());
-    }
-
-    #[test]
-    fn rounded_digest_matches_exact_digest_only_for_same_payload() {
-        let payload = |id: &str| Payload::Json { json: format!(r#"{{"id":{id}}}"#).parse().unwrap(), before: None };
-        let (one, other) = (payload("900719925474099301"), payload("900719925474099302"));
-        let rounded = one.rounded_digest().unwrap();
-        assert_eq!(rounded, Digest::compute(r#"{"id":900719925474099300}"#));
-        assert_eq!(other.rounded_digest(), Some(rounded));
-        assert_eq!(digest_to_compare(rounded, one.digest(), Some(&one)), rounded, "opened before digits were kept");
-        assert_eq!(digest_to_compare(rounded, other.digest(), Some(&one)), other.digest());
-        assert_eq!(digest_to_compare(one.digest(), rounded, Some(&one)), rounded, "proves nothing");
-        assert_eq!(digest_to_compare(rounded, one.digest(), None), one.digest());
     }
 
     #[test]

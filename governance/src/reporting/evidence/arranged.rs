@@ -22,7 +22,6 @@ use serde::{Deserialize, Serialize};
 pub const RECENT_RIGHT_DURATION: TimeDelta = TimeDelta::days(7);
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ArrangedApproval {
     pub approver: MemberId,
     pub given: GivenRight,

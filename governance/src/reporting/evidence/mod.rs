@@ -155,7 +155,6 @@ pub struct Evidence {
 /// A change of the token with which Countersign re-runs jobs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum TokenChange {
     Saved,
     Removed,

@@ -55,7 +55,6 @@ pub(crate) enum Right {
 
 /// A right, with the member who gave it, and the event that records that.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct GivenRight {
     pub event: u64,
     pub at: Timestamp,

@@ -113,7 +113,7 @@ impl ScheduleRules {
 
 /// A limited binding stands for the environments and clusters that it covers now.
 fn bound_targets(place: Place, bound: &BoundSchedule, directory: &Directory) -> Vec<Target> {
-    let limit = bound.environments(directory);
+    let limit = &bound.environments;
     if place != Place::Organization || limit.is_empty() {
         return vec![place.target(directory)];
     }

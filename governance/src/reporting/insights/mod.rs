@@ -15,6 +15,3 @@ pub use period::{Period, Span};
 
 /// An approval is quick if it comes this soon after the request was opened. When the approver first saw it is unknown.
 pub const QUICK_SECONDS: u64 = 10;
-
-#[doc(hidden)]
-pub use crate::deprecated::insights::*;

@@ -13,7 +13,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// A table of the report.
-#[non_exhaustive]
 pub struct Section<'a> {
     pub title: &'static str,
     pub description: &'static str,

@@ -53,7 +53,6 @@ const CSV_COLUMNS: &[&str] = &[
 const FORMULA_PREFIXES: [char; 11] = ['=', '+', '-', '@', '\t', '\r', '\n', '＝', '＋', '－', '＠'];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ReportFormat {
     Html,
     Csv,

@@ -13,7 +13,6 @@ use crate::state::StateName;
 
 /// The kind of a line. The bar has its parts in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Standing {
     Approved,
     /// Break-glass that was found justified in time.
@@ -69,7 +68,6 @@ impl Standing {
 
 /// A line of the list. Its texts can hold what users wrote, and all but the title can be empty.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Line {
     pub standing: Standing,
     /// A request's reason as it was written. Without one, what it did.

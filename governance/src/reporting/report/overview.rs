@@ -17,7 +17,6 @@ const MAX_CELLS: usize = 40;
 /// An entry's further lines stand at the end of their group, so that they don't push other entries off the page.
 const MAX_LINES_IN_PLACE: usize = 5;
 
-#[non_exhaustive]
 pub struct Overview<'a> {
     /// Such as "5 of 19".
     pub figure: String,
@@ -35,7 +34,6 @@ pub struct Overview<'a> {
 
 /// The changes in production that have one standing.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Share {
     pub standing: Standing,
     pub count: usize,
@@ -43,7 +41,6 @@ pub struct Share {
     pub cells: usize,
 }
 
-#[non_exhaustive]
 pub struct Group<'a> {
     pub title: String,
     pub count: usize,

@@ -12,7 +12,6 @@ use serde::Serialize;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct WeakerPeriod {
     /// The sequence number of the event that weakened protection.
     pub event: u64,

@@ -21,7 +21,6 @@ const MAX_REASON_CHARS: usize = 1_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum CheckResult {
     Passed,
     Failed,
@@ -31,7 +30,6 @@ pub enum CheckResult {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReportRow {
     pub number: u64,
     pub check: CheckResult,

@@ -18,7 +18,6 @@ use uuid::Uuid;
 
 /// The default selects every request. Targets are names or IDs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Selection {
     /// The start of the period in which requests ran. For those that didn't run, their approval counts.
     pub from: Option<Timestamp>,

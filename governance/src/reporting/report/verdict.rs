@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 /// The overall result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ReportStatus {
     /// Changes ran in production, and nothing needs attention.
     Clean,

@@ -52,11 +52,6 @@ impl Sessions {
         self.outage_record
     }
 
-    #[doc(hidden)]
-    pub fn is_outage_record(&self, request: RequestId) -> bool {
-        self.outage_record == Some(request)
-    }
-
     /// Returns the time to evaluate sessions at: `now`, but never earlier than the latest recorded event.
     ///
     /// So a clock that jumps back can't revive a session once any event was recorded after its end. A jump back before

@@ -7,16 +7,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassStatedPeriod))]
-#[non_exhaustive]
 pub struct StatedPeriod {
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub from: Timestamp,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub until: Timestamp,
-}
-
-impl StatedPeriod {
-    pub const fn new(from: Timestamp, until: Timestamp) -> Self {
-        Self { from, until }
-    }
 }

@@ -33,17 +33,10 @@ pub struct StartBody {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassUse))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct LetThroughBody {
     /// Lets the request through although a newer one has changed its target since it was opened.
     #[serde(default)]
     pub allow_older: bool,
-}
-
-impl LetThroughBody {
-    pub const fn new(allow_older: bool) -> Self {
-        Self { allow_older }
-    }
 }
 
 /// `POST /break-glass-sessions/{id}/revocation`.

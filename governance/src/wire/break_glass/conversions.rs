@@ -2,7 +2,7 @@
 
 use super::{
     BypassStep, BypassView, BypassedRequest, BypassedView, Debt, FollowUpView, LimitsBody, PlaceView, ReviewView,
-    SessionPayload, SessionRequest, SessionState, SessionView, SkippedView,
+    SessionPayload, SessionState, SessionView, SkippedView,
 };
 use crate::Timestamp;
 use crate::action::Action;
@@ -16,6 +16,7 @@ use crate::payload::Payload;
 use crate::policy::{Place, Scope};
 use crate::request::{BypassRecord, Request};
 use crate::resources::Directory;
+use crate::sessions::StatedPeriod;
 use crate::wire::Ref;
 use crate::wire::requests::RequestRef;
 use chrono::TimeDelta;
@@ -31,12 +32,13 @@ pub struct SessionParts<'a> {
     /// The number of requests that skipped approvals or freezes.
     pub bypassed: u64,
     pub skipped: SkippedView,
+    pub recorded_later: Option<StatedPeriod>,
 }
 
 impl SessionView {
     /// Builds the view that `viewer` sees at `now`. `base_url` has no trailing slash.
     pub fn new(parts: SessionParts<'_>, facts: &Facts, viewer: MemberId, base_url: &str, now: Timestamp) -> Self {
-        let SessionParts { session, review, tokens, bypassed, skipped } = parts;
+        let SessionParts { session, review, tokens, bypassed, skipped, recorded_later } = parts;
         let Facts { settings, roster, directory, .. } = facts;
         let at = facts.sessions.effective_now(now);
         let owed = OwedReview::for_session(session, &settings.break_glass, at);
@@ -72,6 +74,7 @@ impl SessionView {
             can_revoke: session.check_can_revoke(viewer, roster, at).is_ok(),
             can_review: session.check_can_review(viewer, review.is_some(), roster, at).is_ok(),
             url: format!("{base_url}/break-glass/{}", session.id),
+            recorded_later,
         }
     }
 }
@@ -195,12 +198,16 @@ impl SessionPayload {
             scope: new_session.grant.scope.iter().map(|place| PlaceView::from_place(place, directory)).collect(),
             minutes: new_session.length.num_minutes(),
             tokens,
+            purpose: None,
         }
     }
 
-    /// Parses the payload of a request to start a session. Returns `None` for any other request.
+    /// Returns `None` for a request with another action.
     pub fn read(action: Action, payload: &Payload) -> Option<Self> {
-        SessionRequest::read(action, payload).map(|request| request.session)
+        match payload {
+            Payload::Json { json, .. } if action == Action::BreakGlassInitiate => json.read().ok(),
+            _ => None,
+        }
     }
 
     /// Returns the session to start, or `None` if a resource in the scope has no id.

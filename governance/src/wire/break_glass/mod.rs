@@ -9,12 +9,9 @@ mod views;
 pub use crate::sessions::StatedPeriod;
 pub use bodies::{FollowUpBody, LetThroughBody, ReviewBody, RevokeBody, StartBody};
 pub use conversions::SessionParts;
-pub use incidents::{AdditionBody, RecordBody, SessionPurpose, SessionRequest, SessionWithContext};
+pub use incidents::{AdditionBody, RecordBody, SessionPurpose};
 pub use scope::ScopeBody;
 pub use views::{
     BypassStep, BypassView, BypassedRequest, BypassedView, Debt, FollowUpView, LimitsBody, PlaceView, ReviewView,
     SessionPayload, SessionState, SessionView, SkippedView, Started,
 };
-
-#[doc(hidden)]
-pub use crate::deprecated::wire_break_glass::*;

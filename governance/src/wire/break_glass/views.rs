@@ -1,10 +1,12 @@
 //! API responses, the request payload and the limits for break-glass sessions.
 
+use super::SessionPurpose;
 use crate::Timestamp;
 use crate::action::Action;
 use crate::event::PolicyRef;
 use crate::ids::{BreakGlassSessionId, FollowUpId, RequestId};
 use crate::policy::Scope;
+use crate::sessions::StatedPeriod;
 use crate::wire::Ref;
 use crate::wire::requests::RequestRef;
 use chrono::NaiveDate;
@@ -77,6 +79,9 @@ pub struct SessionView {
     /// Whether you can review the session now.
     pub can_review: bool,
     pub url: String,
+    /// Present if the session was recorded after an outage. It then starts and ends at the time of recording.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_later: Option<StatedPeriod>,
 }
 
 /// The state of a session's review.
@@ -241,7 +246,7 @@ pub enum Started {
     Pending { request: RequestId, number: u64 },
 }
 
-/// The payload of a request to start a session. The ids are authoritative, and the names are only shown to approvers.
+/// The payload of a request for `break_glass.initiate`. The ids are authoritative, and the names are only shown to approvers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionPayload {
     pub actions: Vec<Action>,
@@ -249,6 +254,9 @@ pub struct SessionPayload {
     pub minutes: i64,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tokens: Vec<Ref>,
+    /// `None` if the request starts a session.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub purpose: Option<SessionPurpose>,
 }
 
 /// An organization's limits for break-glass: `GET` and `PUT /break-glass-limits`.

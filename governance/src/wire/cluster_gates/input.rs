@@ -1,20 +1,19 @@
-//! A gate's settings with the service accounts that can sync, which the released types lack.
+//! A change of a gate's settings, which can also name the service accounts that can sync.
 
-use super::{ClusterGateBody, ClusterGateView, is_within_limit, quote};
+use super::{ClusterGateBody, is_within_limit, quote};
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::ids::{ClusterId, MemberId};
 use crate::names;
 use crate::people::Roster;
 use crate::resources::{GateMode, GateSettings};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// `PATCH /clusters/{id}/gate`. A field that you leave out keeps its value. A list or map is replaced as a whole.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ClusterGateUpdate))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct ClusterGateInput {
     pub mode: Option<GateMode>,
     /// The environment of each namespace, as `project/name` or by id.
@@ -101,23 +100,4 @@ fn find_accounts(errors: &mut FieldErrors, texts: &[String], roster: &Roster) ->
         }
     }
     found
-}
-
-/// A cluster's gate.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct ClusterGateDetails {
-    #[serde(flatten)]
-    pub view: ClusterGateView,
-    /// The names of the service accounts whose approved releases cover a sync in Argo CD.
-    pub sync_accounts: Vec<String>,
-}
-
-impl ClusterGateDetails {
-    pub fn new(view: ClusterGateView, settings: &GateSettings, roster: &Roster) -> Self {
-        let accounts = settings.sync_accounts().into_iter().filter_map(|id| roster.service_account(id));
-        Self { view, sync_accounts: accounts.map(|account| account.name.clone()).collect() }
-    }
 }

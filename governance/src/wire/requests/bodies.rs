@@ -9,14 +9,14 @@ use crate::options::OptionsBody;
 use crate::payload::{BoundInputs, Digest, ExactJson, Payload};
 use crate::request::{EmptyNames, Verdict};
 use crate::resources::{Directory, Target};
+use crate::wire::credentials::Credential;
 use serde::{Deserialize, Serialize};
 
 /// `POST /requests`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = OpenBody))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
-pub struct SubmissionBody {
+pub struct OpenBody {
     #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
     pub action: String,
     #[serde(default)]
@@ -60,105 +60,19 @@ pub struct SubmissionBody {
     pub commits: Option<String>,
 }
 
-impl From<NewRequestBody> for SubmissionBody {
-    fn from(body: NewRequestBody) -> Self {
-        let NewRequestBody {
-            action,
-            target,
-            reason,
-            payload,
-            resubmission_of,
-            triggered_by,
-            bound,
-            not_before,
-            not_after,
-            artifact,
-            ticket,
-        } = body;
-        Self {
-            action,
-            target,
-            reason,
-            payload,
-            resubmission_of,
-            triggered_by,
-            bound,
-            not_before,
-            not_after,
-            artifact,
-            ticket,
-            commits: None,
-        }
+impl OpenBody {
+    /// Returns what an idempotency key stands for. Jobs that different people started share one request, and a re-run
+    /// can have another depth of history. Stored fingerprints hash this JSON, so the fields must keep their order.
+    #[must_use]
+    pub fn identity(&self) -> Self {
+        Self { triggered_by: None, commits: None, ..self.clone() }
     }
-}
 
-impl SubmissionBody {
-    /// Splits off the commits.
-    pub fn into_parts(self) -> (NewRequestBody, Option<String>) {
-        let Self {
-            action,
-            target,
-            reason,
-            payload,
-            resubmission_of,
-            triggered_by,
-            bound,
-            not_before,
-            not_after,
-            artifact,
-            ticket,
-            commits,
-        } = self;
-        (
-            NewRequestBody {
-                action,
-                target,
-                reason,
-                payload,
-                resubmission_of,
-                triggered_by,
-                bound,
-                not_before,
-                not_after,
-                artifact,
-                ticket,
-            },
-            commits,
-        )
+    #[must_use]
+    pub fn with_options(self, OptionsBody { not_before, not_after, artifact, ticket }: OptionsBody) -> Self {
+        Self { not_before, not_after, artifact, ticket, ..self }
     }
-}
 
-/// A [`SubmissionBody`] without its commits.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = OpenBody))]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct NewRequestBody {
-    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
-    pub action: String,
-    #[serde(default)]
-    pub target: TargetBody,
-    #[serde(default, deserialize_with = "machine_text::reason")]
-    pub reason: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub payload: Option<PayloadBody>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub resubmission_of: Option<RequestId>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub triggered_by: Option<String>,
-    #[serde(default, skip_serializing_if = "BoundInputs::is_empty")]
-    #[cfg_attr(feature = "openapi", schema(required = false))]
-    pub bound: BoundInputs,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub not_before: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub not_after: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub artifact: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub ticket: Option<String>,
-}
-
-impl NewRequestBody {
     pub fn options(&self) -> OptionsBody {
         let Self { not_before, not_after, artifact, ticket, .. } = self;
         OptionsBody {
@@ -168,31 +82,6 @@ impl NewRequestBody {
             ticket: ticket.clone(),
         }
     }
-
-    pub fn into_parts(self) -> (OpenBody, BoundInputs) {
-        let Self { action, target, reason, payload, resubmission_of, triggered_by, bound, .. } = self;
-        (OpenBody { action, target, reason, payload, resubmission_of, triggered_by }, bound)
-    }
-}
-
-/// A [`NewRequestBody`] without its `bound` inputs and its options. Rust clients build this type with struct literals,
-/// so adding those fields here would break them.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct OpenBody {
-    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
-    pub action: String,
-    #[serde(default)]
-    pub target: TargetBody,
-    #[serde(default, deserialize_with = "machine_text::reason")]
-    pub reason: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub payload: Option<PayloadBody>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub resubmission_of: Option<RequestId>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub triggered_by: Option<String>,
 }
 
 /// A target, identified by ids or by the slugs of its project and cluster and the name of its environment.
@@ -404,11 +293,14 @@ pub struct ClaimBody {
     /// is refused as `newer-released`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_older: bool,
+    /// Up to 5 audiences of at most 255 characters, such as `sts.amazonaws.com`. The claim returns a token for each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub audiences: Vec<String>,
 }
 
 impl ClaimBody {
     pub const fn new(payload_digest: Digest) -> Self {
-        Self { payload_digest, allow_older: false }
+        Self { payload_digest, allow_older: false, audiences: Vec::new() }
     }
 }
 
@@ -418,6 +310,9 @@ impl ClaimBody {
 #[serde(rename_all = "camelCase")]
 pub struct ClaimView {
     pub claim_id: ClaimId,
+    /// One for each of the `audiences`. A repeated claim has none once the run has ended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub credentials: Vec<Credential>,
 }
 
 /// The outcome of an execution.

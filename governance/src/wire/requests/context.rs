@@ -16,7 +16,6 @@ use std::ops::Deref;
 
 /// A request as REST returns it: one flat object.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RequestWithContext {
     #[serde(flatten)]
     pub view: RequestView,
@@ -24,15 +23,9 @@ pub struct RequestWithContext {
     pub context: RequestContext,
 }
 
-impl RequestWithContext {
-    pub const fn new(view: RequestView, context: RequestContext) -> Self {
-        Self { view, context }
-    }
-}
-
 impl From<RequestView> for RequestWithContext {
     fn from(view: RequestView) -> Self {
-        Self::new(view, RequestContext::default())
+        Self { view, context: RequestContext::default() }
     }
 }
 
@@ -48,7 +41,6 @@ impl Deref for RequestWithContext {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default, rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RequestContext {
     /// Sentences that an approver should read before approving a pending request. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -185,7 +177,6 @@ impl RequestContext {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default, rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct JobView {
     /// Whether the job's token has read the request within the last 75 seconds.
     pub waiting: bool,
@@ -210,7 +201,6 @@ pub struct JobView {
 /// Another request, with its state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct RunView {
     pub id: RequestId,
     pub number: u64,
@@ -269,7 +259,6 @@ impl RunView {
 /// A rejected request with the same payload and target.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct EarlierRejection {
     pub request: RequestRef,
     pub review: ReviewView,
@@ -292,7 +281,6 @@ impl EarlierRejection {
 /// A rejected release whose commit a later one can include.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct IncludedRejection {
     pub request: RequestRef,
     pub requester: Ref,
@@ -322,7 +310,6 @@ impl IncludedRejection {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PolicyNote {
     pub id: uuid::Uuid,
     pub name: String,
@@ -361,7 +348,6 @@ impl PolicyNote {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct AskBody {
     /// The ID of a member whose approval the request needs.
     pub approver: MemberId,

@@ -6,7 +6,6 @@ use super::{
     UpcomingView, Viewer,
 };
 use crate::Timestamp;
-use crate::danger::{Danger, Doubt};
 use crate::evaluation::{ApproverPool, ApproverSuggestion};
 use crate::facts::Facts;
 use crate::ids::MemberId;
@@ -280,12 +279,7 @@ impl NudgeView {
     }
 }
 
-impl PayloadView {
-    /// Whether the payload could destroy something, although no such change was found.
-    pub fn is_unclear(&self) -> bool {
-        matches!(self.doubt, Some(Doubt::Unreadable | Doubt::NoBefore)) && !self.dangers.contains(Danger::Destroy)
-    }
-}
+impl PayloadView {}
 
 impl FinishView {
     pub fn new(finish: &ApproverSuggestion, roster: &Roster) -> Self {

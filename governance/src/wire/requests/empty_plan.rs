@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct EmptyPlanBody {
     /// The action that a plan with changes would request, such as `terraform.apply`.
     pub action: String,
@@ -28,7 +27,6 @@ impl EmptyPlanBody {
 /// The result of an empty plan.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct EmptyPlanView {
     /// The request that records the plan. Absent unless the caller is a job whose ID token names its ref and run.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -25,6 +25,3 @@ pub use progress::{ProgressSlot, RequestProgress};
 pub use reading::{CommentView, DiscussionView, PayloadText, find_change_request, requests_changes};
 pub use seats::{Seat, Seats};
 pub use views::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::wire_requests::*;

@@ -6,7 +6,6 @@ use crate::policy_file::Planned;
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PolicyChangeSummary {
     /// The only change, or the names of everything that changes.
     pub text: String,

@@ -19,7 +19,6 @@ const MAX_NAMED_APPROVERS: usize = 3;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RequestProgress {
     /// The approvals that brought the request closer to being approved.
     pub received: usize,
@@ -41,7 +40,6 @@ pub struct RequestProgress {
 /// A team, a role or a person whose approval a policy requires.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct ProgressSlot {
     pub name: String,
     pub met: bool,

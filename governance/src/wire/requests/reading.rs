@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PayloadText {
     /// The text, with its secrets hidden.
     pub text: String,
@@ -18,17 +17,10 @@ pub struct PayloadText {
     pub is_diff: bool,
 }
 
-impl PayloadText {
-    pub const fn new(text: String, is_diff: bool) -> Self {
-        Self { text, is_diff }
-    }
-}
-
 /// `GET /requests/{id}/discussion`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DiscussionView {
     /// The newest comment without a review.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -41,7 +33,6 @@ pub struct DiscussionView {
 /// A comment, without its Markdown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct CommentView {
     /// The author's name.
     pub by: String,

@@ -11,7 +11,6 @@ const MAX_SEATS: usize = 5;
 
 /// One seat for each approval that [`RequestProgress`](super::RequestProgress) requires.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Seats {
     /// The names of those whose approvals were received.
     pub taken: Vec<String>,
@@ -23,7 +22,6 @@ pub struct Seats {
 
 /// An approval that is still missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Seat {
     /// The teams, roles or people that it stands for, all at once. Empty if any approver will do.
     pub names: Vec<String>,

@@ -12,7 +12,6 @@ use crate::{Place, Template};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SummarizedDraft {
     pub preview: DraftPreview,
     /// `None` while the draft has no preview.
@@ -20,7 +19,6 @@ pub struct SummarizedDraft {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DraftSummary {
     pub actions: String,
     pub conditions: String,

@@ -83,6 +83,9 @@ impl World {
             reason: "because".to_owned(),
             digest: payload::digest(None),
             resubmission_of: None,
+            options: Default::default(),
+            assessment: None,
+            admission: None,
         }
     }
 }

@@ -4,6 +4,7 @@ use super::slack::{event, organization, request_brief};
 use governance::danger::Assessment;
 use governance::event::Happening;
 use governance::options::RequestOptions;
+use governance::request::RequestInput;
 use governance::request::{Basis, StateName};
 use governance::zone::Tz;
 use governance::{Request, samples};
@@ -72,11 +73,8 @@ fn wide_card_of_an_approved_request_says_what_it_is_and_when_it_runs() {
     let (facts, start) = (samples::facts_with([]), samples::noon() + chrono::TimeDelta::hours(2));
     let options =
         RequestOptions { not_before: Some(start), artifact: Some("api:2".into()), ..RequestOptions::default() };
-    let opened = Request::open_with_options(
-        samples::request_input(),
-        options,
-        None,
-        Assessment::NO_PAYLOAD,
+    let opened = Request::open(
+        RequestInput { options, assessment: Some(Assessment::NO_PAYLOAD), ..samples::request_input() },
         &facts,
         samples::noon(),
     );

@@ -47,6 +47,8 @@ fn allowlisted_network_is_accepted_in_the_url() {
         enabled: true,
         cdevents: None,
         chat: None,
+        projects: None,
+        clusters: None,
     };
     let allow: [AllowedNetwork; 1] = ["10.0.0.0/8".parse().unwrap()];
     assert!(body("http://10.0.0.1/").validate(&allow).is_ok());

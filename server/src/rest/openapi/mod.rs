@@ -5,14 +5,8 @@ mod shared_parts;
 use std::sync::LazyLock;
 
 use axum::Json;
-use governance::wire::break_glass::{SessionView, SessionWithContext};
-use governance::wire::cluster_gates::{ClusterGateDetails, ClusterGateView};
-use governance::wire::directory::EnvironmentView;
-use governance::wire::environments::EnvironmentDetails;
 use governance::wire::policies::{Gated, PolicyView};
 use governance::wire::requests::{RequestContext, RequestView};
-use governance::wire::schedule_limits::ScheduleDetails;
-use governance::wire::schedules::ScheduleView;
 use serde_json::Value;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::openapi::tag::TagBuilder;
@@ -94,36 +88,32 @@ pub fn document() -> OpenApi {
     let mut document = super::operations().into_openapi();
     shared_parts::add_shared_parts(&mut document);
     add_flattened::<RequestView, RequestContext>(&mut document);
-    add_flattened::<EnvironmentView, EnvironmentDetails>(&mut document);
-    add_flattened::<SessionView, SessionWithContext>(&mut document);
-    add_flattened::<ClusterGateView, ClusterGateDetails>(&mut document);
     add_flattened::<PolicyView, PolicyWarnings>(&mut document);
     add_flattened::<Gated, PolicyWarnings>(&mut document);
-    add_flattened::<ScheduleView, ScheduleDetails>(&mut document);
     document
 }
 
-/// Adds the optional fields of `Added` to the schema of `Released`, which keeps its name and stays one flat object.
-fn add_flattened<Released: ToSchema, Added: ToSchema>(document: &mut OpenApi) {
+/// Adds the optional fields of `Added` to the schema of `Base`, which keeps its name and stays one flat object.
+fn add_flattened<Base: ToSchema, Added: ToSchema>(document: &mut OpenApi) {
     let schemas = &mut document.components.get_or_insert_default().schemas;
     let mut used = Vec::new();
     Added::schemas(&mut used);
     for (name, schema) in used {
         schemas.entry(name).or_insert(schema);
     }
-    // A wrapper's schema has two parts: the released one, and its own fields.
+    // A wrapper's schema has two parts: the base, and its own fields.
     let own = match Added::schema() {
         RefOr::T(Schema::AllOf(mut parts)) => parts.items.pop(),
         whole => Some(whole),
     };
     let Some(RefOr::T(Schema::Object(added))) = own else { return };
-    let variants = match schemas.get_mut(&*Released::name()) {
-        Some(RefOr::T(Schema::OneOf(released))) => released.items.iter_mut().collect(),
-        released => Vec::from_iter(released),
+    let variants = match schemas.get_mut(&*Base::name()) {
+        Some(RefOr::T(Schema::OneOf(base))) => base.items.iter_mut().collect(),
+        base => Vec::from_iter(base),
     };
     for variant in variants {
-        if let RefOr::T(Schema::Object(released)) = variant {
-            released.properties.extend(added.properties.clone());
+        if let RefOr::T(Schema::Object(base)) = variant {
+            base.properties.extend(added.properties.clone());
         }
     }
 }

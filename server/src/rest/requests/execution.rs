@@ -5,7 +5,8 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use governance::ids::RequestId;
-use governance::wire::credentials::{ClaimWithCredentials, NewClaimBody};
+use governance::wire::requests::ClaimBody;
+use governance::wire::requests::ClaimView;
 use governance::wire::requests::{RequestView, ResultBody};
 use service::System;
 use service::requests::{self, ClaimCall};
@@ -36,18 +37,18 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// With `audiences`, the response has an OpenID Connect token for each. Only the service account's job that opened the
 /// request gets them. For others, the violation is `not-the-opener`. If the server has no key, it's `no-issuer`.
 #[utoipa::path(post, path = "/requests/{id}/claim", tag = "Requests", params(IdempotencyHeader),
-    responses((status = 200, description = "The claim. Run the action now, then report the result", body = ClaimWithCredentials)))]
+    responses((status = 200, description = "The claim. Run the action now, then report the result", body = ClaimView)))]
 async fn claim(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<RequestId>,
     key: IdempotencyKey,
     headers: HeaderMap,
-    Json(body): Json<NewClaimBody>,
+    Json(body): Json<ClaimBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body(&format!("claim of {id}"), &body)?;
     let call = ClaimCall::new(body, api_token(&headers).as_deref());
-    let claimed = requests::claim_with_credentials(&system, &caller, id, call, key.as_ref()).await?;
+    let claimed = requests::claim(&system, &caller, id, call, key.as_ref()).await?;
     let no_store = (!claimed.credentials.is_empty()).then_some([(header::CACHE_CONTROL, "no-store")]);
     Ok((no_store, Json(claimed)).into_response())
 }

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use service::System;
 use service::audit::export::Format;
 use service::requests::export::{self, RequestExport};
-use service::requests::{OpenedIn, RequestListFilter, StatusFilter};
+use service::requests::{OpenedIn, RequestQuery, StatusFilter};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -82,7 +82,7 @@ async fn export_requests(
     Authenticated(caller): Authenticated,
     Query(query): Query<RequestExportQuery>,
 ) -> Result<Response, Problem> {
-    let filter = RequestListFilter {
+    let filter = RequestQuery {
         status: parse_status(query.status.as_deref())?.or(Some(StatusFilter::Decided)),
         kind: parse_enum_param("type", query.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
         requester: query.requester,
@@ -91,12 +91,12 @@ async fn export_requests(
         environment: query.environment,
         policy: query.policy,
         text: query.q,
-        ..RequestListFilter::default()
+        ..RequestQuery::default()
     };
     let period = OpenedIn { from: query.from, until: query.until };
     let mut selected = parse_query(filter, period, query.date.as_deref(), query.basis.as_deref())?;
     selected.finds_cluster_rollbacks = query.cluster_rollbacks;
-    let export = export::begin_matching(&system, &caller, selected).await?;
+    let export = export::begin(&system, &caller, selected).await?;
     let file_name = export.file_name.clone();
     let chunks = stream::try_unfold(export, async |mut export: RequestExport| {
         Ok(export.next().await?.map(|bytes| (bytes, export)))

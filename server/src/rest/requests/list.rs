@@ -11,7 +11,7 @@ use governance::request::StateName;
 use governance::wire::Page;
 use governance::wire::requests::RequestView;
 use serde::Deserialize;
-use service::requests::{OpenedIn, RequestListFilter, RequestQuery, StatusFilter};
+use service::requests::{OpenedIn, RequestQuery, StatusFilter};
 use service::{System, requests};
 use utoipa::IntoParams;
 
@@ -93,7 +93,7 @@ pub(super) async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Response, Problem> {
-    let request_filter = RequestListFilter {
+    let request_filter = RequestQuery {
         status: parse_status(filter.status.as_deref())?,
         kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
         can_approve: filter.can_approve,
@@ -104,35 +104,32 @@ pub(super) async fn list(
         environment: filter.environment,
         policy: filter.policy,
         stale: filter.stale,
-        age: None,
         number: filter.number.map(validate_request_number).transpose()?,
         text: filter.q,
         order: parse_enum_param("order", filter.order.as_deref(), &requests::Order::ALL.map(requests::Order::word))?
             .unwrap_or_default(),
-        emergencies_first: false,
+        ..RequestQuery::default()
     };
     let seek = parse_pagination(filter.after, filter.limit)?;
     let period = OpenedIn { from: filter.from, until: filter.until };
     let mut query = parse_query(request_filter, period, filter.date.as_deref(), filter.basis.as_deref())?;
     query.counts_approvers = filter.eligible == Some(false);
     if filter.strict {
-        requests::unknown_names(&system, &caller, &query.filter).await?.or(())?;
+        requests::unknown_names(&system, &caller, &query).await?.or(())?;
     }
     let json = requests::list_as_json(&system, &caller, &query, &seek).await?;
     Ok(([(CONTENT_TYPE, "application/json")], json).into_response())
 }
 
 pub(super) fn parse_query(
-    filter: RequestListFilter,
+    filter: RequestQuery,
     period: OpenedIn,
     date: Option<&str>,
     basis: Option<&str>,
 ) -> Result<RequestQuery, FieldErrors> {
-    let mut query = RequestQuery::new(filter, period);
-    query.date = parse_enum_param("date", date, &["opened", "ran"])?.unwrap_or_default();
-    query.basis =
-        parse_enum_param("basis", basis, &Vec::from_iter(ApprovalBasis::ALL.iter().map(|basis| basis.key())))?;
-    Ok(query)
+    let date = parse_enum_param("date", date, &["opened", "ran"])?.unwrap_or_default();
+    let basis = parse_enum_param("basis", basis, &Vec::from_iter(ApprovalBasis::ALL.iter().map(|basis| basis.key())))?;
+    Ok(RequestQuery { period, date, basis, ..filter })
 }
 
 pub(super) fn parse_status(text: Option<&str>) -> Result<Option<StatusFilter>, FieldErrors> {

@@ -6,7 +6,7 @@ use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use governance::change_summary::LEG_HEADER;
 use governance::pipelines::COMMIT_AUTHOR_HEADER;
-use governance::wire::requests::{RequestView, SubmissionBody};
+use governance::wire::requests::{OpenBody, RequestView};
 use service::requests::{self, Submission};
 use service::{Error, System};
 use utoipa::IntoParams;
@@ -64,22 +64,13 @@ async fn open(
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
     headers: HeaderMap,
-    Json(body): Json<SubmissionBody>,
+    Json(body): Json<OpenBody>,
 ) -> Result<Response, Problem> {
-    // A re-run can have another depth of history, so the commits aren't part of the idempotency check.
-    let (mut body, commits) = body.into_parts();
-    // Exclude `triggeredBy` from the idempotency check, so jobs started by different people can share one request.
-    let triggered_by = body.triggered_by.take();
-    let key = key.for_body("requests", &body)?;
-    body.triggered_by = triggered_by;
-    let options = body.options();
-    let (body, bound) = body.into_parts();
+    let key = key.for_body("requests", &body.identity())?;
     let mut submission = Submission::new(body).with_token_secret(api_token(&headers).as_deref());
-    (submission.bound, submission.options) = (bound, options);
-    submission.commits = commits;
     submission.leg = read_header(&headers, LEG_HEADER)?;
     submission.commit_author = read_header(&headers, COMMIT_AUTHOR_HEADER)?;
-    let opened = match (requests::submit(&system, &caller, submission, key.as_ref()).await, &key) {
+    let opened = match (requests::open(&system, &caller, submission, key.as_ref()).await, &key) {
         (Err(conflict @ Error::Conflict(_)), Some(key)) => {
             return Err(Problem::from(conflict).with_key_used_for(key.used_for(&system, &caller).await?));
         }

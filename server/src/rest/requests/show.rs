@@ -72,7 +72,7 @@ async fn show(
             if timeout > MAX_WAIT {
                 return Err(Problem::invalid_field("wait", t!(problems.wait_range, most = MAX_WAIT.as_secs())));
             }
-            requests::wait_with_context(&system, &caller, id, known, timeout, shutdown.cancelled()).await?
+            requests::wait(&system, &caller, id, known, timeout, shutdown.cancelled()).await?
         }
     };
     Ok(Json(request))

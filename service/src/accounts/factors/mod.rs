@@ -215,6 +215,3 @@ enum FactorActor {
     /// The server administrator.
     Administrator,
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::accounts_factors::*;

@@ -186,11 +186,8 @@ impl PasskeyResponse {
         serde_json::from_str(text).map_err(|_| invalid_passkey_error())
     }
 
-    /// Returns the authenticator data of a new passkey. Pages of release 0.2.0 send it without the attestation object.
+    /// Returns the authenticator data of a new passkey.
     fn attested_data(&self) -> Option<Vec<u8>> {
-        if self.attestation_object.is_empty() {
-            return Some(self.authenticator_data.clone());
-        }
         let (fields, _) = read_map(&self.attestation_object)?;
         fields.into_iter().find(|(name, _)| name.as_text() == Some("authData"))?.1.into_bytes().ok()
     }

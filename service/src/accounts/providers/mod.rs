@@ -104,6 +104,3 @@ pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error
     let login = logins::find(&system.store.read().await?, login).await?;
     Ok(login.is_some_and(|login| password::is_usable(system, &login)))
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::accounts_providers::*;

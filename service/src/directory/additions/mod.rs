@@ -118,7 +118,7 @@ impl<'a> Additions<'a> {
         let mut named = AccessBody::default();
         if let Some(team) = team {
             access = ResourceAccess::for_team(team.id.into());
-            named = AccessBody::new(AccessMode::Restricted, vec![GrantBody::for_team(team.name)]);
+            named = AccessBody { mode: AccessMode::Restricted, grants: vec![GrantBody::for_team(team.name)] };
         }
         if let Some(account) = account {
             access = access.with_service_account(account.id.into());

@@ -5,7 +5,7 @@ use super::reader::{ProjectList, Row};
 use crate::directory::additions::{Additions, Grantees};
 use crate::{System, input};
 use governance::ids::{ProjectId, TeamId};
-use governance::policy::production::{PRODUCTION, means_production, not_covering_any, preset_counts_as};
+use governance::policy::production::{PRODUCTION, means_production, not_covering, preset_counts_as};
 use governance::resources::{Environment, Project};
 use governance::wire::project_lists::{ImportedEnvironment, ImportedProject, ProjectImport};
 use governance::{Facts, FieldErrors, Place, names};
@@ -110,8 +110,10 @@ impl<'a> Plan<'a> {
         let mut imported = ImportedProject::default();
         imported.slug.clone_from(&project.slug);
         imported.name.clone_from(&project.name);
-        imported.environments =
-            names.iter().map(|name| ImportedEnvironment::new(name.clone(), preset_counts_as(name))).collect();
+        imported.environments = names
+            .iter()
+            .map(|name| ImportedEnvironment { name: name.clone(), counts_as: preset_counts_as(name) })
+            .collect();
         imported
     }
 
@@ -128,8 +130,7 @@ impl<'a> Plan<'a> {
         let environments = self.result.projects.iter().flat_map(|project| &project.environments);
         let production =
             BTreeSet::from_iter(environments.filter(|one| is_production(one)).map(|one| one.name.as_str()));
-        let missing =
-            production.into_iter().flat_map(|name| not_covering_any(&self.facts.policies, &[name, PRODUCTION]));
+        let missing = production.into_iter().flat_map(|name| not_covering(&self.facts.policies, &[name, PRODUCTION]));
         let missing = list_if_any(BTreeSet::from_iter(missing).into_iter().map(str::to_owned).collect());
         let all = [
             missing.map(|policies| t!(project_lists.not_covered, policies)),

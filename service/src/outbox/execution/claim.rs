@@ -37,7 +37,6 @@ pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Er
     let payload = requests::payload(&tx, due.request).await?;
     let executor_label = format!("{} ({})", execution.executor_label, executor.host());
     let digest = payload::digest(payload.as_ref());
-    let digest = payload::digest_to_compare(loaded.request.digest, digest, payload.as_ref());
     let decision =
         match loaded.request.clone().claim_for_executor(&facts, &executor_label, system.new_id(), digest, now) {
             Ok(decision) => decision,

@@ -111,7 +111,7 @@ impl OutgoingRerun {
         if round.job.rerun.has_post_for(post.job) {
             round.job.rerun.posts.retain(|earlier| earlier.job != post.job);
         } else {
-            let link = JobLink::new(self.token.host, self.job.origin.job_url(post.job));
+            let link = JobLink { host: self.token.host, url: self.job.origin.job_url(post.job) };
             round.record(&round.request().rerun_job(link, round.now)).await?;
         }
         post.round = round.job.rerun.ready_at;

@@ -32,7 +32,6 @@ const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
 const MAX_PAUSE: TimeDelta = TimeDelta::hours(1);
 
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Reruns;
 
 /// A leased look at a job.

@@ -220,7 +220,7 @@ impl Addressee<'_> {
             zone,
             public_url,
         }
-        .render_for_job(&TimingBrief::new(request, facts, now), &job);
+        .render(&TimingBrief::new(request, facts, now), &job);
         Ok(Plan::Send { recipient, content: Some(content), stays_live: row.is_live && can_change(kind, state) })
     }
 }

@@ -22,7 +22,7 @@ pub async fn review(system: &System, caller: &Caller, id: RequestId, body: Revie
             .with_comment(&comment)
             .despite_newer(body.superseded_by)
             .with_confirmation(caller.confirmed);
-        Ok(request.add_review(input, facts, system.now())?)
+        Ok(request.review(input, facts, system.now())?)
     })
     .await
 }

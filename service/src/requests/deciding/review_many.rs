@@ -2,10 +2,10 @@
 
 use super::review::review;
 use crate::blocking::blocking;
-use crate::requests::lists::list::{RequestViewBuilder, view_builder_for};
-use crate::requests::opening::payload_digest;
+use crate::requests::lists::list::view_builder_for;
 use crate::store::Tx;
 use crate::store::organization::facts;
+use crate::store::requests::bound_inputs;
 use crate::store::requests::{self, narrowed_doubts, request_history};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
@@ -16,39 +16,16 @@ use std::collections::BTreeSet;
 
 type BulkReviewResult = (RequestRef, Result<RequestView, Error>);
 
-/// Returns the views of the requests selected for a bulk review, in the order of `ids` and without duplicates. Fails if
-/// any is unknown, or if there are more than [`MAX_BULK_REVIEW_REQUESTS`].
-#[operation]
-pub async fn show_for_bulk_review(
-    system: &System,
-    caller: &Caller,
-    ids: &[RequestId],
-) -> Result<Vec<RequestView>, Error> {
-    caller.require_scope(TokenScope::RequestsRead)?;
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
-    load_views(tx, system, caller, dedupe_and_check_limit(ids)?, RequestView::new).await
-}
-
 /// Returns the list views of any number of requests, in the order of `ids`.
 #[operation]
 pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    load_views(tx, system, caller, ids.iter().copied(), view_builder_for(caller)).await
-}
-
-async fn load_views(
-    tx: Tx,
-    system: &System,
-    caller: &Caller,
-    ids: impl IntoIterator<Item = RequestId>,
-    view_of: RequestViewBuilder,
-) -> Result<Vec<RequestView>, Error> {
+    let view_of = view_builder_for(caller);
     let mut found: Vec<Request> = Vec::new();
     for id in ids {
-        found.push(requests::read(&tx, caller.reader(), id, system.now()).await?);
+        found.push(requests::read(&tx, caller.reader(), *id, system.now()).await?);
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
@@ -87,7 +64,7 @@ pub async fn review_many(
         for id in dedupe_and_check_limit(ids)? {
             chosen.push(requests::read(&tx, caller.reader(), id, system.now()).await?);
         }
-        payload_digest::recompute_exact_digests(&tx, &mut chosen).await?;
+        recompute_exact_digests(&tx, &mut chosen).await?;
     }
     // A request's action and payload never change, so this check still holds when each is reviewed.
     check_bulk_review(&chosen)?;
@@ -107,4 +84,18 @@ fn dedupe_and_check_limit(ids: &[RequestId]) -> Result<Vec<RequestId>, Error> {
         return Err(Error::field("requests", t!(requests.too_many_selected, most = MAX_BULK_REVIEW_REQUESTS)));
     }
     Ok(ids)
+}
+
+/// Replaces each request's digest with the exact digest of its payload and bound inputs, so that requests can be
+/// compared. Release 0.1.0 rounded JSON numbers, so a digest that it stored can stand for several payloads.
+async fn recompute_exact_digests(tx: &Tx, chosen: &mut [Request]) -> Result<(), Error> {
+    let media_types = requests::media_types(tx, chosen.iter().map(|request| request.id)).await?;
+    let is_json = |request: &&mut Request| media_types.get(&request.id).is_some_and(|kind| kind == "application/json");
+    for request in chosen.iter_mut().filter(is_json) {
+        if let Some(payload) = requests::payload(tx, request.id).await? {
+            let bound = bound_inputs::read(tx, request.id).await?;
+            request.digest = blocking(move || bound.digest_with(payload.digest())).await?;
+        }
+    }
+    Ok(())
 }

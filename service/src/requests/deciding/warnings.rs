@@ -2,22 +2,13 @@
 
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::{Caller, Error, System};
+use crate::{Caller, Error};
 use governance::Timestamp;
 use governance::ids::RequestId;
 use governance::superseding::Cutoff;
-use governance::wire::directory::TokenScope;
 
 /// Returns a sentence if break-glass or a later plan has outdated the request or its planned start has passed, and for
 /// each policy that the caller's approval as a delegate would leave without enough approvers.
-#[operation]
-pub async fn approval_warnings(system: &System, caller: &Caller, id: RequestId) -> Result<Vec<String>, Error> {
-    caller.require_scope(TokenScope::RequestsRead)?;
-    let (tx, now) = (system.store.read().await?, system.now());
-    tx.permissions(caller).await?;
-    load_warnings(&tx, caller, &RequestWithFacts::read(&tx, caller.reader(), id, now).await?, now).await
-}
-
 pub(in crate::requests) async fn load_warnings(
     tx: &Tx,
     caller: &Caller,

@@ -19,19 +19,12 @@ pub struct InboxCounts {
     pub stale: u64,
     /// The caller's own unfinished requests.
     pub mine: u64,
-}
-
-/// The numbers on the inbox's tabs.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct InboxTotals {
-    pub counts: InboxCounts,
     /// Pending requests that don't need the caller's approval.
     pub others: u64,
 }
 
 #[operation]
-pub async fn totals(system: &System, caller: &Caller) -> Result<InboxTotals, Error> {
+pub async fn counts(system: &System, caller: &Caller) -> Result<InboxCounts, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -55,7 +48,7 @@ pub async fn totals(system: &System, caller: &Caller) -> Result<InboxTotals, Err
             counts.stale += u64::from(pending && request.opened_at < stale_before);
             counts.mine += u64::from(open && request.requester == caller.member);
         }
-        InboxTotals { counts, others: counts.pending.saturating_sub(needed.ids.len() as u64) }
+        InboxCounts { others: counts.pending.saturating_sub(needed.ids.len() as u64), ..counts }
     })
     .await
 }

@@ -2,7 +2,7 @@
 
 use crate::audit::export::csv::encode_rows;
 use crate::page::{MAX_PAGE_SIZE, PageRequest};
-use crate::requests::{OpenedIn, Order, RequestListFilter, RequestQuery, find};
+use crate::requests::{Order, RequestQuery, find};
 use crate::store::organization::{facts, organizations};
 use crate::store::requests::request_history::{self, RequestHistory};
 use crate::{Caller, Error, System};
@@ -65,20 +65,9 @@ enum Stage {
     Done,
 }
 
-/// The short form of [`begin_matching`].
-#[operation]
-pub async fn begin(
-    system: &System,
-    caller: &Caller,
-    filter: RequestListFilter,
-    period: OpenedIn,
-) -> Result<RequestExport, Error> {
-    begin_matching(system, caller, RequestQuery::new(filter, period)).await
-}
-
 /// Starts an export of the matching requests, oldest first. Every member can export them.
 #[operation]
-pub async fn begin_matching(system: &System, caller: &Caller, mut query: RequestQuery) -> Result<RequestExport, Error> {
+pub async fn begin(system: &System, caller: &Caller, mut query: RequestQuery) -> Result<RequestExport, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     if query.period.from.zip(query.period.until).is_some_and(|(from, until)| from > until) {
         return Err(Error::field("from", t!(insights.from_after_until)));
@@ -87,7 +76,7 @@ pub async fn begin_matching(system: &System, caller: &Caller, mut query: Request
     tx.permissions(caller).await?;
     let organization = organizations::load_view(&tx, caller.organization).await?;
     let day = system.now().with_timezone(&facts::settings(&tx, caller.organization).await?.timezone).date_naive();
-    (query.filter.order, query.filter.emergencies_first) = (Order::Oldest, false);
+    (query.order, query.emergencies_first) = (Order::Oldest, false);
     Ok(RequestExport {
         file_name: format!("countersign-requests-{}-{day}.csv", organization.slug),
         system: system.clone(),

@@ -64,10 +64,10 @@ impl OpenedIn {
     }
 }
 
-/// A filter for lists of requests. Unset fields match every request, and an unknown name matches none. A resource
+/// Selects the requests of a list or an export. Unset fields match every request, and an unknown name matches none. A resource
 /// matches the requests that target or affect it: a policy change, for example, can affect several environments.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RequestListFilter {
+pub struct RequestQuery {
     pub status: Option<StatusFilter>,
     pub kind: Option<ActionType>,
     /// Whether the caller can currently approve the request.
@@ -97,11 +97,21 @@ pub struct RequestListFilter {
     /// Whether to list pending break-glass requests at the top of the first page, regardless of `order`. Later pages
     /// omit them.
     pub emergencies_first: bool,
+    pub period: OpenedIn,
+    pub date: RequestDate,
+    pub basis: Option<ApprovalBasis>,
+    /// Whether a list has the number of eligible approvers instead of their names.
+    pub counts_approvers: bool,
+    /// Whether `status` counts an overtaken request as decided, as the inbox does.
+    pub overtaken_is_decided: bool,
+    /// Whether the type `rollback` also finds a Cluster Rollback, whose type is `cluster`.
+    pub finds_cluster_rollbacks: bool,
+    /// Whether to leave out the starts of break-glass that needed no approval.
+    pub hides_free_session_starts: bool,
 }
 
 /// The time of a request that a period selects by.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RequestDate {
     #[default]
     Opened,
@@ -121,37 +131,7 @@ impl FromStr for RequestDate {
     }
 }
 
-/// Everything that selects requests for a list or an export.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct RequestQuery {
-    pub filter: RequestListFilter,
-    pub period: OpenedIn,
-    pub date: RequestDate,
-    pub basis: Option<ApprovalBasis>,
-    /// Whether a list has the number of eligible approvers instead of their names.
-    pub counts_approvers: bool,
-    /// Whether the filter's status counts an overtaken request as decided, as the inbox does.
-    pub overtaken_is_decided: bool,
-    /// Whether the type `rollback` also finds a Cluster Rollback, whose type is `cluster`.
-    pub finds_cluster_rollbacks: bool,
-    /// Whether to leave out the starts of break-glass that needed no approval.
-    pub hides_free_session_starts: bool,
-}
-
 impl RequestQuery {
-    pub fn new(filter: RequestListFilter, period: OpenedIn) -> Self {
-        Self { filter, period, ..Self::default() }
-    }
-}
-
-impl From<&RequestListFilter> for RequestQuery {
-    fn from(filter: &RequestListFilter) -> Self {
-        Self::new(filter.clone(), OpenedIn::default())
-    }
-}
-
-impl RequestListFilter {
     /// Converts the filter to search criteria, except for `can_approve` and `needs_me`. Returns `None` if the filter
     /// names something that doesn't exist.
     pub(in crate::requests) fn criteria(

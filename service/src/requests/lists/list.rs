@@ -1,6 +1,6 @@
 //! Lists requests for the inbox.
 
-use super::filter::{OpenedIn, RequestDate, RequestListFilter, RequestQuery};
+use super::filter::{OpenedIn, RequestDate, RequestQuery};
 use super::policy_changes;
 use crate::blocking::blocking_if_many_members;
 use crate::page::PageRequest;
@@ -25,17 +25,6 @@ use governance::wire::requests::{RequestContext, RequestView, RequestWithContext
 use governance::{Facts, Request, Roster, Timestamp, payload};
 use std::collections::BTreeMap;
 
-/// The short form of [`list_matching`].
-#[operation]
-pub async fn list(
-    system: &System,
-    caller: &Caller,
-    filter: &RequestListFilter,
-    seek: &PageRequest,
-) -> Result<Page<RequestView>, Error> {
-    list_matching(system, caller, &filter.into(), seek).await
-}
-
 /// A function that builds a request's view, such as [`RequestView::new`].
 pub(in crate::requests) type RequestViewBuilder =
     fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
@@ -47,7 +36,7 @@ pub(in crate::requests) fn view_builder_for(caller: &Caller) -> RequestViewBuild
 
 /// Returns the matching requests, in the filter's order. A cursor is only valid for the order that produced it.
 #[operation]
-pub async fn list_matching(
+pub async fn list(
     system: &System,
     caller: &Caller,
     query: &RequestQuery,
@@ -58,7 +47,7 @@ pub async fn list_matching(
     Ok(Page { items: items.into_iter().map(|request| request.view).collect(), next })
 }
 
-/// Like [`list_matching`], with the part of each context that needs no query, and the comparisons of open requests. A
+/// Like [`list`], with the part of each context that needs no query, and the comparisons of open requests. A
 /// web page also gets what its rows show: the progress, all comparisons, and the summary of a payload or a policy
 /// change.
 #[operation]
@@ -181,7 +170,7 @@ async fn build_page(
                 context.policy_change = policy_changes.remove(&request.id);
                 context.progress = progress(request, &view, viewer.member, &facts);
             }
-            RequestWithContext::new(view, context)
+            RequestWithContext { view, context }
         };
         let items = found.iter().map(build).collect();
         LoadedPage { page: Page { items, next }, requests: found, roster: facts.roster.clone() }
@@ -238,15 +227,14 @@ pub(crate) async fn find(
     facts: &Facts,
     now: Timestamp,
 ) -> Result<Page<Request>, Error> {
-    let filter = &query.filter;
     let page = RequestPageSpec {
-        order: filter.order,
-        after: parse_cursor_for_order(seek, filter.order)?,
+        order: query.order,
+        after: parse_cursor_for_order(seek, query.order)?,
         limit: seek.limit() + 1,
     };
-    let criteria = match filter.criteria(caller, facts, now) {
+    let criteria = match query.criteria(caller, facts, now) {
         Some(criteria) => {
-            let adds_cluster_rollbacks = query.finds_cluster_rollbacks && filter.kind == Some(ActionType::Rollback);
+            let adds_cluster_rollbacks = query.finds_cluster_rollbacks && query.kind == Some(ActionType::Rollback);
             let criteria = RequestCriteria {
                 adds_cluster_rollbacks,
                 hides_free_session_starts: query.hides_free_session_starts,
@@ -259,15 +247,15 @@ pub(crate) async fn find(
         None => None,
     };
     let criteria = match criteria {
-        Some(criteria) => apply_can_approve(tx, caller, filter, criteria, facts, now).await?,
+        Some(criteria) => apply_can_approve(tx, caller, query, criteria, facts, now).await?,
         None => None,
     };
     let criteria = match criteria {
-        Some(criteria) => apply_needs_me(tx, caller, filter, criteria, facts, now).await?,
+        Some(criteria) => apply_needs_me(tx, caller, query, criteria, facts, now).await?,
         None => None,
     };
     let Some(mut criteria) = criteria else { return Ok(Page { items: Vec::new(), next: None }) };
-    let emergencies = if filter.emergencies_first
+    let emergencies = if query.emergencies_first
         && matches!(criteria.states, RequestStateFilter::All | RequestStateFilter::Pending)
     {
         with_open_requests(tx, caller.organization, |all| all.emergencies(now)).await?
@@ -277,12 +265,12 @@ pub(crate) async fn find(
     let mut items = if emergencies.is_empty() || page.after.is_some() {
         Vec::new()
     } else {
-        search::find_by_ids(tx, caller.reader(), &criteria, &emergencies, filter.order, now).await?
+        search::find_by_ids(tx, caller.reader(), &criteria, &emergencies, query.order, now).await?
     };
     criteria.excluded = emergencies;
     let mut others = search::find(tx, caller.reader(), &criteria, &page, now).await?;
     let next = seek.truncate_to_page(&mut others, |request| {
-        filter.order.cursor(request.number, request.definition.risk).to_string()
+        query.order.cursor(request.number, request.definition.risk).to_string()
     });
     items.extend(others);
     Ok(Page { items, next })
@@ -319,12 +307,12 @@ async fn apply_period(
 async fn apply_can_approve(
     tx: &Tx,
     caller: &Caller,
-    filter: &RequestListFilter,
+    query: &RequestQuery,
     mut criteria: RequestCriteria,
     facts: &Facts,
     now: Timestamp,
 ) -> Result<Option<RequestCriteria>, Error> {
-    let Some(expected) = filter.can_approve else { return Ok(Some(criteria)) };
+    let Some(expected) = query.can_approve else { return Ok(Some(criteria)) };
     // Tokens never review.
     if caller.token.is_some() {
         return Ok((!expected).then_some(criteria));
@@ -352,12 +340,12 @@ async fn apply_can_approve(
 async fn apply_needs_me(
     tx: &Tx,
     caller: &Caller,
-    filter: &RequestListFilter,
+    query: &RequestQuery,
     mut criteria: RequestCriteria,
     facts: &Facts,
     now: Timestamp,
 ) -> Result<Option<RequestCriteria>, Error> {
-    let Some(expected) = filter.needs_me else { return Ok(Some(criteria)) };
+    let Some(expected) = query.needs_me else { return Ok(Some(criteria)) };
     // Only pending requests need an approver, and tokens never review.
     let possible =
         caller.token.is_none() && matches!(criteria.states, RequestStateFilter::All | RequestStateFilter::Pending);

@@ -37,8 +37,7 @@ pub(super) async fn summarize(
     let proposed = policies::proposed_changes(tx, others).await?;
     let facts = facts.clone();
     let plan = move || {
-        for (id, set, payload) in proposed {
-            let facts = set.facts_for_payload(&payload, &facts);
+        for (id, set) in proposed {
             let changes =
                 if states[&id].is_open() { set.planned(&facts, now) } else { set.headlines_only(&facts, now) };
             found.extend(PolicyChangeSummary::new(&changes).map(|summary| (id, summary)));

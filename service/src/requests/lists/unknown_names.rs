@@ -1,6 +1,6 @@
 //! Finds the names in a filter that match nothing, so that a typo doesn't pass for an empty list.
 
-use super::filter::{RequestListFilter, matching_environments};
+use super::filter::{RequestQuery, matching_environments};
 use crate::store::organization::facts;
 use crate::store::requests::search::lookup_tables;
 use crate::{Caller, Error, System};
@@ -11,7 +11,7 @@ use governance::{Facts, FieldErrors, names};
 
 /// Returns a sentence for each field of the filter whose name is unknown.
 #[operation]
-pub async fn unknown_names(system: &System, caller: &Caller, filter: &RequestListFilter) -> Result<FieldErrors, Error> {
+pub async fn unknown_names(system: &System, caller: &Caller, filter: &RequestQuery) -> Result<FieldErrors, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

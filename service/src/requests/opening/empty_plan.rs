@@ -11,8 +11,7 @@ use governance::RequestFacts;
 use governance::pipelines::VerifiedJob;
 use governance::request::{Request, RequestInput};
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView, RequestRef, check_text};
-use governance::{Action, Executor, Facts, Permission, Target, Timestamp, payload};
-use std::collections::BTreeSet;
+use governance::{Action, Executor, Facts, Permission, Target, Timestamp};
 
 /// Needs `requests.open`. `token_secret` is the secret that authenticated the caller. Nothing changes unless a job got
 /// it for its ID token. A repeat from the same run records nothing new.
@@ -68,19 +67,12 @@ pub(super) async fn record_input(
     facts: &Facts,
 ) -> Result<RequestInput, Error> {
     let people = RequesterAttribution::resolve(system, caller, job, None, &facts.roster)?;
+    let number = events::next_request_number(tx, caller.organization).await?.unsigned_abs();
     Ok(RequestInput {
-        id: system.new_id(),
-        number: events::next_request_number(tx, caller.organization).await?.unsigned_abs(),
-        action,
-        target,
-        touches: BTreeSet::new(),
-        requester: people.requester,
         token: caller.token.as_ref().map(|token| token.id),
         opened_by: people.opened_by,
         triggered_by: people.triggered_by,
-        reason: String::new(),
-        digest: payload::digest(None),
-        resubmission_of: None,
+        ..RequestInput::new(system.new_id(), number, action, target, people.requester)
     })
 }
 

@@ -6,7 +6,6 @@ pub(super) mod empty_plan;
 pub mod gated;
 pub(crate) mod new_request;
 pub(crate) mod open;
-pub(super) mod payload_digest;
 mod proposed_changes;
 mod refused_plan;
 pub(super) mod requestable;

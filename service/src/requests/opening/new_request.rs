@@ -17,7 +17,7 @@ use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::options::RequestOptions;
 use governance::payload::{self, BoundInputs, Payload};
 use governance::pipelines::VerifiedJob;
-use governance::request::{Access, Admission, OpenInput, Outcome, Request, RequestInput};
+use governance::request::{Access, Admission, Outcome, Request, RequestInput};
 use governance::superseding::{Lineage, is_plan, plan_digest};
 use governance::{Action, Executor, Facts, Refusal, RequestFacts, Roster, Target, Timestamp};
 use std::collections::BTreeSet;
@@ -86,6 +86,9 @@ impl NewRequest {
             reason: self.reason.clone(),
             digest: self.bound.digest_with(payload::digest(self.payload.as_ref())),
             resubmission_of: self.resubmission_of.as_ref().map(|earlier| (earlier.id, earlier.number)),
+            options: self.options.clone(),
+            assessment: None,
+            admission: self.admission.clone().map(|(_, admission)| admission),
         }
     }
 
@@ -107,19 +110,14 @@ impl NewRequest {
         facts: &Facts,
         now: Timestamp,
     ) -> Result<(Outcome, Option<ChangeSummary>), Refusal> {
-        let options = self.options.clone();
         if let Some(Ok(access)) = self.payload.as_ref().and_then(Access::from_payload) {
-            return Ok((access.open(input, options, facts, now)?, Some(access.summary(&facts.directory))));
+            return Ok((access.open(input, facts, now)?, Some(access.summary(&facts.directory))));
         }
 
         // A payload says nothing about an action that Countersign runs itself.
         let summary = if self.action.executor() == Executor::Countersign { None } else { self.summary.take() };
-        let admission = self.admission.clone().map(|(_, admission)| admission);
-        let mut input = OpenInput::new(input).with_options(options).with_admission(admission);
-        if let Some(summary) = &summary {
-            input = input.with_assessment(summary.assessment());
-        }
-        Ok((Request::open_with(input, facts, now)?, summary))
+        let assessment = summary.as_ref().map(ChangeSummary::assessment);
+        Ok((Request::open(RequestInput { assessment, ..input }, facts, now)?, summary))
     }
 
     /// Returns the job's run, with its plan if it has one.

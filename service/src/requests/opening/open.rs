@@ -1,4 +1,4 @@
-//! The operations that open a request.
+//! The operation that opens a request.
 
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::earlier_starters::Attempt;
@@ -23,8 +23,6 @@ use governance::change_summary::MAX_LEG_BYTES;
 use governance::comparison::Comparison;
 use governance::gate::supplied_permission;
 use governance::ids::RequestId;
-use governance::options::OptionsBody;
-use governance::payload::BoundInputs;
 use governance::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob};
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext};
 use governance::{Permission, Timestamp};
@@ -32,41 +30,27 @@ use governance::{Permission, Timestamp};
 /// A request that was opened by this call, or by an earlier call with the same idempotency key.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OpenedRequest {
-    pub request: RequestView,
+    /// Has only the part of the context that is stored with the request.
+    pub request: RequestWithContext,
     /// Whether this call opened the request.
     pub created: bool,
 }
 
-/// The input of [`submit`].
+/// The input of [`open`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Submission {
     pub body: OpenBody,
-    /// The files or the command line that the approval also covers.
-    pub bound: BoundInputs,
-    /// The planned start, the artifact and the ticket.
-    pub options: OptionsBody,
     /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg. Requests
     /// stay apart if they have verified runs and different legs.
     pub leg: Option<String>,
     /// The author of the job's commit, as in `triggeredBy`. Counts only if a listed bot started the job.
     pub commit_author: Option<String>,
-    /// See [`SubmissionBody::commits`](governance::wire::requests::SubmissionBody::commits).
-    pub commits: Option<String>,
     secret_hash: Option<String>,
 }
 
 impl Submission {
     pub fn new(body: OpenBody) -> Self {
-        Self {
-            body,
-            bound: BoundInputs::default(),
-            options: OptionsBody::default(),
-            leg: None,
-            commit_author: None,
-            commits: None,
-            secret_hash: None,
-        }
+        Self { body, leg: None, commit_author: None, secret_hash: None }
     }
 
     /// Names the secret that authenticated the caller. If a job got it for its ID token, the request records that job's
@@ -77,51 +61,17 @@ impl Submission {
     }
 }
 
-/// Like [`OpenedRequest`], with the part of the context that is stored with the request.
-#[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
-pub struct SubmittedRequest {
-    pub request: RequestWithContext,
-    pub created: bool,
-}
-
-/// The short form of [`submit`], without bound inputs or options.
-#[operation]
-pub async fn open(
-    system: &System,
-    caller: &Caller,
-    body: OpenBody,
-    key: Option<&Idempotency>,
-) -> Result<OpenedRequest, Error> {
-    open_with_options(system, caller, body, &BoundInputs::default(), &OptionsBody::default(), key).await
-}
-
-/// Like [`submit`], without an origin and a context.
-#[operation]
-pub async fn open_with_options(
-    system: &System,
-    caller: &Caller,
-    body: OpenBody,
-    bound: &BoundInputs,
-    options: &OptionsBody,
-    key: Option<&Idempotency>,
-) -> Result<OpenedRequest, Error> {
-    let submission = Submission { bound: bound.clone(), options: options.clone(), ..Submission::new(body) };
-    let SubmittedRequest { request, created } = submit(system, caller, submission, key).await?;
-    Ok(OpenedRequest { request: request.view, created })
-}
-
 /// Opens a request on behalf of the caller, who needs `requests.open`.
 ///
 /// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
 /// idempotency key was used for a different call.
 #[operation]
-pub async fn submit(
+pub async fn open(
     system: &System,
     caller: &Caller,
     submission: Submission,
     key: Option<&Idempotency>,
-) -> Result<SubmittedRequest, Error> {
+) -> Result<OpenedRequest, Error> {
     let Submission { body, leg, commit_author, secret_hash, .. } = &submission;
     check_leg(leg.as_deref())?;
     if commit_author.as_ref().is_some_and(|author| author.len() > MAX_AUTHOR_BYTES) {
@@ -165,7 +115,7 @@ pub(super) async fn load_job(
     pipeline_sessions::job(&system.store.read_autocommit().await?, job.id, secret_hash).await
 }
 
-/// The arguments of [`submit`], with what was worked out before the transaction.
+/// The arguments of [`open`], with what was worked out before the transaction.
 #[derive(Clone, Copy)]
 pub(super) struct OpenCall<'a> {
     pub system: &'a System,
@@ -185,7 +135,7 @@ impl<'a> OpenCall<'a> {
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
-async fn validate_and_open(call: OpenCall<'_>) -> Result<SubmittedRequest, Error> {
+async fn validate_and_open(call: OpenCall<'_>) -> Result<OpenedRequest, Error> {
     let OpenCall { system, caller, key, .. } = call;
     let body = &call.submission.body;
     let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
@@ -200,10 +150,7 @@ async fn validate_and_open(call: OpenCall<'_>) -> Result<SubmittedRequest, Error
 /// Signals that the action's schema changed after the payload was validated. Holds the new schema.
 struct SchemaChanged(Option<String>);
 
-async fn try_open(
-    call: OpenCall<'_>,
-    payload: &CheckedPayload,
-) -> Result<Result<SubmittedRequest, SchemaChanged>, Error> {
+async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result<OpenedRequest, SchemaChanged>, Error> {
     let OpenCall { system, caller, key, .. } = call;
     let body = &call.submission.body;
     let tx = system.store.write_as(caller).await?;
@@ -230,11 +177,11 @@ async fn try_open(
     let mut done = open_in_transaction(&tx, system, caller, new, facts).await?;
     let comparison = comparison::store_new(&tx, &mut done.loaded, call.reading, call.early, system.now()).await?;
     record_created(&tx, caller, key, done.loaded.request.id.0, system.now()).await?;
-    Ok(Ok(SubmittedRequest { request: commit_for_requester(tx, call, done, comparison).await?, created: true }))
+    Ok(Ok(OpenedRequest { request: commit_for_requester(tx, call, done, comparison).await?, created: true }))
 }
 
 /// Answers a call whose idempotency key has already opened this request.
-async fn repeat(tx: Tx, call: OpenCall<'_>, id: RequestId) -> Result<SubmittedRequest, Error> {
+async fn repeat(tx: Tx, call: OpenCall<'_>, id: RequestId) -> Result<OpenedRequest, Error> {
     let now = call.system.now();
     let mut current = RequestWithFacts::read(&tx, call.caller.reader(), id, now).await?;
     let gives_way = gives_way_to_rollback(&tx, &current, now).await?;
@@ -247,7 +194,7 @@ async fn repeat(tx: Tx, call: OpenCall<'_>, id: RequestId) -> Result<SubmittedRe
     let comparison = current.loaded.hints.comparison()?;
     let mut request = commit_for_requester(tx, call, current, comparison).await?;
     request.context.resubmit_to_roll_back = gives_way;
-    Ok(SubmittedRequest { request, created: false })
+    Ok(OpenedRequest { request, created: false })
 }
 
 /// Makes a later attempt the job of an open request.
@@ -281,5 +228,5 @@ async fn commit_for_requester(
 
     context.cancelled_automatically = parts.cancellation.is_automatic;
     let view = parts.build_view_async(current).await?;
-    Ok(RequestWithContext::new(RequestView { token_not_covered_by: session, ..view }, context))
+    Ok(RequestWithContext { view: RequestView { token_not_covered_by: session, ..view }, context })
 }

@@ -19,7 +19,7 @@ pub(super) async fn add_to_evidence(
 ) -> Result<(), Error> {
     let (Gate::Pending, Some(payload)) = (request.gate, payload) else { return Ok(()) };
     let Some(set) = request.requested_changes(payload, now) else { return Ok(()) };
-    let facts = set.facts_for_payload(payload, facts);
+    let facts = facts.clone();
     let proposed = blocking(move || set.planned(&facts, now)).await?;
     tx.evidence().propose(proposed);
     Ok(())

@@ -63,11 +63,11 @@ async fn try_record(
     let mut input = record_input(&tx, system, caller, job, action, target, &facts).await?;
     input.reason = check_text("reason", &body.reason).unwrap_or_default();
     input.digest = digest;
-    let assessment = summary.map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
+    input.assessment = summary.map(ChangeSummary::assessment);
     let mut own = RequestFacts::default();
     own.lineage = lineage;
     let facts = facts.with_request(input.id, own);
-    let outcome = Request::open_refused_plan(input, assessment, &facts, system.now())?.with_origin(Some(origin));
+    let outcome = Request::open_refused_plan(input, &facts, system.now())?.with_origin(Some(origin));
     requests::insert(&tx, organization, &outcome, plan.as_ref(), summary, &facts).await?;
     tx.commit().await
 }

@@ -19,7 +19,7 @@ pub(super) async fn validate(
     payload: Result<Option<Payload>, FieldErrors>,
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
-    let Submission { body, bound, leg, .. } = call.submission;
+    let Submission { body, leg, .. } = call.submission;
     let mut fields = Fields { call, facts, errors: FieldErrors::default() };
 
     let (action, target) = fields.find_action_and_target(payload.as_ref().ok().and_then(Option::as_ref));
@@ -45,7 +45,7 @@ pub(super) async fn validate(
     Ok(NewRequest {
         summary: call.reading.map(|reading| reading.summary.clone()),
         ruled_out: call.reading.map(|reading| reading.ruled_out).unwrap_or_default(),
-        bound: bound.clone(),
+        bound: body.bound.clone(),
         options,
         resubmission_of,
         triggered_by,
@@ -95,7 +95,7 @@ impl Fields<'_> {
 
     fn check_timed_access(&mut self, access: Result<Access, FieldErrors>, action: Option<Action>) {
         // Otherwise the access would count as the artifact's run, for staging first.
-        if access.as_ref().is_ok_and(Access::is_role) && self.call.submission.options.artifact.is_some() {
+        if access.as_ref().is_ok_and(Access::is_role) && self.call.submission.body.artifact.is_some() {
             self.errors.add("artifact", t!(credentials.role_has_no_artifact));
         }
         self.accept(access.and_then(|access| check_access(&access, action, self.call.system)));
@@ -103,7 +103,7 @@ impl Fields<'_> {
 
     /// Also returns the break-glass session for which the request opens despite a freeze.
     fn check_options(&mut self, action: Action, target: &Target) -> (RequestOptions, Option<BreakGlassSessionId>) {
-        let options = &self.call.submission.options;
+        let options = self.call.submission.body.options();
         let actor = &self.call.caller.actor();
         let now = self.call.system.now();
 

@@ -38,8 +38,6 @@ use governance::ids::{EnvironmentId, RequestId};
 pub(super) const RECENT_SUCCESSES: u16 = 20;
 /// An environment with many parts or legs needs more.
 const MAX_SUCCESSES: u16 = 1_000;
-/// Releases from before 0.6.0 have no outline, so their payloads must be read.
-const MAX_PAYLOADS_READ: usize = 12;
 
 /// Picks the base among the successes up to `newest`. `recent` has the environment's last ones. `memory` is exchanged
 /// if it has to read a payload.
@@ -67,15 +65,12 @@ pub(super) async fn find_base(
     }
 
     let mut search = BaseSearch::new(outline, reason, &successes);
-    let mut payloads_read = 0;
-    for mut success in successes {
+    for (position, mut success) in successes.into_iter().enumerate() {
         let found = match success.outline.take() {
             Some(stored) => Some(stored),
-            None if payloads_read == MAX_PAYLOADS_READ || search.is_certain() => break,
-            None => {
-                payloads_read += 1;
-                read_outline(system, success.id, memory).await?
-            }
+            // Releases from before 0.6.0 have no stored outline, and reading a payload is slow.
+            None if position >= usize::from(RECENT_SUCCESSES) || search.is_certain() => break,
+            None => read_outline(system, success.id, memory).await?,
         };
         if let Some(outline) = found {
             search.add(&success, outline);
@@ -100,7 +95,7 @@ impl BaseSearch {
     }
 
     fn add(&mut self, success: &Success, outline: ReleaseOutline) {
-        self.past.push(PastRelease::new(success.id, self.legs.complete(outline, &success.reason)));
+        self.past.push(PastRelease { id: success.id, outline: self.legs.complete(outline, &success.reason) });
     }
 
     fn choose(&self) -> Result<ChosenBase, BaseDoubt> {

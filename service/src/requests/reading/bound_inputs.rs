@@ -8,7 +8,7 @@ use governance::payload::BoundInputs;
 use governance::wire::directory::TokenScope;
 
 /// Returns a request's bound inputs, which are empty for most requests. Hides the command's secrets from
-/// a caller who [can't reveal](crate::requests::can_reveal_secrets) them.
+/// a caller who [can't reveal](governance::Request::can_reveal_secrets) them.
 #[operation]
 pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Result<BoundInputs, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;

@@ -3,12 +3,11 @@
 use crate::Error;
 use crate::store::{Tx, break_glass, requests};
 use governance::ids::{BreakGlassSessionId, OrganizationId};
-use governance::wire::break_glass::{SessionPurpose, SessionRequest};
+use governance::wire::break_glass::{SessionPayload, SessionPurpose};
 use governance::{Action, Request, Roster, StateName, Timestamp};
 
 /// The break-glass session that let a request through. Every member can read a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BypassSession {
     /// The holder's name.
     pub holder: String,
@@ -17,7 +16,6 @@ pub struct BypassSession {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BypassReview {
     /// The reviewer's name.
     pub reviewer: String,
@@ -62,7 +60,7 @@ pub(super) async fn find_started_session(
         return Ok(Some(stored.session.id));
     }
     let payload = requests::payload(tx, request.id).await?;
-    Ok(match payload.and_then(|payload| SessionRequest::read(request.action, &payload)?.purpose) {
+    Ok(match payload.and_then(|payload| SessionPayload::read(request.action, &payload)?.purpose) {
         Some(SessionPurpose::AddsTo { session, .. }) => Some(session),
         _ => None,
     })

@@ -76,7 +76,7 @@ pub(in crate::requests) async fn compare_new(
             Err(_) if has_before => return Ok(Some(early)),
             Err(doubt) => return Ok(Some(EarlyComparison { compared: Some(Err(doubt)), ..early })),
         };
-    let objects = submission.commits.as_deref().unwrap_or_default();
+    let objects = body.commits.as_deref().unwrap_or_default();
     early.commits = head.map(|head| (base.id, CommitHistory::prove(head, objects)));
     if has_before {
         return Ok(Some(early));

@@ -47,7 +47,7 @@ pub async fn show_with_context(system: &System, caller: &Caller, id: RequestId) 
     let build = move || {
         let view = parts.build_view(&current);
         context.progress = progress(&current.loaded.request, &view, member, &current.facts);
-        RequestWithContext::new(view, context)
+        RequestWithContext { view, context }
     };
     blocking_if_many_members(&roster, build).await
 }

@@ -1,6 +1,5 @@
 //! Reads one request for a page, a REST call or a message, and compares a release with its last deployment.
 
-pub(super) mod approvers;
 pub(crate) mod base;
 pub(super) mod bound_inputs;
 pub(super) mod brief;
@@ -12,6 +11,5 @@ mod job;
 pub(super) mod large_payload;
 pub(super) mod overview;
 pub(super) mod payload_text;
-pub(super) mod secrets;
 pub(super) mod show;
 pub(crate) mod view;

@@ -27,7 +27,6 @@ use governance::{StateName, Timestamp, Violation};
 
 /// A request with its payload, its timeline and its context.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct RequestOverview {
     pub detail: RequestDetail,
     pub context: RequestContext,

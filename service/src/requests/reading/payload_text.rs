@@ -29,8 +29,8 @@ pub async fn payload_text(
         let compared = base.and_then(|base| payload.clone().after(base));
         let diff = as_diff.then(|| redacted_diff(compared.as_ref().unwrap_or(&payload), Instant::now() + DIFF_TIMEOUT));
         match diff.flatten() {
-            Some(diff) => PayloadText::new(diff, true),
-            None => PayloadText::new(redacted_text(&payload), false),
+            Some(diff) => PayloadText { text: diff, is_diff: true },
+            None => PayloadText { text: redacted_text(&payload), is_diff: false },
         }
     };
     reserve_for_payload(system, caller, id).await?.run(write).await.map(Some)

@@ -94,7 +94,7 @@ pub(in crate::requests) async fn read_for_poll(
     super::job::record_poll(system, caller, &current.loaded).await;
     let mut context = RequestContext::new(&current.loaded.request, parts.now);
     context.cancelled_automatically = parts.cancellation.is_automatic;
-    Ok(RequestWithContext::new(parts.build_view_async(current).await?, context))
+    Ok(RequestWithContext { view: parts.build_view_async(current).await?, context })
 }
 
 /// Requires the scope `requests.read` or `requests.open`, because a token that opens requests can follow their outcome.
@@ -103,7 +103,7 @@ pub(in crate::requests) fn require_read_or_open_scope(caller: &Caller) -> Result
 }
 
 /// Returns a request with its payload and timeline. A page must hide the payload's secrets, unless the caller
-/// [can reveal them](crate::requests::can_reveal_secrets).
+/// [can reveal them](governance::Request::can_reveal_secrets).
 #[operation]
 pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<RequestDetail, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -192,7 +192,7 @@ async fn load_resubmitted_request(tx: &Tx, request: &Request, earlier: Request) 
 }
 
 /// Returns a request's number and its stored payload. Fails if the payload has secrets that the caller
-/// [can't reveal](crate::requests::can_reveal_secrets).
+/// [can't reveal](governance::Request::can_reveal_secrets).
 #[operation]
 pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<(u64, Option<Payload>), Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -218,14 +218,14 @@ fn policy_changes(
     now: Timestamp,
 ) -> Vec<Planned> {
     let request = &loaded.request;
-    let requested = payload.and_then(|payload| Some((request.policy_changes(payload)?, payload)));
-    if let Some((set, payload)) = &requested
+    let requested = payload.and_then(|payload| request.policy_changes(payload));
+    if let Some(set) = &requested
         && request.state_at(now).is_open()
     {
-        return set.planned(&set.facts_for_payload(payload, facts), now);
+        return set.planned(facts, now);
     }
     match (recorded_changes(timeline), requested) {
-        (recorded, Some((set, _))) if recorded.is_empty() => set.headlines_only(facts, now),
+        (recorded, Some(set)) if recorded.is_empty() => set.headlines_only(facts, now),
         (recorded, _) => recorded,
     }
 }
@@ -262,7 +262,7 @@ pub struct PreviewPolicy {
 
 /// Predicts the result if the caller opened this request now. Writes nothing.
 #[operation]
-pub async fn preview_with_options(
+pub async fn preview(
     system: &System,
     caller: &Caller,
     action: &str,

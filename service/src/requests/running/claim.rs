@@ -2,7 +2,6 @@
 
 use super::{credentials, execute, roles, waits};
 use crate::cluster_gates::access;
-use crate::requests::opening::payload_digest::PresentedDigest;
 use crate::store::Tx;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::outgoing::executions;
@@ -11,37 +10,24 @@ use crate::{Caller, Error, Idempotency, System, secret};
 use governance::credentials::check_audiences;
 use governance::ids::{ClaimId, RequestId};
 use governance::request::{Access, ClaimDecision, CredentialDemand, Outcome, WrongClaimant};
-use governance::wire::credentials::{ClaimWithCredentials, Credential, NewClaimBody};
+use governance::wire::credentials::Credential;
 use governance::wire::directory::TokenScope;
-use governance::wire::requests::{ClaimBody, ClaimView};
-use governance::{Executor, Facts, Refusal};
+use governance::wire::requests::ClaimBody;
+use governance::wire::requests::ClaimView;
+use governance::{Digest, Executor, Facts, Refusal};
 
-/// The input of [`claim_with_credentials`].
+/// The input of [`claim`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ClaimCall {
-    pub body: NewClaimBody,
+    pub body: ClaimBody,
     secret_hash: Option<String>,
 }
 
 impl ClaimCall {
     /// `token_secret` is the secret that authenticated the caller. It tells the jobs of a trusted pipeline apart.
-    pub fn new(body: NewClaimBody, token_secret: Option<&str>) -> Self {
+    pub fn new(body: ClaimBody, token_secret: Option<&str>) -> Self {
         Self { body, secret_hash: token_secret.map(secret::fingerprint) }
     }
-}
-
-/// The short form of [`claim_with_credentials`], which asks for no tokens.
-#[operation]
-pub async fn claim(
-    system: &System,
-    caller: &Caller,
-    id: RequestId,
-    body: ClaimBody,
-    key: Option<&Idempotency>,
-) -> Result<ClaimView, Error> {
-    let claimed = claim_with_credentials(system, caller, id, ClaimCall::new(body.into(), None), key).await?;
-    Ok(ClaimView { claim_id: claimed.claim_id })
 }
 
 /// Claims a request in order to run it. Needs `requests.manage`, unless it's the caller's own request. If Countersign
@@ -53,16 +39,16 @@ pub async fn claim(
 /// Fails with [`Refusal::ExecutorInCharge`] if an executor runs the request, or with [`Refusal::Violations`] listing
 /// everything that blocks the claim. A refusal for violations is recorded.
 #[operation]
-pub async fn claim_with_credentials(
+pub async fn claim(
     system: &System,
     caller: &Caller,
     id: RequestId,
     call: ClaimCall,
     key: Option<&Idempotency>,
-) -> Result<ClaimWithCredentials, Error> {
+) -> Result<ClaimView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     let audiences = &check_audiences(&call.body.audiences)?;
-    let presented = &PresentedDigest::resolve(system, caller, id, call.body.payload_digest).await?;
+    let digest = call.body.payload_digest;
 
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
@@ -70,11 +56,11 @@ pub async fn claim_with_credentials(
         let demand =
             credentials::load_demand(&tx, system, caller, call.secret_hash.as_deref(), audiences, &current).await?;
         let access = if current.loaded.request.is_access() { Some(access::load(&tx, id).await?) } else { None };
-        let claimant = Claimant { tx: &tx, system, caller, presented, audiences, demand, access };
+        let claimant = Claimant { tx: &tx, system, caller, digest, audiences, demand, access };
 
         if let Some(earlier) = find_created(&tx, caller, key).await? {
             let tokens = claimant.repeat_tokens(&current).await?;
-            return Ok(ClaimWithCredentials::new(ClaimId(earlier), tokens));
+            return Ok(ClaimView { claim_id: ClaimId(earlier), credentials: tokens });
         }
 
         claimant.check_is_own_to_claim(&current).await?;
@@ -89,7 +75,7 @@ pub async fn claim_with_credentials(
             record_created(&tx, caller, key, claim_id.0, system.now()).await?;
         }
         tx.commit().await?;
-        answer.map(|tokens| ClaimWithCredentials::new(claim_id, tokens))
+        answer.map(|tokens| ClaimView { claim_id, credentials: tokens })
     })
     .await
 }
@@ -102,7 +88,7 @@ struct Claimant<'a> {
     tx: &'a Tx,
     system: &'a System,
     caller: &'a Caller,
-    presented: &'a PresentedDigest,
+    digest: Digest,
     audiences: &'a [String],
     /// Present if a job asks for tokens.
     demand: Option<CredentialDemand>,
@@ -144,10 +130,10 @@ impl Claimant<'_> {
     }
 
     async fn claim(&self, current: RequestWithFacts, claim_id: ClaimId) -> Result<ClaimAnswer, Error> {
-        let Self { tx, system, caller, presented, .. } = *self;
+        let Self { tx, system, caller, digest, .. } = *self;
         let request = &current.loaded.request;
         let runs_in_countersign = request.action.executor() == Executor::Countersign;
-        if runs_in_countersign && presented.digest == request.digest && self.demand.is_none() {
+        if runs_in_countersign && digest == request.digest && self.demand.is_none() {
             let (_, answer) = execute::claim_and_run(tx, system, current, caller.actor(), claim_id).await?;
             return Ok(answer.map(|()| Vec::new()));
         }
@@ -163,13 +149,13 @@ impl Claimant<'_> {
             access::start(tx, caller, &recorded.loaded.request, system.now()).await?;
         }
         waits::update(tx, recorded, system.now()).await?;
-        Ok(answer.map(|_| tokens).map_err(|refusal| presented.add_advice(refusal).into()))
+        Ok(answer.map(|_| tokens).map_err(Error::from))
     }
 
     fn decide(&self, current: &RequestWithFacts, claim_id: ClaimId) -> Result<ClaimDecision, Refusal> {
         let request = current.loaded.request.clone();
         let facts = &current.facts;
-        let digest = self.presented.digest;
+        let digest = self.digest;
         let now = self.system.now();
         match (self.role(), &self.demand) {
             (None, None) => request.claim(facts, self.caller.actor(), claim_id, digest, now),

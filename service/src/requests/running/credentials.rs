@@ -77,7 +77,7 @@ pub(in crate::requests) async fn sign_all(
     let sign_one = move |claims: TokenClaims| {
         let token = issuer.sign(&kid, &claims).transpose()?;
         let expires_at = Timestamp::from_timestamp(claims.exp, 0).unwrap_or_default();
-        Some(token.map(|token| Credential::new(claims.aud, claims.sub, token, expires_at)))
+        Some(token.map(|token| Credential { audience: claims.aud, subject: claims.sub, token, expires_at }))
     };
     blocking(move || all.into_iter().filter_map(sign_one).collect()).await?
 }

@@ -50,7 +50,7 @@ pub(in crate::requests) async fn claim_and_run(
     let now = system.now();
     let (organization, request) = (current.loaded.organization, &current.loaded.request);
     let stored = requests::payload(tx, request.id).await?;
-    let digest = payload::digest_to_compare(request.digest, payload::digest(stored.as_ref()), stored.as_ref());
+    let digest = payload::digest(stored.as_ref());
     let decision = request.clone().claim(&current.facts, actor, claim, digest, now)?;
     let claimed = current.record(tx, &decision.outcome, now).await?;
     if let Err(refusal) = decision.answer {
@@ -144,13 +144,13 @@ impl ActionRunner<'_> {
     /// Applies the approved policy changes, if they're still possible and affect only the environments whose policies
     /// approved them.
     async fn change_policies(&self) -> Result<ActionResult, Error> {
-        let Some(payload @ Payload::Json { json, .. }) = &requests::payload(self.tx, self.request.id).await? else {
+        let Some(Payload::Json { json, .. }) = &requests::payload(self.tx, self.request.id).await? else {
             return Ok(Err(t!(requests.result_no_change).to_owned()));
         };
         let Ok(set) = json.read::<ChangeSet>() else {
             return Ok(Err(t!(requests.result_outdated).to_owned()));
         };
-        let facts = &set.facts_for_payload(payload, self.facts);
+        let facts = self.facts;
         if let Some(other) = set.target_beyond(self.request, facts) {
             let place = facts.directory.name(&other);
             return Ok(Err(t!(requests.result_beyond_approval, target = place)));

@@ -20,5 +20,5 @@ pub async fn renew_tokens(system: &System, caller: &Caller, id: RequestId) -> Re
     let issued = issued_credentials::find(&tx, request).await?.filter(|issued| issued.review.is_for_person());
     let issued = issued.ok_or_else(|| Error::Conflict(t!(credentials.no_role).to_owned()))?;
     drop(tx);
-    Ok(RenewedTokens::new(roles::sign(system, caller, request, &current.facts, &issued).await?))
+    Ok(RenewedTokens { credentials: roles::sign(system, caller, request, &current.facts, &issued).await? })
 }

@@ -23,7 +23,7 @@ pub struct KnownState {
 /// has passed. Returns a finished request immediately. `shutdown` ends the wait early when the process is stopping.
 /// Fails if the token is revoked meanwhile. The context has only what needs no query.
 #[tracing::instrument(skip_all)]
-pub async fn wait_with_context(
+pub async fn wait(
     system: &System,
     caller: &Caller,
     id: RequestId,

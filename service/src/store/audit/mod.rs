@@ -38,6 +38,3 @@ pub use verification::{
     ChainVerificationError, VerificationStop, checkpoint_head, fault_free_head, first_fault, verified_head,
     verify_events,
 };
-
-#[doc(hidden)]
-pub use crate::deprecated::store_audit::*;

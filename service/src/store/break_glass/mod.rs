@@ -19,7 +19,7 @@ pub use search::{
 };
 pub use sessions::{
     end, end_if_due, find_by_request, insert, insert_recorded, list_unended, load_history, read,
-    read_without_follow_ups, stated_periods, widen,
+    read_without_follow_ups, widen,
 };
 pub use waiting::{awaiting_requests, waiting_near};
 
@@ -30,6 +30,7 @@ use crate::Error;
 use governance::Timestamp;
 use governance::break_glass::{FollowUp, Grant, Session, SessionEnd, SessionReviewReport};
 use governance::ids::{BreakGlassSessionId, FollowUpId, MemberId, OrganizationId, RequestId};
+use governance::wire::break_glass::StatedPeriod;
 use rows::Column as C;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, Select};
 use std::collections::BTreeMap;
@@ -44,6 +45,8 @@ pub struct StoredSession {
     pub reminded_at: Option<Timestamp>,
     /// The time when the review was reported as overdue.
     pub overdue_at: Option<Timestamp>,
+    /// The stated times, if the session was recorded after an outage.
+    pub recorded_later: Option<StatedPeriod>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -92,6 +95,7 @@ fn stored_from_row(row: &rows::Model, follow_ups: Vec<FollowUp>) -> Result<Store
         review,
         reminded_at: row.reminded_at,
         overdue_at: row.overdue_at,
+        recorded_later: row.stated_from.zip(row.stated_until).map(|(from, until)| StatedPeriod { from, until }),
     })
 }
 

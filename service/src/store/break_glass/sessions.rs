@@ -14,7 +14,6 @@ use governance::wire::break_glass::StatedPeriod;
 use governance::{Directory, Facts, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
-use std::collections::BTreeMap;
 
 /// Returns the sessions whose end isn't recorded yet, ordered by id.
 pub async fn list_unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Session>, Error> {
@@ -103,20 +102,6 @@ pub async fn widen(tx: &Tx, organization: OrganizationId, step: &SessionTransiti
         .exec(&**tx)
         .await?;
     events::append_with_evidence(tx, organization, step.events(), vec![Evidence::for_addition()]).await.map(drop)
-}
-
-/// Returns the stated times of those sessions that were recorded later.
-pub async fn stated_periods(
-    tx: &Tx,
-    organization: OrganizationId,
-    ids: impl IntoIterator<Item = BreakGlassSessionId>,
-) -> Result<BTreeMap<BreakGlassSessionId, StatedPeriod>, Error> {
-    let query =
-        rows::Entity::find().filter(C::Id.is_in(ids.into_iter().map(|id| id.0))).filter(C::StatedFrom.is_not_null());
-    let own = query.all(&**tx).await?.into_iter().filter(|row| row.organization_id == organization.0);
-    Ok(own
-        .filter_map(|row| Some((BreakGlassSessionId(row.id), StatedPeriod::new(row.stated_from?, row.stated_until?))))
-        .collect())
 }
 
 fn to_row(organization: OrganizationId, session: &Session) -> Result<rows::ActiveModel, Error> {

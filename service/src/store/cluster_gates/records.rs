@@ -28,7 +28,7 @@ pub async fn append(tx: &Tx, request: RequestId, passed: Passed, at: Timestamp) 
 pub async fn list(tx: &Tx, request: RequestId) -> Result<Vec<PassedChange>, Error> {
     let rows = Entity::find().filter(C::RequestId.eq(request.0)).order_by_asc(C::Position).all(&**tx).await?;
     rows.into_iter()
-        .map(|row| Ok(PassedChange::new(row.at, row.text, parse_dangers(row.dangers.as_deref())?)))
+        .map(|row| Ok(PassedChange { at: row.at, text: row.text, dangers: parse_dangers(row.dangers.as_deref())? }))
         .collect()
 }
 

@@ -28,10 +28,6 @@ pub enum Outage {
 }
 
 impl Outage {
-    #[deprecated(note = "renamed to `Unreachable`")]
-    #[allow(non_upper_case_globals)]
-    pub const Away: Self = Self::Unreachable;
-
     /// Returns the number of seconds to wait before retrying.
     pub const fn retry_after(self) -> u64 {
         match self {

@@ -40,7 +40,7 @@ pub(crate) struct RequestJob {
 
 impl RequestJob {
     pub fn link(&self) -> JobLink {
-        JobLink::new(self.origin.host, self.origin.job_url(self.id))
+        JobLink { host: self.origin.host, url: self.origin.job_url(self.id) }
     }
 }
 

@@ -268,11 +268,11 @@ fn resource_id(place: &Place) -> Option<Uuid> {
     }
 }
 
-/// Returns the policy changes that these requests propose, each with its payload. Skips requests for other actions.
+/// Returns the policy changes that these requests propose. Skips requests for other actions.
 pub async fn proposed_changes(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
-) -> Result<Vec<(RequestId, ChangeSet, Payload)>, Error> {
+) -> Result<Vec<(RequestId, ChangeSet)>, Error> {
     let ids: Vec<Uuid> = ids.into_iter().map(|id| id.0).collect();
     let mut found = Vec::new();
     for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
@@ -284,11 +284,10 @@ pub async fn proposed_changes(
         let payload_rows =
             payloads::Entity::find().filter(payloads::Column::RequestId.in_subquery(policy_requests.into_query()));
         for row in payload_rows.all(&**tx).await? {
-            let payload = json::deserialize(&row.payload)?;
-            let Payload::Json { json, .. } = &payload else { continue };
+            let Payload::Json { json, .. } = json::deserialize(&row.payload)? else { continue };
             // Skip payloads that an earlier release wrote in a format that is no longer supported.
             if let Ok(set) = json.read() {
-                found.push((RequestId(row.request_id), set, payload));
+                found.push((RequestId(row.request_id), set));
             }
         }
     }

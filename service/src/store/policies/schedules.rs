@@ -6,32 +6,28 @@ use crate::store::entities::schedule_versions::{self as rows, Column as C};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId, ScheduleId};
-use governance::resources::{BoundSchedule, Directory};
+use governance::resources::BoundSchedule;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 
 #[derive(Clone, Debug)]
 pub struct ScheduleVersionRecord {
     pub content: BoundSchedule,
-    pub environments: Vec<String>,
     pub saved_by: MemberId,
     pub saved_at: Timestamp,
 }
 
+pub(in crate::store) fn parse_content(row: &rows::Model) -> Result<BoundSchedule, Error> {
+    let environments = row.environments.as_deref().map(json::deserialize).transpose()?.unwrap_or_default();
+    Ok(BoundSchedule { environments, ..json::deserialize(&row.content)? })
+}
+
 fn record(row: rows::Model) -> Result<ScheduleVersionRecord, Error> {
     Ok(ScheduleVersionRecord {
-        content: json::deserialize(&row.content)?,
-        environments: row.environments.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
+        content: parse_content(&row)?,
         saved_by: MemberId(row.saved_by),
         saved_at: row.saved_at,
     })
-}
-
-/// Adds the limits of these versions to the directory.
-pub fn with_limits(directory: Directory, versions: &[ScheduleVersionRecord]) -> Directory {
-    versions
-        .iter()
-        .fold(directory, |directory, one| directory.with_schedule_limit(&one.content, one.environments.clone()))
 }
 
 /// Loads the current version of each schedule that isn't archived.
@@ -65,7 +61,6 @@ pub async fn save(
     tx: &Tx,
     organization: OrganizationId,
     next: &BoundSchedule,
-    environments: &[String],
     by: MemberId,
     at: Timestamp,
 ) -> Result<(), Error> {
@@ -78,7 +73,7 @@ pub async fn save(
         is_current: Set(true),
         saved_by: Set(by.0),
         saved_at: Set(at),
-        environments: Set(if environments.is_empty() { None } else { Some(json::serialize(&environments)?) }),
+        environments: Set(if next.environments.is_empty() { None } else { Some(json::serialize(&next.environments)?) }),
     };
     rows::Entity::insert(row).exec_without_returning(&**tx).await?;
     Ok(())

@@ -125,7 +125,7 @@ pub(super) fn lineage_from_row(row: &QueryResult) -> Result<Lineage, Error> {
     let mut lineage = Lineage::default();
     lineage.run = row.try_get_by("run")?;
     lineage.leg = row.try_get_by("leg")?;
-    lineage.rank = branch.zip(run_id).map(|(branch, run_id)| RunRank::new(branch, run_id));
+    lineage.rank = branch.zip(run_id).map(|(branch, run_id)| RunRank { branch, run_id });
     lineage.late_behind = late_behind.map(i64::unsigned_abs);
     lineage.rolls_back_to = rolls_back_to.map(i64::unsigned_abs);
     lineage.is_empty_plan = row.try_get_by("is_empty_plan")?;

@@ -47,7 +47,7 @@ pub(crate) async fn latest(
         reader.retain(tx, &mut rows, |row| Some(RequestId(row.2)), now).await?;
         for (environment, at, id, number, artifact) in rows {
             let request = RequestRef { id: RequestId(id), number: u64::try_from(number).or_internal()? };
-            found.insert(EnvironmentId(environment), Deployment::new(request, artifact, at));
+            found.insert(EnvironmentId(environment), Deployment { request, artifact, at });
         }
     }
     Ok(found)

@@ -76,20 +76,6 @@ pub(crate) async fn changes(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reque
     rows.into_iter().map(parse).collect()
 }
 
-pub async fn summaries(
-    tx: &Tx,
-    organization: OrganizationId,
-    ids: &[RequestId],
-) -> Result<BTreeMap<RequestId, ChangeSummary>, Error> {
-    let own = requests::Entity::find().select_only().column(requests::Column::Id);
-    // Without `likely`, SQLite reads all of the organization's requests instead of these few.
-    let own = own.filter(super::search::likely(requests::Column::OrganizationId.eq(organization.0)));
-    let own = own.filter(requests::Column::Id.is_in(ids.iter().map(|id| id.0))).into_query();
-    let query = change_summaries::Entity::find().filter(change_summaries::Column::RequestId.in_subquery(own));
-    let rows = query.all(&**tx).await?;
-    rows.into_iter().map(|row| Ok((RequestId(row.request_id), json::deserialize(&row.summary)?))).collect()
-}
-
 /// Builds the expression for a stored payload's size. A payload can include a previous version for showing a diff.
 fn size_in_bytes() -> Expr {
     Expr::expr(Func::cust("octet_length").arg(Expr::col(payloads::Column::Payload)))

@@ -58,18 +58,6 @@ pub(in crate::store) fn update(before: &Request, after: &Request, facts: &Facts)
     Ok(update)
 }
 
-/// Sets the basis of a request that a process of an earlier release has just approved or reopened.
-pub(crate) async fn catch_up_basis(tx: &Tx, request: &Request, facts: &Facts) -> Result<(), Error> {
-    let set =
-        |basis| Entity::update_many().col_expr(Column::Basis, Expr::value(basis)).filter(Column::Id.eq(request.id.0));
-    if request.state.name() == StateName::Approved || request.state.claim().is_some() {
-        set(basis(request, facts)).filter(Column::Basis.is_null()).exec(&**tx).await?;
-    } else if matches!(request.state.name(), StateName::Pending | StateName::Rejected) {
-        set(None).exec(&**tx).await?;
-    }
-    Ok(())
-}
-
 /// Loads the histories that the views of these requests need.
 pub(crate) async fn for_views(
     tx: &Tx,

@@ -231,14 +231,6 @@ pub(crate) async fn find_other_part(
     Ok(needs_leg.then_some(RequestRef { id, number }))
 }
 
-/// Sets the key of a request that a process of an earlier release has just opened. Its key names its own action.
-pub(crate) async fn catch_up_key(tx: &Tx, request: &Request) -> Result<(), Error> {
-    let update =
-        requests::Entity::update_many().col_expr(requests::Column::SupersedeKey, request.supersede_key().into());
-    update.filter(requests::Column::Id.eq(request.id.0)).exec(&**tx).await?;
-    Ok(())
-}
-
 /// Extends a query of requests: joins each pending request with the newest request that supersedes it.
 pub(in crate::store) fn join_superseding_request(query: &mut SelectStatement, now: Expr) {
     use requests::Column as C;

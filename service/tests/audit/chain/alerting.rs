@@ -40,7 +40,7 @@ async fn broken_log_alerts_once_while_reviews_and_claims_keep_working() {
         let id = open_deployment(&world, &cast.ana, "api", "production").await;
         review(&world, &cast.bo, id, Verdict::Approve).await;
         let claim = ClaimBody::new(Digest::compute(""));
-        requests::claim(&world.system, &cast.ana, id, claim, None).await.unwrap();
+        requests::claim(&world.system, &cast.ana, id, requests::ClaimCall::new(claim, None), None).await.unwrap();
     }
 
     let told = tampering_events(&world, &cast).await;

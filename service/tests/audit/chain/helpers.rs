@@ -26,7 +26,7 @@ pub async fn open_deployment(world: &World, caller: &Caller, project: &str, envi
     let target = TargetBody { project: Some(project.into()), environment: Some(environment.into()), cluster: None };
     let (action, reason) = ("release.deploy".into(), "Größe \"L\"\n€ 😀".into());
     let body = OpenBody { action, target, reason, ..OpenBody::default() };
-    requests::open(&world.system, caller, body, None).await.unwrap().request.id
+    requests::open(&world.system, caller, requests::Submission::new(body), None).await.unwrap().request.id
 }
 
 pub async fn review(world: &World, caller: &Caller, id: RequestId, verdict: Verdict) {

@@ -215,7 +215,7 @@ async fn job_cannot_name_two_starters() {
     let open = async |names: &str| {
         let target: Value = json!({ "project": "api", "environment": "production" });
         let request = body(json!({ "action": "release.deploy", "target": target, "triggeredBy": names }));
-        requests::open(company.system(), &pipeline, request, None).await
+        requests::open(company.system(), &pipeline, requests::Submission::new(request), None).await
     };
     for separator in [", ", ";", " ", " and "] {
         let message =

@@ -20,8 +20,8 @@ async fn row_has_the_ticket_reason_artifact_requirements_and_ids_until_an_erasur
     let target = json!({ "project": "api", "environment": "production" });
     let mut submission =
         Submission::new(body(json!({ "action": "release.deploy", "target": target, "reason": "Fix checkout" })));
-    (submission.options.artifact, submission.options.ticket) = (Some("api:1.4.2".into()), Some("CHG-7".into()));
-    let id = requests::submit(system, &cast.el, submission, None).await.unwrap().request.id;
+    (submission.body.artifact, submission.body.ticket) = (Some("api:1.4.2".into()), Some("CHG-7".into()));
+    let id = requests::open(system, &cast.el, submission, None).await.unwrap().request.id;
     approve(system, &cast.ana, id).await.unwrap();
     run(system, &cast.el, id, "succeeded").await;
 

@@ -9,6 +9,7 @@ use governance::ids::{BindingId, EnvironmentId, MemberId, RequestId, TemplateId}
 use governance::report::{Report, ReportFormat, Selection};
 use serde_json::{Value, json};
 use service::accounts::{invitations, login};
+use service::directory::Consent;
 use service::directory::{environments, members};
 use service::page::PageRequest;
 use service::policies::files::{self, ApplyOptions};
@@ -43,7 +44,7 @@ impl Company {
         let (system, cast) = (self.system(), &self.cast);
         let target = json!({ "project": "api", "environment": "production" });
         let request = body(json!({ "action": "release.deploy", "target": target }));
-        let id = requests::open(system, &cast.el, request, None).await.unwrap().request.id;
+        let id = requests::open(system, &cast.el, requests::Submission::new(request), None).await.unwrap().request.id;
         approve(system, &cast.bo, id).await.unwrap();
         requests::cancel(system, &cast.el, id, "").await.unwrap();
         self
@@ -68,9 +69,9 @@ impl Company {
     /// Exports the policy file, replaces a name in it, and applies it with `--prune`.
     pub async fn rename_in_file(&self, name: &str, new_name: &str) {
         let (system, di) = (self.system(), &self.cast.di);
-        let file = json!(files::export_document(system, di).await.unwrap()).to_string().replace(name, new_name);
+        let file = json!(files::export(system, di).await.unwrap()).to_string().replace(name, new_name);
         let options = ApplyOptions { prune: true, ..ApplyOptions::default() };
-        files::apply_document(system, di, &serde_json::from_str(&file).unwrap(), &options, None).await.unwrap();
+        files::apply(system, di, &serde_json::from_str(&file).unwrap(), &options, None).await.unwrap();
     }
 
     pub async fn edit_member(&self, member: MemberId, change: Value) {
@@ -82,7 +83,7 @@ impl Company {
     pub async fn edit_environment(&self, id: EnvironmentId, mut fields: Value) {
         let (system, di) = (self.system(), &self.cast.di);
         fields["project"] = "".into();
-        environments::update(system, di, id, body(fields)).await.unwrap();
+        environments::update(system, di, id, body(fields), Consent::Implied).await.unwrap();
     }
 
     pub async fn invite(&self, name: &str, email: &str, team: &str) -> Caller {
@@ -137,7 +138,7 @@ impl Company {
         let (project, environment) = path.split_once('/').unwrap();
         let target = json!({ "project": project, "environment": environment });
         let request = json!({ "action": "release.deploy", "target": target, "triggeredBy": starter });
-        requests::open(self.system(), by, body(request), None).await.unwrap().request.id
+        requests::open(self.system(), by, requests::Submission::new(body(request)), None).await.unwrap().request.id
     }
 
     pub async fn report(&self, select: impl FnOnce(&mut Selection)) -> Report {

@@ -10,6 +10,7 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
+use service::directory::Consent;
 use service::directory::{environments, erasure, members, org_roles, organization, projects, teams};
 use service::page::PageRequest;
 use service::{Error, audit, delegations, policies, requests};
@@ -48,6 +49,7 @@ async fn change_something(scene: &BreakGlassFixture, gate: TemplateId, random: &
             di,
             cast.production,
             body(json!({ "project": cast.api, "name": name, "cluster": "eu-1" })),
+            Consent::Implied,
         )
         .await
         .map(drop),
@@ -166,7 +168,7 @@ async fn events_of_a_request_do_not_grow_with_the_organization() {
 }
 
 #[tokio::test]
-async fn upgrade_catches_up_with_an_older_process() {
+async fn upgrade_records_one_baseline() {
     let scene = break_glass_fixture().await;
     let (system, cast) = (&scene.world.system, &scene.cast);
     scene.world.migrate_again_since("m0054_evidence").await;
@@ -182,17 +184,6 @@ async fn upgrade_catches_up_with_an_older_process() {
         .await
         .unwrap();
     assert_eq!(count_baselines().await, 1);
-
-    let labelled = body(json!({ "project": "api", "name": "staging", "labels": { "type": "baseline" } }));
-    service::directory::environments::update(system, &cast.di, cast.staging, labelled).await.unwrap();
-
-    // Only an erasure can update events, so these pose as erased.
-    let tx = system.store.write().await.unwrap();
-    let older = "UPDATE requests SET basis = NULL; UPDATE events SET happening = '{}', salt = NULL, erased = '' \
-        WHERE kind IN ('request.approved', 'member.deactivated')";
-    tx.execute_unprepared(older).await.unwrap();
-    tx.commit().await.unwrap();
-    assert_eq!([count_baselines().await, count_baselines().await], [2, 2]);
     assert_eq!(requests::bases(system, &cast.di, &[id]).await.unwrap()[&id], ApprovalBasis::Approved);
 }
 

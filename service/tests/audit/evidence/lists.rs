@@ -8,14 +8,14 @@ use governance::ids::RequestId;
 use governance::samples::noon;
 use serde_json::json;
 use service::page::PageRequest;
-use service::requests::{self, Order, RequestDate, RequestListFilter, RequestQuery};
+use service::requests::{self, Order, RequestDate, RequestQuery};
 
 /// Lists El's requests, oldest first.
 async fn list(scene: &BreakGlassFixture, select: impl FnOnce(&mut RequestQuery)) -> Vec<RequestId> {
     let mut query = RequestQuery::default();
-    (query.filter.requester, query.filter.order) = (Some("me".into()), Order::Oldest);
+    (query.requester, query.order) = (Some("me".into()), Order::Oldest);
     select(&mut query);
-    let page = requests::list_matching(&scene.world.system, &scene.cast.el, &query, &PageRequest::first()).await;
+    let page = requests::list(&scene.world.system, &scene.cast.el, &query, &PageRequest::first()).await;
     page.unwrap().items.iter().map(|request| request.id).collect()
 }
 
@@ -35,13 +35,13 @@ async fn production_includes_its_clusters_and_deleted_environments() {
     let reported = report.rows().filter(|row| row.requester.as_deref() == Some("El")).map(|row| row.id);
     assert_eq!(Vec::from_iter(reported), expected);
     assert_eq!(report.weaker_periods().len(), 1, "the binding ended with its project");
-    assert_eq!(list(&scene, |query| query.filter.environment = Some("Production".into())).await, expected);
+    assert_eq!(list(&scene, |query| query.environment = Some("Production".into())).await, expected);
     scene.world.migrate_again_since("m0054_evidence").await;
-    assert_eq!(list(&scene, |query| query.filter.environment = Some("Production".into())).await, expected);
+    assert_eq!(list(&scene, |query| query.environment = Some("Production".into())).await, expected);
 
     let typo = "Can't find the environment “prodution”. Did you mean production?";
     for (name, message) in [("preview", None), ("production", None), ("prodution", Some(typo))] {
-        let filter = RequestListFilter { environment: Some(name.into()), ..Default::default() };
+        let filter = RequestQuery { environment: Some(name.into()), ..Default::default() };
         assert_eq!(
             requests::unknown_names(system, &cast.el, &filter).await.unwrap().message_for("environment"),
             message

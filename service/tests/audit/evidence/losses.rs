@@ -12,6 +12,7 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
+use service::directory::Consent;
 use service::directory::{clusters, environments};
 use service::{Error, bindings, coverage, policies, requests, schedules};
 
@@ -142,10 +143,10 @@ async fn schedule_that_a_longer_one_replaces_is_no_loss() {
     {
         let company = Company::new().await;
         let (system, di) = (company.system(), &company.cast.di);
-        schedules::create(system, di, &body(closing(&[(8, 18)], at("api/production", "enforce")))).await.unwrap();
+        schedules::save(system, di, None, &body(closing(&[(8, 18)], at("api/production", "enforce")))).await.unwrap();
         company.rename_in_file("Freeze", "Old").await;
         let old = schedules::list(system, di).await.unwrap()[0].id;
-        schedules::create(system, di, &body(closing(&[hours], at(place, "enforce")))).await.unwrap();
+        schedules::save(system, di, None, &body(closing(&[hours], at(place, "enforce")))).await.unwrap();
         schedules::archive(system, di, old, "").await.unwrap();
         let count = usize::from(is_loss);
         assert_eq!((company.periods().await.len(), company.alerts().await.len()), (count, count), "{hours:?} {place}");
@@ -224,11 +225,11 @@ async fn edit_something(company: &Company, random: &mut StdRng) -> Result<(), Er
         (4 | 5, ..) => {
             let (name, cluster) = (["production", "blue"].choose(random), ["eu-1", ""].choose(random));
             let fields = json!({ "project": "", "name": name, "cluster": cluster, "labels": labels });
-            environments::update(system, di, cast.production, body(fields)).await.map(drop)
+            environments::update(system, di, cast.production, body(fields), Consent::Implied).await.map(drop)
         }
         (6, ..) => {
             let fields = json!({ "slug": "eu-1", "name": "EU", "environment": "production", "labels": labels });
-            clusters::update(system, di, cast.eu_1, body(fields)).await.map(drop)
+            clusters::update(system, di, cast.eu_1, body(fields), Consent::Implied).await.map(drop)
         }
         _ => {
             company.bind(policy, json!({ *scope: place })).await;

@@ -70,7 +70,12 @@ impl BreakGlassFixture {
     }
 
     async fn open(&self, by: &Caller, action: &str, target: Value) -> RequestId {
-        let opened = requests::open(&self.world.system, by, body(json!({ "action": action, "target": target })), None);
+        let opened = requests::open(
+            &self.world.system,
+            by,
+            requests::Submission::new(body(json!({ "action": action, "target": target }))),
+            None,
+        );
         opened.await.unwrap().request.id
     }
 

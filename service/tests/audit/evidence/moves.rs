@@ -9,6 +9,7 @@ use governance::Mode;
 use governance::ids::TemplateId;
 use governance::report::ReportFormat;
 use serde_json::{Value, json};
+use service::directory::Consent;
 use service::directory::{clusters, environments, erasure};
 use service::page::PageRequest;
 use service::{audit, bindings, policies, requests, schedules};
@@ -28,7 +29,7 @@ async fn new_mapping_is_weaker_only_if_the_namespace_loses_protection() {
         let (system, di) = (gate.system(), &gate.cast.di);
         match protection {
             "policy" => gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await,
-            "schedule" => drop(schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap()),
+            "schedule" => drop(schedules::save(system, di, None, &body(in_production(&[(8, 18)]))).await.unwrap()),
             "freeze" => drop(requests::gated::freeze(system, di, gate.cast.production, "Incident").await.unwrap()),
             "access" => {
                 let mut access = resource_access::restricted_to(&["security", "SRE"]);
@@ -71,7 +72,7 @@ async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
         let (policy, binding) = first_binding(world, &gate.cast).await;
         if lifted == "schedule" {
             bind_deploys(&gate, policy, "api/staging").await;
-            schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
+            schedules::save(system, di, None, &body(in_production(&[(8, 18)]))).await.unwrap();
         }
         let save = async |conditions: Value| {
             let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": conditions });
@@ -89,7 +90,7 @@ async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
                 ("schedule", _) => {
                     let id = schedules::list(system, di).await.unwrap()[0].id;
                     let version = if is_on { in_production(&[(8, 18)]) } else { closing(&[(8, 18)], json!([])) };
-                    schedules::save(system, di, id, &body(version)).await.unwrap();
+                    schedules::save(system, di, Some(id), &body(version)).await.unwrap();
                 }
                 _ => save(json!({})).await,
             }
@@ -130,7 +131,7 @@ async fn move_ends_when_nothing_is_missing_in_the_new_environment() {
     let gate = open_gate().await;
     let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
     gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
+    schedules::save(system, di, None, &body(in_production(&[(8, 18)]))).await.unwrap();
     requests::gated::freeze(system, di, cast.production, "Incident").await.unwrap();
     let mut access = resource_access::restricted_to(&["security", "SRE"]);
     access["grants"][1]["environments"] = json!(["staging"]);
@@ -139,7 +140,7 @@ async fn move_ends_when_nothing_is_missing_in_the_new_environment() {
 
     bind_deploys(&gate, first_binding(world, cast).await.0, "api/staging").await;
     let (id, wider) = (schedules::list(system, di).await.unwrap()[0].id, json!([{ "project": "api" }]));
-    schedules::save(system, di, id, &body(closing(&[(8, 18)], wider))).await.unwrap();
+    schedules::save(system, di, Some(id), &body(closing(&[(8, 18)], wider))).await.unwrap();
     resource_access::set(system, di, cast.api, resource_access::restricted_to(&["security"])).await;
     world.clock.advance(TimeDelta::minutes(1));
     requests::gated::unfreeze(system, di, cast.production, "Resolved").await.unwrap();
@@ -161,7 +162,7 @@ async fn possibly_weaker_move_ends_with_a_gain() {
             bind_deploys(&gate, policy, "api/staging").await;
             [(0, Some(3)), (2, Some(3))]
         } else {
-            schedules::create(system, di, &body(closing(&[(8, 18)], at("api/staging", "enforce")))).await.unwrap();
+            schedules::save(system, di, None, &body(closing(&[(8, 18)], at("api/staging", "enforce")))).await.unwrap();
             [(0, None), (2, Some(3))]
         };
         assert_eq!(periods(world, cast).await, expected, "{gain}");
@@ -179,7 +180,7 @@ async fn way_back_starts_a_period_if_it_loses_a_policy() {
 #[tokio::test]
 async fn move_out_of_a_schedule_lasts_until_its_end() {
     let gate = open_gate().await;
-    schedules::create(gate.system(), &gate.cast.di, &body(in_production(&[(8, 18)]))).await.unwrap();
+    schedules::save(gate.system(), &gate.cast.di, None, &body(in_production(&[(8, 18)]))).await.unwrap();
     assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(2, None)]);
     gate.world.clock.advance(TimeDelta::days(2));
     assert_eq!(periods(&gate.world, &gate.cast).await, [(2, Some(DAY + 6 * 60))]);
@@ -192,7 +193,7 @@ async fn schedule_that_has_passed_is_no_loss_unless_it_allowed() {
         let (system, di) = (gate.system(), &gate.cast.di);
         let mut version = in_production(&[(8, 18)]);
         version["schedule"]["windows"][0]["kind"] = kind.into();
-        schedules::create(system, di, &body(version)).await.unwrap();
+        schedules::save(system, di, None, &body(version)).await.unwrap();
         gate.world.clock.advance(TimeDelta::days(2));
         gate.change(shop_in("api/staging")).await.unwrap();
         schedules::archive(system, di, schedules::list(system, di).await.unwrap()[0].id, "").await.unwrap();
@@ -211,7 +212,7 @@ async fn first_mapping_is_weaker_if_the_cluster_counts_as_a_protected_environmen
     gate.change(json!({ "namespaces": { "shop": "api/production", "test": "api/staging" } })).await.unwrap();
     gate.world.clock.advance(TimeDelta::minutes(1));
     let deletion = body(json!({ "action": "project.delete", "target": { "project": "api" }, "reason": "Retired" }));
-    requests::open(system, &cast.di, deletion, None).await.unwrap();
+    requests::open(system, &cast.di, requests::Submission::new(deletion), None).await.unwrap();
     assert_eq!(periods(&gate.world, cast).await, [(0, Some(1))]);
 }
 
@@ -233,7 +234,7 @@ async fn namespaces_of_a_deleted_project_are_no_loss() {
     gate.change(json!({ "namespaces": { "test": "api/staging" } })).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     let deletion = body(json!({ "action": "project.delete", "target": { "project": "api" }, "reason": "Retired" }));
-    requests::open(&world.system, &cast.di, deletion, None).await.unwrap();
+    requests::open(&world.system, &cast.di, requests::Submission::new(deletion), None).await.unwrap();
     gate.change(json!({ "namespaces": {} })).await.unwrap();
     assert_eq!(periods(world, cast).await, [(0, Some(1))]);
 }
@@ -267,13 +268,13 @@ async fn period_changes(gate: &GateFixture) -> Vec<String> {
 async fn update_staging(gate: &GateFixture, name: &str, labels: Value) {
     gate.world.clock.advance(TimeDelta::minutes(1));
     let staging = body(json!({ "project": "api", "name": name, "labels": labels }));
-    environments::update(gate.system(), &gate.cast.di, gate.cast.staging, staging).await.unwrap();
+    environments::update(gate.system(), &gate.cast.di, gate.cast.staging, staging, Consent::Implied).await.unwrap();
 }
 
 async fn update_cluster(gate: &GateFixture, environment: &str, labels: Value) {
     gate.world.clock.advance(TimeDelta::minutes(1));
     let cluster = body(json!({ "slug": "eu-1", "name": "EU", "environment": environment, "labels": labels }));
-    clusters::update(gate.system(), &gate.cast.di, gate.cast.eu_1, cluster).await.unwrap();
+    clusters::update(gate.system(), &gate.cast.di, gate.cast.eu_1, cluster, Consent::Implied).await.unwrap();
 }
 
 #[tokio::test]
@@ -344,11 +345,11 @@ async fn lost_schedule_counts_until_its_latest_end_at_the_former_target() {
     for (first, later, last_hour) in cases {
         let gate = gate_with_frozen_staging().await;
         let (system, di) = (gate.system(), &gate.cast.di);
-        schedules::create(system, di, &body(first)).await.unwrap();
+        schedules::save(system, di, None, &body(first)).await.unwrap();
         assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);
         let id = schedules::list(system, di).await.unwrap()[0].id;
         for version in later {
-            schedules::save(system, di, id, &body(version)).await.unwrap();
+            schedules::save(system, di, Some(id), &body(version)).await.unwrap();
         }
         // Another move records the schedule's current end.
         gate.change(json!({ "namespaces": { "shop": "api/staging", "pay": "api/production" } })).await.unwrap();
@@ -383,10 +384,10 @@ async fn regained_schedule_that_is_archived_prolongs_no_move() {
     let gate = gate_with_frozen_staging().await;
     let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
     gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
-    schedules::create(system, di, &body(in_production(&[(8, 18)]))).await.unwrap();
+    schedules::save(system, di, None, &body(in_production(&[(8, 18)]))).await.unwrap();
     assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);
     let id = schedules::list(system, di).await.unwrap()[0].id;
-    schedules::save(system, di, id, &body(closing(&[(8, 18)], json!([{ "project": "api" }])))).await.unwrap();
+    schedules::save(system, di, Some(id), &body(closing(&[(8, 18)], json!([{ "project": "api" }])))).await.unwrap();
     schedules::archive(system, di, id, "").await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     bind_deploys(&gate, first_binding(world, cast).await.0, "api/staging").await;

@@ -13,6 +13,7 @@ use governance::policy::PolicyBody;
 use governance::report::{ReportFormat, Selection};
 use governance::samples::noon;
 use serde_json::{Value, json};
+use service::directory::Consent;
 use service::directory::{clusters, environments, erasure, projects};
 use service::page::PageRequest;
 use service::{actions, audit, bindings, policies, requests, schedules};
@@ -119,7 +120,7 @@ async fn exceptions_of_a_gate_that_never_enforced_are_no_loss() {
     let trust = |user: &str| json!({ "trustedUsers": [user] });
     for change in [json!({ "mode": "observe" }), trust("bob"), json!({ "mode": "enforce" }), trust("eve")] {
         gate.world.clock.advance(TimeDelta::minutes(1));
-        service::cluster_gates::change(system, di, lab.into(), &body(change), "").await.unwrap();
+        service::cluster_gates::update(system, di, lab.into(), body(change), "").await.unwrap();
     }
     assert_eq!(periods(&gate.world, &gate.cast).await, [(4, None)]);
     let alerts = service::notifications::list_alerts(system, di, false, &PageRequest::first()).await.unwrap();
@@ -174,7 +175,7 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
     let (system, di) = (&world.system, &cast.di);
     clusters::create(system, di, body(json!({ "slug": "lab", "name": "Lab" })), None).await.unwrap();
     let restart = body(json!({ "action": "cluster.restart", "target": { "cluster": "lab" } }));
-    requests::open(system, di, restart, None).await.unwrap();
+    requests::open(system, di, requests::Submission::new(restart), None).await.unwrap();
     let mut policy = json!({ "name": "All", "scope": "organization", "actions": ["release.deploy"] });
     let id = policies::create(system, di, &body(policy.clone()), None).await.unwrap().id;
     bindings::bind(system, di, &body(json!({ "policy": id, "organization": true })), "", None).await.unwrap();
@@ -185,7 +186,7 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
     };
     let (everywhere, staging) = (json!({ "organization": true }), json!({ "environment": "api/staging" }));
     for (name, bindings) in [("Here", json!([staging])), ("All", json!([everywhere])), ("Named", json!([]))] {
-        schedules::create(system, di, &named(name, (8, 18), bindings)).await.unwrap();
+        schedules::save(system, di, None, &named(name, (8, 18), bindings)).await.unwrap();
     }
     policy["conditions"] = json!({ "during": "Named" });
     policies::save(system, di, id, &body(json!({ "policy": policy }))).await.unwrap();
@@ -193,7 +194,7 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
     // The first save affects only staging, and the second everything, through the policy.
     for (name, hours, bindings) in [("All", (8, 18), json!([everywhere, staging])), ("Named", (8, 12), json!([]))] {
         let id = all.iter().find(|one| one.schedule.name == name).unwrap().id;
-        schedules::save(system, di, id, &named(name, hours, bindings)).await.unwrap();
+        schedules::save(system, di, Some(id), &named(name, hours, bindings)).await.unwrap();
     }
     let mut selection = Selection::default();
     selection.cluster = Some("lab".into());
@@ -219,7 +220,7 @@ async fn erasure_removes_an_address_and_ends_only_the_period_of_its_mapping() {
     let labelled = json!({ "project": "api", "name": "canary", "labels": { "owner": "cy@example.com" } });
     environments::create(&world.system, &cast.di, body(labelled), None).await.unwrap();
     let owner = body(json!({ "slug": "eu-1", "name": "EU", "labels": { "contact": "cy@example.com" } }));
-    clusters::update(&world.system, &cast.di, cast.eu_1, owner).await.unwrap();
+    clusters::update(&world.system, &cast.di, cast.eu_1, owner, Consent::Implied).await.unwrap();
     gate.change(json!({ "namespaces": { "shop": "api/canary" } })).await.unwrap();
     change(json!({ "users": { "sso:cy@example.com": "cy@example.com" } })).await;
     change(json!({ "trustedUsers": ["cy@example.com"] })).await;
@@ -333,14 +334,14 @@ pub(super) fn in_production(hours: &[(u32, u32)]) -> Value {
 impl Freeze {
     async fn new(first: Value) -> Self {
         let (world, cast) = world_with_cast().await;
-        schedules::create(&world.system, &cast.di, &body(first)).await.unwrap();
+        schedules::save(&world.system, &cast.di, None, &body(first)).await.unwrap();
         let id = schedules::list(&world.system, &cast.di).await.unwrap()[0].id;
         Self { world, cast, id }
     }
 
     async fn save(&self, version: Value) {
         self.world.clock.advance(TimeDelta::minutes(1));
-        schedules::save(&self.world.system, &self.cast.di, self.id, &body(version)).await.unwrap();
+        schedules::save(&self.world.system, &self.cast.di, Some(self.id), &body(version)).await.unwrap();
     }
 
     async fn periods(&self) -> Vec<(i64, Option<i64>)> {
@@ -455,7 +456,7 @@ async fn new_schedule_ends_the_periods_of_an_archived_one_once_it_blocks_as_much
     freeze.save(in_production(&[(8, 12)])).await;
     let (system, di) = (&freeze.world.system, &freeze.cast.di);
     schedules::archive(system, di, freeze.id, "").await.unwrap();
-    schedules::create(system, di, &body(in_production(&[(8, 12)]))).await.unwrap();
+    schedules::save(system, di, None, &body(in_production(&[(8, 12)]))).await.unwrap();
     freeze.id = schedules::list(system, di).await.unwrap()[0].id;
     freeze.save(in_production(&[(8, 18)])).await;
     assert_eq!(freeze.periods().await, [(1, Some(2)), (1, Some(1))]);
@@ -472,11 +473,11 @@ async fn schedule_periods(versions: &[(&str, &str, &[u32])]) -> Vec<(i64, Option
         let schedule = json!({ "name": name, "timezone": "UTC", "windows": Vec::from_iter(days.iter().map(window)) });
         body(json!({ "schedule": schedule, "bindings": [{ "environment": "api/production", "mode": mode }] }))
     });
-    schedules::create(system, di, &versions.next().unwrap()).await.unwrap();
+    schedules::save(system, di, None, &versions.next().unwrap()).await.unwrap();
     let id = schedules::list(system, di).await.unwrap()[0].id;
     for version in versions {
         world.clock.advance(TimeDelta::minutes(1));
-        schedules::save(system, di, id, &version).await.unwrap();
+        schedules::save(system, di, Some(id), &version).await.unwrap();
     }
     schedules::archive(system, di, id, "").await.unwrap();
     let report = audit::report(system, di, Default::default()).await.unwrap().report;

@@ -54,7 +54,7 @@ impl World {
     /// Adds a passkey to a login, using proof of a fresh password login.
     async fn add_passkey(&self, login: LoginId) -> Passkey {
         let (mut passkey, challenge) = (Passkey::new(), factors::challenge());
-        let made = passkey.legacy_registration_response(&challenge);
+        let made = passkey.registration_response(&challenge);
         factors::add_passkey(&self.system, login, self.fresh_proof(None), "", (&challenge, &made)).await.unwrap();
         passkey.owner = Some(login);
         passkey
@@ -350,7 +350,7 @@ async fn open_step_up_request(world: &World, cast: &SampleOrganization) -> Reque
         reason: "Fix checkout".into(),
         ..OpenBody::default()
     };
-    requests::open(&world.system, &cast.el, body, None).await.unwrap().request.id
+    requests::open(&world.system, &cast.el, requests::Submission::new(body), None).await.unwrap().request.id
 }
 
 fn with_step_up(world: &World, caller: &Caller, factor: Factor) -> Caller {

@@ -74,13 +74,6 @@ impl Passkey {
         }
     }
 
-    /// Returns a registration response in the format that the pages of release 0.2.0 send.
-    pub fn legacy_registration_response(&self, challenge: &str) -> String {
-        let mut answer = self.base_response("webauthn.create", challenge);
-        answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(self.authenticator_data_with_key()).into();
-        answer.to_string()
-    }
-
     /// Returns a registration response with an attestation object.
     pub fn registration_response(&self, challenge: &str) -> String {
         let object = [

@@ -6,6 +6,7 @@ use governance::payload::{BoundFile, BoundInputs, Digest};
 use governance::request::{ReviewChannel, StateName, Verdict};
 use governance::wire::delegations::DelegationBody;
 use governance::wire::directory::MessageSettings;
+use governance::wire::requests::OpenBody;
 use serde_json::{Value, json};
 use service::directory::message_settings;
 use service::slack::{self, ClickOutcome};
@@ -156,12 +157,10 @@ async fn bound_files_are_counted_and_a_command_that_could_hold_a_secret_gives_a_
         [(vec![], vec!["approve", "reject"]), (vec!["deploy".into(), "hunter2".into()], vec!["reject"])]
     {
         let bound = BoundInputs { files: files.clone(), command };
-        requests::open_with_options(
+        requests::open(
             slack.system(),
             &slack.cast.el,
-            deployment(dropped_tables(1)),
-            &bound,
-            &Default::default(),
+            requests::Submission::new(OpenBody { bound, ..deployment(dropped_tables(1)) }),
             None,
         )
         .await
@@ -178,8 +177,8 @@ async fn bound_files_are_counted_and_a_command_that_could_hold_a_secret_gives_a_
 async fn harmless_command_is_shown_and_can_be_approved() {
     let mut slack = workspace(json!({})).await;
     let mut submission = requests::Submission::new(deployment(dropped_tables(1)));
-    submission.bound.command = vec!["./deploy.sh".into(), "release.yaml".into()];
-    let id = requests::submit(slack.system(), &slack.cast.el, submission, None).await.unwrap().request.id;
+    submission.body.bound.command = vec!["./deploy.sh".into(), "release.yaml".into()];
+    let id = requests::open(slack.system(), &slack.cast.el, submission, None).await.unwrap().request.id;
     slack.deliver().await;
     assert!(slack.newest_to("ana").text().contains("Command: ./deploy.sh release.yaml"));
     slack.approve("ana", &slack.click("ana")).await;

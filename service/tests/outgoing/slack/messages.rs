@@ -52,7 +52,15 @@ async fn every_copy_is_updated_and_the_requester_hears_the_decision_once() {
     assert!(slack.newest_to("el").text().contains("#2 is approved"));
 
     let pipeline = slack.world.token(&slack.cast.di, &["requests.claim"]).await;
-    requests::claim(slack.system(), &pipeline, id, ClaimBody::new(request.payload.digest), None).await.unwrap();
+    requests::claim(
+        slack.system(),
+        &pipeline,
+        id,
+        requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+        None,
+    )
+    .await
+    .unwrap();
     assert_eq!(slack.deliver().await, 1, "only the requester's message changes");
     assert!(slack.messages_to("el").len() == 1 && slack.newest_to("el").text().contains("#2 is running"));
 }
@@ -74,7 +82,8 @@ async fn requester_who_links_again_still_hears_about_a_failure() {
 
         let pipeline = slack.world.token(&slack.cast.di, &["requests.claim"]).await;
         let claim = ClaimBody::new(request.payload.digest);
-        let claim = requests::claim(slack.system(), &pipeline, id, claim, None).await.unwrap();
+        let claim =
+            requests::claim(slack.system(), &pipeline, id, requests::ClaimCall::new(claim, None), None).await.unwrap();
         let result = serde_json::from_value(json!({ "claimId": claim.claim_id, "status": "failed" })).unwrap();
         requests::report(slack.system(), &pipeline, id, result).await.unwrap();
         slack.deliver().await;
@@ -284,7 +293,11 @@ async fn message_has_the_comparison_and_still_lists_every_danger() {
 
     let rollback = json!({ "action": "rollback.execute", "target": { "project": "api", "environment": "production" } });
     let rollback = serde_json::from_value(rollback).unwrap();
-    let rollback = requests::open(slack.system(), &slack.cast.el, rollback, None).await.unwrap().request;
+    let rollback = requests::open(slack.system(), &slack.cast.el, requests::Submission::new(rollback), None)
+        .await
+        .unwrap()
+        .request
+        .view;
     run(slack.system(), &slack.cast.el, rollback.id, "succeeded").await;
     slack.deliver().await;
     let text = slack.newest_to("ana").text();

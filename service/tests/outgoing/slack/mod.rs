@@ -170,7 +170,11 @@ impl Workspace {
     }
 
     async fn open(&self, payload: Value) -> RequestId {
-        requests::open(self.system(), &self.cast.el, deployment(payload), None).await.unwrap().request.id
+        requests::open(self.system(), &self.cast.el, requests::Submission::new(deployment(payload)), None)
+            .await
+            .unwrap()
+            .request
+            .id
     }
 
     /// Returns a click on the newest message to `name`, a second after the last one.

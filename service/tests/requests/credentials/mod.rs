@@ -15,7 +15,8 @@ use chrono::TimeDelta;
 use governance::Digest;
 use governance::ids::{MemberId, RequestId};
 use governance::pipelines::JobClaims;
-use governance::wire::credentials::{ClaimWithCredentials, Credential};
+use governance::wire::credentials::Credential;
+use governance::wire::requests::ClaimView;
 use governance::wire::requests::RequestView;
 use ring::signature::{RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents};
 use serde_json::{Value, json};
@@ -91,7 +92,7 @@ impl Scene {
         all.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
         let claims: JobClaims = body(all.clone());
         let until = system.now() + TimeDelta::days(1);
-        let secret = job::sign_in_with_run(system, &claims, &body(all), until, Default::default()).await.unwrap().token;
+        let secret = job::sign_in(system, &claims, &body(all), until, Default::default()).await.unwrap().token;
         Job { caller: tokens::authenticate(system, &secret).await.unwrap(), secret }
     }
 
@@ -103,7 +104,7 @@ impl Scene {
 
     async fn open_with(&self, job: &Job, request: Value) -> Result<RequestId, Error> {
         let submission = Submission::new(body(request)).with_token_secret(Some(&job.secret));
-        Ok(requests::submit(self.system(), &job.caller, submission, None).await?.request.id)
+        Ok(requests::open(self.system(), &job.caller, submission, None).await?.request.id)
     }
 
     async fn open(&self, job: &Job, environment: &str) -> RequestId {
@@ -120,15 +121,15 @@ impl Scene {
         (job, id)
     }
 
-    async fn claim_for(&self, job: &Job, id: RequestId, audiences: Value) -> Result<ClaimWithCredentials, Error> {
+    async fn claim_for(&self, job: &Job, id: RequestId, audiences: Value) -> Result<ClaimView, Error> {
         let claim = json!({ "payloadDigest": Digest::compute(""), "audiences": audiences });
         let key = Idempotency::new(&id.to_string(), "claim", &claim).unwrap();
         let call = ClaimCall::new(body(claim), Some(&job.secret));
-        requests::claim_with_credentials(self.system(), &job.caller, id, call, Some(&key)).await
+        requests::claim(self.system(), &job.caller, id, call, Some(&key)).await
     }
 
     /// Claims with the audience `vault`. Each call for a request has the same idempotency key.
-    async fn claim(&self, job: &Job, id: RequestId) -> Result<ClaimWithCredentials, Error> {
+    async fn claim(&self, job: &Job, id: RequestId) -> Result<ClaimView, Error> {
         self.claim_for(job, id, json!(["vault"])).await
     }
 

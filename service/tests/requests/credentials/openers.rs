@@ -79,7 +79,7 @@ async fn access_to_a_cluster_gets_no_token() {
     let id = scene.open_with(&job, request).await.unwrap();
     let claim = body(json!({ "payloadDigest": scene.view(id).await.payload.digest, "audiences": ["vault"] }));
     let call = requests::ClaimCall::new(claim, Some(&job.secret));
-    let claimed = requests::claim_with_credentials(scene.system(), &job.caller, id, call, None).await;
+    let claimed = requests::claim(scene.system(), &job.caller, id, call, None).await;
     assert!(violation(claimed).starts_with("not-the-opener: only a request that a job runs"));
 }
 
@@ -106,7 +106,7 @@ async fn server_without_a_key_refuses_only_claims_with_audiences() {
     assert!(service_accounts::show(scene.system(), &scene.cast.di, scene.account).await.is_ok());
 
     let claim = body(json!({ "payloadDigest": Digest::compute("") }));
-    requests::claim(scene.system(), &scene.cast.di, id, claim, None).await.unwrap();
+    requests::claim(scene.system(), &scene.cast.di, id, requests::ClaimCall::new(claim, None), None).await.unwrap();
 }
 
 #[tokio::test]

@@ -46,7 +46,7 @@ impl Scene {
     async fn ask_for(&self, caller: &Caller, action: &str, access: Value) -> Result<RequestId, Error> {
         let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": access.to_string() });
         let request = json!({ "action": action, "target": { "environment": "api/production" }, "payload": payload });
-        Ok(requests::open(self.system(), caller, body(request), None).await?.request.id)
+        Ok(requests::open(self.system(), caller, requests::Submission::new(body(request)), None).await?.request.id)
     }
 
     async fn ask(&self, caller: &Caller) -> Result<RequestId, Error> {
@@ -55,8 +55,7 @@ impl Scene {
 
     async fn start(&self, caller: &Caller, id: RequestId) -> Result<Value, Error> {
         let claim = body(json!({ "payloadDigest": self.view(id).await.payload.digest }));
-        let claimed =
-            requests::claim_with_credentials(self.system(), caller, id, ClaimCall::new(claim, None), None).await?;
+        let claimed = requests::claim(self.system(), caller, id, ClaimCall::new(claim, None), None).await?;
         Ok(self.verify(&claimed.credentials[0]))
     }
 
@@ -122,7 +121,7 @@ async fn only_the_requester_opens_claims_and_renews_and_only_in_person() {
     }
     let other_audience = json!({ "payloadDigest": scene.view(id).await.payload.digest, "audiences": ["aws"] });
     let call = ClaimCall::new(body(other_audience), None);
-    let refused = requests::claim_with_credentials(scene.system(), &cast.di, id, call, None).await;
+    let refused = requests::claim(scene.system(), &cast.di, id, call, None).await;
     assert!(violation(refused).contains("the audience aws isn't part"));
     scene.start(&cast.di, id).await.unwrap();
     for other in others {
@@ -174,10 +173,12 @@ async fn access_names_no_artifact_that_staging_first_could_count() {
     let scene = protected().await;
     let text = json!({ "actions": [ROLE], "minutes": 30, "audiences": ["vault"] }).to_string();
     let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": text });
-    let request = body(json!({ "action": ROLE, "target": { "environment": "api/production" }, "payload": payload }));
+    let request: governance::wire::requests::OpenBody =
+        body(json!({ "action": ROLE, "target": { "environment": "api/production" }, "payload": payload }));
     let options = governance::options::OptionsBody { artifact: Some("1.2".to_owned()), ..Default::default() };
     let refused =
-        requests::open_with_options(scene.system(), &scene.cast.cy, request, &Default::default(), &options, None).await;
+        requests::open(scene.system(), &scene.cast.cy, requests::Submission::new(request.with_options(options)), None)
+            .await;
     assert!(matches!(refused, Err(Error::Invalid(errors)) if errors.0[0].field == "artifact"));
 }
 
@@ -254,7 +255,7 @@ async fn renewals_stop_with_any_cause() {
                 let windows = json!([{ "kind": "deny", "start": "2026-01-07T12:05", "end": "2026-01-08T00:00" }]);
                 let schedule = json!({ "name": "Sale", "timezone": "UTC", "windows": windows, "actions": [ROLE] });
                 let all = json!({ "schedule": schedule, "bindings": [{ "environment": "api/production", "mode": "enforce" }] });
-                schedules::create(system, &cast.di, &body(all)).await.unwrap();
+                schedules::save(system, &cast.di, None, &body(all)).await.unwrap();
                 scene.renew(&cast.cy, id).await.unwrap();
                 scene.pass(3);
             }

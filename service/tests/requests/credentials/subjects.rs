@@ -6,6 +6,7 @@ use governance::credentials::TokenClaims;
 use governance::report::ReportFormat;
 use governance::{Action, Digest, Mode};
 use serde_json::json;
+use service::directory::Consent;
 use service::directory::environments;
 use service::page::PageRequest;
 use service::{Error, audit, bindings, credentials, policies, requests};
@@ -119,7 +120,7 @@ async fn subject_survives_a_rename_and_not_a_new_environment_of_that_name() {
     let subject = async |name| scene.token(&job, scene.open(&job, name).await).await["sub"].clone();
     let before = subject("staging").await;
     let renamed = body(json!({ "project": "", "name": "preview", "aliases": [] }));
-    environments::update(system, &cast.di, cast.staging, renamed).await.unwrap();
+    environments::update(system, &cast.di, cast.staging, renamed, Consent::Implied).await.unwrap();
     assert_eq!(subject("preview").await, before);
 
     environments::delete(system, &cast.di, cast.staging).await.unwrap();

@@ -60,7 +60,7 @@ async fn a_failure_stays_until_its_own_leg_succeeds() {
         let mut submission =
             Submission::new(request_body("release.deploy", "production", manifests(&format!("1.{run_id}"))));
         submission.leg = Some(leg.to_owned());
-        submission.options.artifact = Some(format!("queue:1.{run_id}"));
+        submission.body.artifact = Some(format!("queue:1.{run_id}"));
         let request = job.submit(submission).await.unwrap();
         approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
         run(scene.system(), &job.caller, request.id, status).await;

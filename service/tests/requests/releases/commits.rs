@@ -54,7 +54,7 @@ impl Repository {
 
     async fn open_with(&self, run_id: u32, mut submission: Submission, script: &str) -> RequestView {
         let head = String::from_utf8(self.shell("git rev-parse HEAD")).unwrap();
-        submission.commits = Some(STANDARD.encode(self.shell(script)));
+        submission.body.commits = Some(STANDARD.encode(self.shell(script)));
         let job = self.scene.start_job(json!({ "run_id": run_id, "sha": head.trim() })).await;
         job.submit(submission).await.unwrap()
     }

@@ -7,7 +7,7 @@ use chrono::TimeDelta;
 use governance::wire::privacy::Retention;
 use serde_json::{Value, json};
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter, Submission};
+use service::requests::{self, RequestQuery, Submission};
 use service::{Caller, retention};
 
 #[tokio::test]
@@ -43,7 +43,7 @@ async fn pending_request_follows_a_new_base_and_a_finished_one_keeps_its_own() {
     run(scene.system(), &scene.cast.el, second.id, "succeeded").await;
     requests::upkeep::run(scene.system()).await.unwrap();
     let on_page = Caller { on_page: true, ..scene.cast.ana.clone() };
-    let query = (&RequestListFilter::default()).into();
+    let query = RequestQuery::default();
     let rows = requests::list_with_context(scene.system(), &on_page, &query, &PageRequest::first()).await.unwrap();
     assert_eq!(rows.items[0].context.comparison.as_ref().unwrap().gist(), "image queue:1.1 → queue:1.2");
 
@@ -130,7 +130,7 @@ async fn token_that_cannot_read_payloads_gets_no_comparison() {
     for (scopes, is_compared) in [(&["requests.open"][..], false), (&["requests.open", "requests.read"], true)] {
         let token = scene.world.token(&scene.cast.di, scopes).await;
         let submission = Submission::new(request_body("release.deploy", "production", manifests("1.1")));
-        let opened = requests::submit(system, &token, submission, None).await.unwrap().request;
+        let opened = requests::open(system, &token, submission, None).await.unwrap().request;
         let shown = requests::show_with_context(system, &token, opened.id).await.unwrap();
         assert_eq!([opened, shown].map(|request| request.context.comparison.is_some()), [is_compared; 2]);
     }

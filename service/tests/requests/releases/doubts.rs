@@ -25,7 +25,7 @@ async fn new_type_of_a_column_can_destroy_but_not_expose() {
         assert_eq!(scene.context(&request).await.possible_dangers.unwrap().words(), ["destroy"]);
 
         let scenario = json!({ "action": "release.deploy", "target": { "environment": "api/production" }, "payload": migration() });
-        let simulated = simulations::simulate(system, &cast.di, body(scenario)).await.unwrap();
+        let simulated = simulations::simulate(system, &cast.di, body(scenario), None).await.unwrap();
         assert_eq!(simulated.state == Some(StateName::Pending), applies, "{danger}");
 
         // The claim checks the policies again, with what was stored.

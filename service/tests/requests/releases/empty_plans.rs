@@ -80,7 +80,7 @@ async fn other_stacks_targets_refs_and_callers_and_later_runs_keep_their_request
     scene.submit_in_run(1, plan(&production(), None)).await;
     scene.submit_in_run(1, plan(&json!({ "environment": "api/staging" }), Some("app"))).await;
     scene.start_job(json!({ "run_id": 2, "ref": "refs/heads/next" })).await.submit(app()).await.unwrap();
-    requests::submit(scene.system(), &scene.cast.el, app(), None).await.unwrap();
+    requests::open(scene.system(), &scene.cast.el, app(), None).await.unwrap();
     scene.submit_in_run(3, app()).await;
     let later = scene.submit_in_run(4, app()).await;
     assert_eq!(find_nothing_to_change(&scene, 3).await.cancelled, []);

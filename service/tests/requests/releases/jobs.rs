@@ -56,7 +56,7 @@ impl Releases {
         });
         all.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
         let claims = JobClaims { triggered_by: all["rerun_by"].as_str().map(str::to_owned), ..body(all.clone()) };
-        let secret = job::sign_in_with_run(&system, &claims, &body(all), system.now(), Default::default()).await?.token;
+        let secret = job::sign_in(&system, &claims, &body(all), system.now(), Default::default()).await?.token;
         Ok(Job { caller: tokens::authenticate(&system, &secret).await?, system, secret })
     }
 }
@@ -83,13 +83,13 @@ impl Job {
     ) -> Result<RequestWithContext, Error> {
         let key = key.map(|key| Idempotency::new(key, "requests", &submission.body).unwrap());
         let submission = submission.with_token_secret(Some(&self.secret));
-        Ok(requests::submit(&self.system, &self.caller, submission, key.as_ref()).await?.request)
+        Ok(requests::open(&self.system, &self.caller, submission, key.as_ref()).await?.request)
     }
 }
 
 pub(super) fn release(version: &str) -> Submission {
     let mut submission = Submission::new(request_body("release.deploy", "production", manifests(version)));
-    submission.options.artifact = Some(version.to_owned());
+    submission.body.artifact = Some(version.to_owned());
     submission
 }
 

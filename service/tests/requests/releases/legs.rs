@@ -37,7 +37,7 @@ fn submission(leg: Option<&str>, payload: Value) -> Submission {
 impl Releases {
     async fn open_leg(&self, leg: Option<&str>, payload: Value) -> RequestView {
         self.world.clock.advance(TimeDelta::minutes(1));
-        requests::submit(self.system(), &self.cast.el, submission(leg, payload), None).await.unwrap().request.view
+        requests::open(self.system(), &self.cast.el, submission(leg, payload), None).await.unwrap().request.view
     }
 
     async fn deploy_leg(&self, leg: Option<&str>, payload: Value) -> RequestView {
@@ -108,7 +108,7 @@ async fn legs_of_an_older_command_with_their_own_payloads_name_the_loss() {
                 let (caller, request) = if has_id_token {
                     (&job.caller, job.submit(submission).await.unwrap())
                 } else {
-                    let opened = requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap();
+                    let opened = requests::open(scene.system(), &scene.cast.el, submission, None).await.unwrap();
                     (&scene.cast.el, opened.request.view)
                 };
                 let gist = scene.context(&request).await.comparison.map(|comparison| comparison.gist());
@@ -173,8 +173,7 @@ async fn reasons_from_a_template_hide_no_loss() {
         for (reason, version) in reasons.into_iter().zip([3, 1, 2]) {
             let mut submission = submission(None, manifests("web", version));
             submission.body.reason = reason.to_owned();
-            let request =
-                requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap().request.view;
+            let request = requests::open(scene.system(), &scene.cast.el, submission, None).await.unwrap().request.view;
             context = Some(scene.context(&request).await);
             approve(scene.system(), &scene.cast.ana, request.id).await.unwrap();
             run(scene.system(), &scene.cast.el, request.id, "succeeded").await;

@@ -14,7 +14,7 @@ async fn every_region_runs_in_any_order_also_after_a_wait() {
         let (system, job, mut ids) = (scene.system(), scene.start_job(json!({})).await, Vec::new());
         for region in ["eu", "us", "asia"] {
             let mut submission = release(region);
-            submission.options.not_before = is_planned.then(|| (system.now() + TimeDelta::minutes(10)).to_rfc3339());
+            submission.body.not_before = is_planned.then(|| (system.now() + TimeDelta::minutes(10)).to_rfc3339());
             ids.push(job.submit(submission).await.unwrap().id);
         }
         for id in &ids {

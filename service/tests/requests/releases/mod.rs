@@ -51,7 +51,8 @@ spec: {{ type: LoadBalancer }}
 pub async fn run(system: &System, caller: &Caller, id: RequestId, status: &str) {
     let digest = requests::show(system, caller, id).await.unwrap().payload.digest;
     let claim = body(json!({ "payloadDigest": digest }));
-    let claim = requests::claim(system, caller, id, claim, None).await.unwrap().claim_id;
+    let claim =
+        requests::claim(system, caller, id, requests::ClaimCall::new(claim, None), None).await.unwrap().claim_id;
     if status != "running" {
         requests::report(system, caller, id, body(json!({ "claimId": claim, "status": status }))).await.unwrap();
     }
@@ -84,7 +85,7 @@ impl Releases {
     async fn open_as(&self, action: &str, environment: &str, payload: Value) -> RequestView {
         self.world.clock.advance(TimeDelta::minutes(1));
         let body = request_body(action, environment, payload);
-        requests::open(self.system(), &self.cast.el, body, None).await.unwrap().request
+        requests::open(self.system(), &self.cast.el, requests::Submission::new(body), None).await.unwrap().request.view
     }
 
     async fn open(&self, version: &str) -> RequestView {

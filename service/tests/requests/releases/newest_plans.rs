@@ -10,7 +10,7 @@ use governance::report::Selection;
 use governance::wire::requests::{RequestView, RequestWithContext};
 use serde_json::json;
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter, gated};
+use service::requests::{self, RequestQuery, gated};
 use service::{audit, notifications};
 
 /// Run 1 adds a cache, and run 2 also removes the database. Ana approves the second plan.
@@ -34,9 +34,9 @@ async fn assert_held_by(scene: &Releases, held: &RequestView, newer: u64) {
 }
 
 async fn newest_request(scene: &Releases) -> RequestWithContext {
-    let all = RequestListFilter::default();
-    let lines = requests::lines(scene.system(), &scene.cast.di, &all, &PageRequest::first()).await.unwrap().items;
-    let newest = lines.iter().max_by_key(|line| line.number).unwrap();
+    let all = RequestQuery::default();
+    let listed = requests::list(scene.system(), &scene.cast.di, &all, &PageRequest::first()).await.unwrap().items;
+    let newest = listed.iter().max_by_key(|request| request.number).unwrap();
     requests::show_with_context(scene.system(), &scene.cast.di, newest.id).await.unwrap()
 }
 
@@ -45,7 +45,7 @@ async fn ask_in_freeze(scene: &Releases, run_id: u32, changes: &[&str], not_befo
     gated::freeze(scene.system(), &scene.cast.di, scene.cast.production, "Stop").await.unwrap();
     for _ in 0..2 {
         let mut plan = plan_to(changes);
-        plan.options.not_before = not_before.map(str::to_owned);
+        plan.body.not_before = not_before.map(str::to_owned);
         scene.start_job(json!({ "run_id": run_id })).await.submit(plan).await.unwrap_err();
     }
     gated::unfreeze(scene.system(), &scene.cast.di, scene.cast.production, "").await.unwrap();
@@ -75,7 +75,7 @@ async fn requester_of_a_plan_that_waits_is_notified_of_the_revert_at_once() {
     let scene = with_terraform().await;
     let system = scene.system();
     let mut removal = plan_to(&["-db"]);
-    removal.options.not_before = Some((system.now() + TimeDelta::days(2)).to_rfc3339());
+    removal.body.not_before = Some((system.now() + TimeDelta::days(2)).to_rfc3339());
     let removal = scene.submit_in_run(1, removal).await;
     approve(system, &scene.cast.ana, removal.id).await.unwrap();
     let revert = scene.submit_in_run(2, plan_to(&["+cache"])).await;
@@ -128,7 +128,7 @@ async fn record_of_a_refused_plan_shows_it_and_cannot_run_and_needs_access() {
 async fn same_plan_other_stacks_and_other_branches_hold_nothing() {
     let (scene, removal) = with_approved_removal().await;
     let mut nightly = plan_to(&["+cache", "-db"]);
-    nightly.bound.command = vec!["tofu".into()];
+    nightly.body.bound.command = vec!["tofu".into()];
     scene.submit_in_run(3, nightly).await;
     ask_in_freeze(&scene, 4, &["+cache", "-db"], None).await;
     let mut network = plan_to(&["+subnet"]);
@@ -162,7 +162,7 @@ async fn confirming_a_request_from_elsewhere_confirms_no_revert() {
     let scene = with_terraform().await;
     let removal = scene.submit_in_run(1, plan_to(&["-db"])).await;
     let revert = scene.submit_in_run(2, plan_to(&["+cache"])).await;
-    let by_hand = requests::submit(scene.system(), &scene.cast.el, plan_to(&["+queue"]), None).await.unwrap().request;
+    let by_hand = requests::open(scene.system(), &scene.cast.el, plan_to(&["+queue"]), None).await.unwrap().request;
     assert_eq!(scene.context(&removal).await.warnings.len(), 1);
     scene.approve_despite(&removal, by_hand.number).await;
     assert_held_by(&scene, &removal, revert.number).await;

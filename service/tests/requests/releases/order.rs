@@ -37,7 +37,9 @@ impl Releases {
 
     pub(super) async fn try_claim(&self, request: &RequestView, allow_older: bool) -> Result<(), Error> {
         let claim = body(json!({ "payloadDigest": request.payload.digest, "allowOlder": allow_older }));
-        requests::claim(self.system(), &self.cast.di, request.id, claim, None).await.map(drop)
+        requests::claim(self.system(), &self.cast.di, request.id, requests::ClaimCall::new(claim, None), None)
+            .await
+            .map(drop)
     }
 }
 

@@ -39,7 +39,7 @@ async fn open_random(scene: &Releases, dice: &mut StdRng) {
     let mut submission = release_of_leg("1", *[None, Some("web"), Some("web"), Some("worker")].choose(dice).unwrap());
     submission.body.action = (*ACTIONS.choose(dice).unwrap()).into();
     if dice.random_bool(0.15) {
-        requests::submit(scene.system(), &scene.cast.el, submission, None).await.unwrap();
+        requests::open(scene.system(), &scene.cast.el, submission, None).await.unwrap();
         return;
     }
     let git_ref = REFS.choose(dice).unwrap();

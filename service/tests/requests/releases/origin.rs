@@ -68,8 +68,8 @@ async fn request_names_where_its_artifact_ran_without_a_policy_that_asks() {
     let (system, el) = (scene.system(), &scene.cast.el);
     let open = async |environment, artifact: &str| {
         let mut submission = Submission::new(request_body("release.deploy", environment, manifests("1.1")));
-        submission.options.artifact = Some(artifact.to_owned());
-        requests::submit(system, el, submission, None).await.unwrap().request.view
+        submission.body.artifact = Some(artifact.to_owned());
+        requests::open(system, el, submission, None).await.unwrap().request.view
     };
     let staged = open("staging", "queue:1.1").await;
     run(system, el, staged.id, "succeeded").await;

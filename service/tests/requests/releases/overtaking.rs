@@ -8,7 +8,7 @@ use governance::event::EventKind;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use serde_json::json;
 use service::page::PageRequest;
-use service::requests::{self, KnownState, RequestListFilter, RequestQuery, StatusFilter};
+use service::requests::{self, KnownState, RequestQuery, StatusFilter};
 use service::store::entities::change_summaries;
 use service::{bindings, insights, notifications, policies};
 use std::time::Duration;
@@ -23,10 +23,10 @@ impl Releases {
 
     /// Returns the numbers of El's requests, as the inbox or as REST lists them.
     async fn listed(&self, status: StatusFilter, is_inbox: bool) -> Vec<u64> {
-        let filter = RequestListFilter { status: Some(status), requester: Some("El".into()), ..Default::default() };
-        let mut query = RequestQuery::from(&filter);
+        let filter = RequestQuery { status: Some(status), requester: Some("El".into()), ..Default::default() };
+        let mut query = filter;
         query.overtaken_is_decided = is_inbox;
-        let page = requests::list_matching(self.system(), &self.cast.bo, &query, &PageRequest::first()).await.unwrap();
+        let page = requests::list(self.system(), &self.cast.bo, &query, &PageRequest::first()).await.unwrap();
         page.items.iter().map(|request| request.number).collect()
     }
 }
@@ -91,8 +91,7 @@ async fn long_poll_ends_when_the_request_is_overtaken() {
     let scene = Releases::new().await;
     let older = scene.open("1.0").await;
     let (known, limit) = (KnownState::default(), Duration::from_secs(60));
-    let poll =
-        requests::wait_with_context(scene.system(), &scene.cast.el, older.id, known, limit, std::future::pending());
+    let poll = requests::wait(scene.system(), &scene.cast.el, older.id, known, limit, std::future::pending());
     let both = async { tokio::join!(poll, scene.deploy("1.1")) };
     let (polled, newer) = tokio::time::timeout(limit / 2, both).await.unwrap();
     assert_eq!(polled.unwrap().context.overtaken_by.unwrap().number, newer.number);
@@ -108,8 +107,10 @@ async fn overtaken_request_counts_as_decided_except_in_rest() {
     assert_eq!(scene.listed(StatusFilter::Decided, true).await, [newer, older]);
     assert_eq!(scene.listed(StatusFilter::Pending, false).await, [older]);
     assert_eq!(scene.listed(StatusFilter::Decided, false).await, [newer]);
-    assert_eq!(requests::totals(system, &scene.cast.el).await.unwrap(), requests::InboxTotals::default());
-    assert_eq!(insights::recent_figures(system, &scene.cast.di).await.unwrap().oldest_pending, None);
+    assert_eq!(requests::counts(system, &scene.cast.el).await.unwrap(), requests::InboxCounts::default());
+    let pending =
+        insights::show(system, &scene.cast.di, governance::insights::Period::Week, None).await.unwrap().pending;
+    assert!(pending.iter().all(|age| age.count == 0), "{pending:?}");
 }
 
 #[tokio::test]
@@ -121,7 +122,7 @@ async fn replaced_requests_leave_the_badge_until_their_replacement_ends() {
         opened.push(scene.open(version).await);
         assert_eq!(scene.badges().await.0, 1);
     }
-    assert_eq!(requests::totals(system, &scene.cast.bo).await.unwrap().others, 0);
+    assert_eq!(requests::counts(system, &scene.cast.bo).await.unwrap().others, 0);
     assert_eq!(scene.context(&opened[2]).await.unfinished, []);
     while let Some(newest) = opened.pop() {
         requests::cancel(system, &scene.cast.el, newest.id, "").await.unwrap();

@@ -94,6 +94,6 @@ async fn another_stacks_run_outdates_no_approval() {
 async fn leg_without_an_id_token_keeps_nothing_apart() {
     let scene = with_terraform().await;
     let older = scene.start_job(json!({})).await.submit(plan(&production(), Some("network"))).await.unwrap();
-    requests::submit(scene.system(), &scene.cast.el, plan(&production(), Some("app")), None).await.unwrap();
+    requests::open(scene.system(), &scene.cast.el, plan(&production(), Some("app")), None).await.unwrap();
     assert!(show(&scene, &older).await.superseded_by.is_some());
 }

@@ -7,7 +7,7 @@ use crate::support::mails::lease_mails;
 use chrono::TimeDelta;
 use governance::wire::requests::RequestView;
 use serde_json::{Value, json};
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 use service::{Error, service_accounts};
 
 async fn with_unknown_trigger(setting: &str) -> Releases {
@@ -29,8 +29,8 @@ fn assert_refused<T>(result: Result<T, Error>, expected: &str) {
 async fn assert_bo_and_cy_cannot_approve(scene: &Releases, request: &RequestView) {
     let (system, cast) = (scene.system(), &scene.cast);
     for (member, can_approve) in [(&cast.bo, false), (&cast.cy, false), (&cast.ana, true)] {
-        let needs_me = RequestListFilter { needs_me: Some(true), ..RequestListFilter::default() };
-        for filter in [RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() }, needs_me] {
+        let needs_me = RequestQuery { needs_me: Some(true), ..RequestQuery::default() };
+        for filter in [RequestQuery { can_approve: Some(true), ..RequestQuery::default() }, needs_me] {
             let listed = requests::list(system, member, &filter, &Default::default()).await.unwrap().items;
             assert_eq!(listed.len(), usize::from(can_approve), "{}", member.name);
         }
@@ -111,7 +111,7 @@ async fn only_the_merge_queue_names_a_requester_and_only_if_its_trust_and_the_po
         assert_refused(name_bo("github-merge-queue[bot]").await, "Let the merge queue name the requester");
         let account = scene.start_job(json!({})).await.caller.member;
         let trust = body(json!({ "host": "github", "repository": "acme/shop", "allowMergeQueue": true }));
-        service_accounts::add_trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
+        service_accounts::trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
         for actor in ["octocat", "dependabot[bot]"] {
             assert_refused(name_bo(actor).await, "differs from the job's ID token");
         }
@@ -129,7 +129,7 @@ async fn job_without_the_trusted_environment_learns_which_it_needs() {
     let scene = Releases::new().await.at_github().await;
     let account = scene.start_job(json!({})).await.caller.member;
     let trust = body(json!({ "host": "github", "repository": "acme/bank", "environment": "live" }));
-    service_accounts::add_trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
+    service_accounts::trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
     assert_refused(scene.try_job(json!({ "repository": "acme/bank" })).await, "only in the environment live");
 }
 

@@ -91,7 +91,7 @@ async fn delegate_who_blocks_their_own_stage_is_warned_and_the_request_says_that
     let absence = json!({ "delegate": "Bo", "firstDay": "2026-01-07", "lastDay": "2026-01-09" });
     delegations::create(&world.system, &cast.ana, serde_json::from_value(absence).unwrap(), None).await.unwrap();
     let id = deploy(&world, &cast.el, OptionsBody::default()).await.id;
-    let warnings = requests::approval_warnings(&world.system, &cast.bo, id).await.unwrap();
+    let warnings = requests::show_with_context(&world.system, &cast.bo, id).await.unwrap().context.warnings;
     assert_eq!(warnings, ["If you approve for Ana, you can't approve again, and Bo can't be satisfied without you."]);
     let stuck = approve(&world, &cast.bo, id).await;
     let reasons: Vec<_> = stuck.policies.iter().flat_map(|policy| policy.infeasible.clone()).collect();
@@ -135,8 +135,8 @@ async fn approvers_are_warned_once_the_planned_start_has_passed() {
         deploy(&world, &cast.el, OptionsBody { not_before: Some("2026-01-08T02:00".into()), ..OptionsBody::default() })
             .await
             .id;
-    assert!(requests::approval_warnings(&world.system, &cast.ana, id).await.unwrap().is_empty());
+    assert!(requests::show_with_context(&world.system, &cast.ana, id).await.unwrap().context.warnings.is_empty());
     world.clock.set(january("09T11:00"));
-    let warnings = requests::approval_warnings(&world.system, &cast.ana, id).await.unwrap();
+    let warnings = requests::show_with_context(&world.system, &cast.ana, id).await.unwrap().context.warnings;
     assert!(warnings[0].contains("02:00") && warnings[0].contains("has passed"), "{warnings:?}");
 }

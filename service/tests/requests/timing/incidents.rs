@@ -9,6 +9,7 @@ use governance::ids::BreakGlassSessionId;
 use governance::options::OptionsBody;
 use governance::report::{ReportFormat, Selection};
 use governance::wire::break_glass::{LetThroughBody, RevokeBody};
+use governance::wire::requests::OpenBody;
 use governance::wire::requests::RequestView;
 use governance::wire::requests::ResultStatus::Succeeded;
 use governance::{Refusal, StateName};
@@ -82,9 +83,15 @@ impl Incident {
         let request =
             json!({ "action": action, "target": target, "payload": { "json": { "password": "hunter2-x9" } } });
         let options = OptionsBody { not_before: Some("next-window".into()), ..artifact(action) };
-        Ok(requests::open_with_options(&self.world.system, by, body(request), &Default::default(), &options, None)
-            .await?
-            .request)
+        Ok(requests::open(
+            &self.world.system,
+            by,
+            requests::Submission::new(body::<OpenBody>(request).with_options(options)),
+            None,
+        )
+        .await?
+        .request
+        .view)
     }
 
     async fn show(&self, request: &RequestView) -> RequestView {
@@ -92,7 +99,14 @@ impl Incident {
     }
 
     async fn let_through(&self, request: &RequestView) -> Result<RequestView, Error> {
-        break_glass::let_through(&self.world.system, &self.cast.cy, request.id, LetThroughBody::new(false), None).await
+        break_glass::let_through(
+            &self.world.system,
+            &self.cast.cy,
+            request.id,
+            LetThroughBody { allow_older: false },
+            None,
+        )
+        .await
     }
 
     async fn report(&self) -> Value {
@@ -198,10 +212,16 @@ async fn migration_keeps_its_turn_under_a_policy_that_its_doubt_rules_out() {
             body(json!({ "action": action, "target": { "environment": "api/production" }, "payload": payload }));
         let origin = Default::default();
         opened.push(
-            requests::open_with_options(&world.system, &cast.el, request, &origin, &options, None)
-                .await
-                .unwrap()
-                .request,
+            requests::open(
+                &world.system,
+                &cast.el,
+                requests::Submission::new(OpenBody { bound: origin, ..request }.with_options(options.clone())),
+                None,
+            )
+            .await
+            .unwrap()
+            .request
+            .view,
         );
     }
     assert!(show_at(&world, &cast, opened[1].id, "12T08:00").await.blocked_by[0].is_queued());
@@ -328,7 +348,7 @@ async fn recorded_outage_allows_nothing_and_is_alerted_reviewed_and_reported() {
     assert_eq!(incident.alert_titles().await, ["Break-glass recorded later"; 2]);
     let review = body(json!({ "account": "Checked the job", "justified": true }));
     let reviewed = break_glass::review(system, &cast.di, session.id, &review).await.unwrap();
-    assert_eq!(break_glass::with_context(system, cy, reviewed).await.unwrap().recorded_later, session.recorded_later);
+    assert_eq!(reviewed.recorded_later, session.recorded_later);
     let report = incident.report().await;
     assert_eq!(
         report["exceptions"][0]["why"],

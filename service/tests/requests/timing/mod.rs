@@ -74,7 +74,10 @@ async fn open_in(
     let body =
         json!({ "action": action, "target": target, "reason": "Fix checkout", "payload": { "text": environment } });
     let body: OpenBody = serde_json::from_value(body).unwrap();
-    Ok(requests::open_with_options(&world.system, by, body, &Default::default(), &options, None).await?.request)
+    Ok(requests::open(&world.system, by, requests::Submission::new(body.with_options(options)), None)
+        .await?
+        .request
+        .view)
 }
 
 async fn deploy(world: &World, by: &Caller, options: OptionsBody) -> RequestView {
@@ -94,7 +97,14 @@ async fn show_at(world: &World, cast: &SampleOrganization, id: RequestId, day_an
 
 /// Claims the request and reports a result.
 async fn run(world: &World, by: &Caller, request: &RequestView, status: ResultStatus) -> Result<(), Error> {
-    let claim = requests::claim(&world.system, by, request.id, ClaimBody::new(request.payload.digest), None).await?;
+    let claim = requests::claim(
+        &world.system,
+        by,
+        request.id,
+        requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+        None,
+    )
+    .await?;
     let result = ResultBody { claim_id: claim.claim_id, status, detail: String::new() };
     requests::report(&world.system, by, request.id, result).await.map(drop)
 }

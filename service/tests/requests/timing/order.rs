@@ -103,7 +103,10 @@ async fn skipping_a_turn_before_a_failure_does_not_lift_its_hold() {
     }
     show_at(&world, &cast, all[0].id, "12T08:00").await;
     let claim = ClaimBody::new(all[0].payload.digest);
-    let claim_id = requests::claim(&world.system, &cast.el, all[0].id, claim, None).await.unwrap().claim_id;
+    let claim_id = requests::claim(&world.system, &cast.el, all[0].id, requests::ClaimCall::new(claim, None), None)
+        .await
+        .unwrap()
+        .claim_id;
     requests::resume(&world.system, &cast.el, all[1].id).await.unwrap();
     run(&world, &cast.el, &all[1], Succeeded).await.unwrap();
     world.clock.set(january("12T08:10"));
@@ -119,7 +122,10 @@ async fn failure_holds_requests_that_skipped_their_turn_or_joined_the_queue_duri
     let second = open_for_monday(&world, &cast, MIGRATE, "m2").await;
     show_at(&world, &cast, first.id, "12T08:00").await;
     let claim = ClaimBody::new(first.payload.digest);
-    let claim_id = requests::claim(&world.system, &cast.el, first.id, claim, None).await.unwrap().claim_id;
+    let claim_id = requests::claim(&world.system, &cast.el, first.id, requests::ClaimCall::new(claim, None), None)
+        .await
+        .unwrap()
+        .claim_id;
     world.clock.set(january("12T08:05"));
     let third = open_in(&world, &cast.el, MIGRATE, "production", artifact("m3")).await.unwrap();
     requests::resume(&world.system, &cast.el, second.id).await.unwrap();
@@ -187,7 +193,7 @@ async fn request_that_waited_needs_permission_to_run_over_any_kind_of_release() 
         assert!(!log.contains("can run now"), "{log}");
         assert_eq!(violations(run(&world, &cast.el, &older, Succeeded).await), [("newer-released".to_owned(), None)]);
         let claim = ClaimBody { allow_older: true, ..ClaimBody::new(older.payload.digest) };
-        requests::claim(&world.system, &cast.el, older.id, claim, None).await.unwrap();
+        requests::claim(&world.system, &cast.el, older.id, requests::ClaimCall::new(claim, None), None).await.unwrap();
     }
 }
 

@@ -85,7 +85,10 @@ async fn request_without_artifact_or_payload_is_blocked_for_good() {
     let rule = json!({ "quorum": { "minApprovals": 0 }, "requireSuccessIn": { "environments": ["staging"] } });
     protect(&world, &cast, &[policy("Staging first", rule)], &[]).await;
     let body = json!({ "action": "release.deploy", "target": { "project": "api", "environment": "production" } });
-    let opened = requests::open(&world.system, &cast.el, serde_json::from_value(body).unwrap(), None).await.unwrap();
+    let opened =
+        requests::open(&world.system, &cast.el, requests::Submission::new(serde_json::from_value(body).unwrap()), None)
+            .await
+            .unwrap();
     let blocked = &opened.request.blocked_by[0];
     assert_eq!((blocked.code.as_str(), blocked.is_temporary()), ("artifact-required", false));
 }

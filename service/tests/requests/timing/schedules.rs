@@ -22,8 +22,9 @@ async fn change_of_a_schedule_waits_for_approval_and_makes_a_version() {
     protect(&world, &cast, &[guard], &[weekend_freeze()]).await;
     let (system, moved) = (&world.system, bound_to("api/staging", weekend_freeze()));
     let id = schedules::list(system, &cast.el).await.unwrap()[0].id;
-    assert!(matches!(schedules::save(system, &cast.el, id, &moved).await, Err(Error::Forbidden(_))));
-    let Gated::Pending { request, .. } = schedules::save(system, &cast.di, id, &moved).await.unwrap().change else {
+    assert!(matches!(schedules::save(system, &cast.el, Some(id), &moved).await, Err(Error::Forbidden(_))));
+    let Gated::Pending { request, .. } = schedules::save(system, &cast.di, Some(id), &moved).await.unwrap().change
+    else {
         panic!("leaving production needs its approval");
     };
     assert_eq!(schedules::show(system, &cast.el, id).await.unwrap().version, 1);
@@ -31,7 +32,7 @@ async fn change_of_a_schedule_waits_for_approval_and_makes_a_version() {
     let versions = schedules::versions(system, &cast.el, id, &PageRequest::first()).await.unwrap().items;
     assert_eq!((versions.len(), versions[0].changes.len()), (2, 2), "{versions:?}");
     let outdated = SaveScheduleBody { base_version: Some(1), ..bound_to("api/production", weekend_freeze()) };
-    assert!(matches!(schedules::save(system, &cast.di, id, &outdated).await, Err(Error::Conflict(_))));
+    assert!(matches!(schedules::save(system, &cast.di, Some(id), &outdated).await, Err(Error::Conflict(_))));
 }
 
 #[tokio::test]
@@ -79,7 +80,7 @@ async fn approved_policy_is_not_bound_if_its_schedule_was_edited_meanwhile() {
     protect(&world, &cast, &[policy("Guard", json!({ "actions": ["environment.policy_update"] }))], &[]).await;
     let system = &world.system;
     let mut body = SaveScheduleBody { bindings: Vec::new(), ..bound_to("", weekend_freeze()) };
-    let id = schedules::create(system, &cast.di, &body).await.unwrap().id;
+    let id = schedules::save(system, &cast.di, None, &body).await.unwrap().id;
     let during = policy("Weekends", json!({ "conditions": { "during": "Weekend freeze" } }));
     let bindings = [json!({ "policy": "Weekends", "environment": "api/production" })];
     let mut file = files::export(system, &cast.di).await.unwrap();
@@ -92,7 +93,7 @@ async fn approved_policy_is_not_bound_if_its_schedule_was_edited_meanwhile() {
     };
     world.clock.set(january("07T13:00"));
     body.schedule.windows[0].repeat = None;
-    schedules::save(system, &cast.di, id, &body).await.unwrap();
+    schedules::save(system, &cast.di, Some(id), &body).await.unwrap();
     let detail = approve(&world, &cast.ana, request).await.claim.unwrap().detail;
     assert!(detail.contains("Weekend freeze has changed"), "{detail}");
 }

@@ -6,6 +6,7 @@ use governance::wire::directory::EnvironmentBody;
 use governance::wire::requests::ResultStatus::{Failed, Succeeded};
 use governance::wire::requests::{ClaimBody, ResultBody};
 use serde_json::json;
+use service::directory::Consent;
 use service::{Error, directory, requests, simulations};
 
 async fn world_with_soak() -> (World, SampleOrganization) {
@@ -45,7 +46,13 @@ async fn overlapping_run_of_another_artifact_interrupts_the_soak() {
     for (time, name) in [("07T12:00", "v1"), ("07T12:01", "v2")] {
         world.clock.set(january(time));
         let request = open_in(&world, &cast.el, DEPLOY, "staging", artifact(name)).await.unwrap();
-        let claim = requests::claim(&world.system, &cast.el, request.id, ClaimBody::new(request.payload.digest), None);
+        let claim = requests::claim(
+            &world.system,
+            &cast.el,
+            request.id,
+            requests::ClaimCall::new(ClaimBody::new(request.payload.digest), None),
+            None,
+        );
         claims.push((request.id, claim.await.unwrap().claim_id));
     }
     for ((id, claim_id), time) in claims.into_iter().zip(["07T12:02", "07T12:03"]) {
@@ -114,7 +121,7 @@ async fn rename(
 ) -> Result<(), Error> {
     let body: EnvironmentBody =
         serde_json::from_value(json!({ "project": "api", "name": name, "aliases": aliases })).unwrap();
-    directory::environments::update(&world.system, &cast.di, id, body).await.map(drop)
+    directory::environments::update(&world.system, &cast.di, id, body, Consent::Implied).await.map(drop)
 }
 
 #[tokio::test]
@@ -145,6 +152,6 @@ async fn simulator_knows_what_ran_in_staging() {
     run(&world, &cast.el, &request, Succeeded).await.unwrap();
     let body = json!({ "action": DEPLOY, "target": { "project": "api", "environment": "production" }, "payload": { "text": "staging" } });
     let simulated =
-        simulations::simulate(&world.system, &cast.el, serde_json::from_value(body).unwrap()).await.unwrap();
+        simulations::simulate(&world.system, &cast.el, serde_json::from_value(body).unwrap(), None).await.unwrap();
     assert_eq!(simulated.start.unwrap().at, Some(january("07T13:00")));
 }

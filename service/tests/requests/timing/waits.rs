@@ -97,7 +97,10 @@ async fn break_glass_runs_at_once_and_the_log_says_what_it_skipped() {
     world.clock.set(january("10T12:00"));
     break_glass::start(&world.system, &cast.di, &one_hour_session(), None).await.unwrap();
     let target = serde_json::from_value(json!({ "environment": "api/production" })).unwrap();
-    let preview = requests::preview(&world.system, &cast.di, "release.deploy", &target, "Outage").await.unwrap();
+    let preview =
+        requests::preview(&world.system, &cast.di, "release.deploy", &target, "Outage", &OptionsBody::default())
+            .await
+            .unwrap();
     assert_eq!(preview.freezes, ["the schedule Weekend freeze"]);
     let request = deploy(&world, &cast.di, OptionsBody::default()).await;
     run(&world, &cast.di, &request, Succeeded).await.unwrap();

@@ -35,12 +35,10 @@ pub async fn submit(
     });
     let run = body(claims.clone());
     let session =
-        service_accounts::job::sign_in_with_run(system, &body(claims), &run, system.now(), Default::default())
-            .await
-            .unwrap();
+        service_accounts::job::sign_in(system, &body(claims), &run, system.now(), Default::default()).await.unwrap();
     let caller = tokens::authenticate(system, &session.token).await.unwrap();
     submission.leg = Some(job.leg.to_owned());
-    Ok(requests::submit(system, &caller, submission.with_token_secret(Some(&session.token)), None).await?.request.view)
+    Ok(requests::open(system, &caller, submission.with_token_secret(Some(&session.token)), None).await?.request.view)
 }
 
 impl Tracked {

@@ -13,8 +13,9 @@ use governance::request::Verdict;
 use governance::wire::break_glass::LetThroughBody;
 use governance::wire::directory::MemberBody;
 use governance::wire::executors::CallbackBody;
+use governance::wire::requests::OpenBody;
 use governance::wire::requests::{ClaimBody, RequestView, ResultBody, ResultStatus, ReviewBody};
-use governance::wire::simulations::NewSimulationBody;
+use governance::wire::simulations::SimulationBody;
 use governance::{Refusal, StateName, Timestamp, Violation};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -22,7 +23,7 @@ use service::directory::{Consent, environments};
 use service::outbox::{Executions, Outbox};
 use service::page::PageRequest;
 use service::policies::files::{self, ApplyOptions};
-use service::requests::{self, RequestListFilter, Submission, gated};
+use service::requests::{self, RequestQuery, Submission, gated};
 use service::store::Store;
 use service::{
     Caller, Error, System, audit, break_glass, delegations, directory, executors, notifications, resource_access,
@@ -159,14 +160,12 @@ impl Player {
         jobs::trust_pipeline(&world.system, &cast).await;
         let outsider = world.join(&cast.di, "flo@example.com", &["member"]).await;
         let production = body(json!({ "name": "production", "cluster": "eu-1", "countsAs": COUNTS_AS }));
-        environments::update_input(&world.system, &cast.di, cast.production, production, Consent::Implied)
-            .await
-            .unwrap();
+        environments::update(&world.system, &cast.di, cast.production, production, Consent::Implied).await.unwrap();
         // The policy file keeps this limit.
         let schedule = &policy_file(story.rules)["schedules"][0];
         let limited =
             json!({ "schedule": schedule, "bindings": [{ "organization": true }], "environments": [COUNTS_AS] });
-        service::schedules::save_input(&world.system, &cast.di, None, &body(limited)).await.unwrap();
+        service::schedules::save(&world.system, &cast.di, None, &body(limited)).await.unwrap();
         let player = Self {
             world,
             cast,
@@ -226,13 +225,13 @@ impl Player {
     async fn check_readers(&self) -> Kept {
         let Some(request) = self.model.requests.last() else { return Ok(()) };
         let (system, is_private) = (self.system(), self.model.access.mode == "private");
-        let filter = RequestListFilter { number: Some(request.view.number), ..RequestListFilter::default() };
+        let filter = RequestQuery { number: Some(request.view.number), ..RequestQuery::default() };
         let approvers = request.approvals.iter().map(|(_, by)| *by).filter(|by| !self.model.absent.contains(by));
         for (reader, can_read) in
             approvers.take(1).map(|by| (self.approver(by), true)).chain([(self.outsider.clone(), !is_private)])
         {
             let is_listed =
-                !requests::lines(system, &reader, &filter, &PageRequest::first()).await.unwrap().items.is_empty();
+                !requests::list(system, &reader, &filter, &PageRequest::first()).await.unwrap().items.is_empty();
             promise("exactly its readers see a request", is_listed == can_read, || {
                 format!("{}: {is_listed}", reader.name)
             })?;
@@ -246,15 +245,14 @@ impl Player {
         if dead.is_empty() {
             return Ok(());
         }
-        let needs_me = RequestListFilter { needs_me: Some(true), ..RequestListFilter::default() };
+        let needs_me = RequestQuery { needs_me: Some(true), ..RequestQuery::default() };
         for position in (0..OWNER).filter(|position| !self.model.absent.contains(position)).take(1).chain([OWNER]) {
             let approver = self.approver(position);
             let unread =
                 notifications::list(self.system(), &approver, true, &PageRequest::first()).await.unwrap().items;
-            let inbox =
-                requests::lines(self.system(), &approver, &needs_me, &PageRequest::first()).await.unwrap().items;
+            let inbox = requests::list(self.system(), &approver, &needs_me, &PageRequest::first()).await.unwrap().items;
             let notified = unread.iter().filter(|one| one.kind.asks_for_approval()).map(|one| one.request.number);
-            let asked = notified.chain(inbox.iter().map(|line| line.number)).find(|number| dead.contains(number));
+            let asked = notified.chain(inbox.iter().map(|request| request.number)).find(|number| dead.contains(number));
             promise("no approver is asked about a dead request", asked.is_none(), || {
                 format!("{}: {asked:?}", approver.name)
             })?;
@@ -323,8 +321,11 @@ impl Player {
                 let Some((position, id)) = self.pick(pick) else { return Ok(()) };
                 self.start_session().await;
                 let allows_older = pick % 2 == 1;
-                if attempt(break_glass::let_through(system, owner, id, LetThroughBody::new(allows_older), None).await)
-                    .is_some()
+                if attempt(
+                    break_glass::let_through(system, owner, id, LetThroughBody { allow_older: allows_older }, None)
+                        .await,
+                )
+                .is_some()
                 {
                     let request = &mut self.model.requests[position];
                     (request.is_bypassed, request.has_waited) = (true, true);
@@ -415,16 +416,22 @@ impl Player {
     ) -> Result<RequestView, Error> {
         let request = json!({ "action": kind.action(), "target": { "project": "api", "environment": environment } });
         let (bound, options) = (Default::default(), self.options(artifact, start));
-        Ok(requests::open_with_options(self.system(), by, body(request), &bound, &options, None).await?.request)
+        Ok(requests::open(
+            self.system(),
+            by,
+            requests::Submission::new(OpenBody { bound, ..body(request) }.with_options(options)),
+            None,
+        )
+        .await?
+        .request
+        .view)
     }
 
     async fn open(&mut self, kind: Kind, artifact: u8, start: Start, fails: bool) -> Kept {
         let target = json!({ "project": "api", "environment": "production" });
-        let scenario = NewSimulationBody::new(
-            body(json!({ "action": kind.action(), "target": target })),
-            self.options(artifact, start),
-        );
-        let simulated = simulations::simulate_with_options(self.system(), &self.cast.el, scenario, None).await.unwrap();
+        let scenario = body(json!({ "action": kind.action(), "target": target }));
+        let scenario = SimulationBody::with_options(scenario, self.options(artifact, start));
+        let simulated = simulations::simulate(self.system(), &self.cast.el, scenario, None).await.unwrap();
         let opened = attempt(self.request(&self.cast.el, "production", kind, artifact, start).await);
         let is_for_session = self.model.is_frozen && start == Start::NextWindow && self.model.has_session(self.now());
         if is_for_session {
@@ -461,7 +468,7 @@ impl Player {
         let mut submission =
             Submission::new(body(json!({ "action": job.kind.action(), "target": target, "payload": payload })));
         submission.body.resubmission_of = attempts.first().map(|first| first.id);
-        submission.options = self.options(artifact, start);
+        submission.body = submission.body.with_options(self.options(artifact, start));
 
         if let Some(plan) = plan
             && self.model.has_access()
@@ -516,9 +523,15 @@ impl Player {
 
     async fn run_in_staging(&mut self, kind: Kind, artifact: u8, fails: bool) {
         let view = self.request(&self.cast.el, "staging", kind, artifact, Start::Now).await.unwrap();
-        let claim = requests::claim(self.system(), &self.cast.el, view.id, ClaimBody::new(view.payload.digest), None)
-            .await
-            .unwrap();
+        let claim = requests::claim(
+            self.system(),
+            &self.cast.el,
+            view.id,
+            requests::ClaimCall::new(ClaimBody::new(view.payload.digest), None),
+            None,
+        )
+        .await
+        .unwrap();
         self.report(view.id, Run::Pipeline(claim.claim_id), fails).await;
         self.model.staging.push(StagingRun { kind, artifact, succeeded: !fails, at: self.now() });
     }
@@ -629,8 +642,14 @@ impl Player {
             let is_news =
                 view.blocked_by.is_empty() || view.blocked_by != self.model.requests[position].view.blocked_by;
             if view.state == StateName::Approved && view.execution.is_none() && is_news {
-                let claim =
-                    requests::claim(self.system(), &self.pipeline, id, ClaimBody::new(view.payload.digest), None).await;
+                let claim = requests::claim(
+                    self.system(),
+                    &self.pipeline,
+                    id,
+                    requests::ClaimCall::new(ClaimBody::new(view.payload.digest), None),
+                    None,
+                )
+                .await;
                 let refusals: &[Violation] = match &claim {
                     Err(Error::Refused(Refusal::Violations(found))) => found,
                     Err(error) => panic!("{error:?}"),

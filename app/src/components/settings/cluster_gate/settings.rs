@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use governance::ids::ClusterId;
-use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateDetails, ClusterGateView};
+use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView};
 use leptos::prelude::*;
 use service::cluster_gates::GateState;
 use words::view;
@@ -103,9 +103,9 @@ fn settings(body: ClusterGateBody, sync_accounts: Vec<String>) -> [Setting; 9] {
 }
 
 #[component]
-pub fn GateForm(cluster: ClusterId, gate: ClusterGateDetails, state: GateState, moment: Moment) -> impl IntoView {
+pub fn GateForm(cluster: ClusterId, gate: ClusterGateView, state: GateState, moment: Moment) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateGate>());
-    let ClusterGateView { settings: stored, users: seen, .. } = gate.view;
+    let ClusterGateView { settings: stored, users: seen, .. } = gate;
     let checked = form.is_selected("requireToken", "true", stored.require_token.unwrap_or_default());
     let all = settings(stored, gate.sync_accounts);
     let labels = all.iter().map(|setting| (setting.name, setting.label)).chain([("reason", t!(cluster_gate.reason))]);
@@ -167,11 +167,11 @@ fn field(form: FormHandle, setting: Setting) -> AnyView {
 }
 
 #[component]
-pub fn SettingsFacts(gate: ClusterGateDetails) -> impl IntoView {
+pub fn SettingsFacts(gate: ClusterGateView) -> impl IntoView {
     let fact = |Setting { label, value, .. }| {
         let text = if value.is_empty() { t!(settings.none).to_owned() } else { value };
         view! { <Fact term=label><span class="whitespace-pre-line break-all">{text}</span></Fact> }
     };
-    let facts: Vec<_> = settings(gate.view.settings, gate.sync_accounts).into_iter().map(fact).collect();
+    let facts: Vec<_> = settings(gate.settings, gate.sync_accounts).into_iter().map(fact).collect();
     view! { <Card title=t!(cluster_gate.settings_title)><Facts>{facts}</Facts></Card> }
 }

@@ -12,7 +12,8 @@ use crate::status::to_sentence;
 
 /// Shows a webhook's name, host, events and state, and the result of its last delivery.
 #[component]
-pub fn WebhookRow(webhook: WebhookView, moment: Moment, #[prop(optional)] targets: TargetNames) -> impl IntoView {
+pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
+    let targets = webhook.targets();
     let href = format!("/settings/webhooks/{}", webhook.id);
     let last = match &webhook.last_delivery {
         Some(last) => {

@@ -14,7 +14,8 @@ use crate::status::to_sentence;
 
 /// Shows a webhook's URL, events, last delivery and backlog, with buttons to send a test and to retry.
 #[component]
-pub fn WebhookStatus(webhook: WebhookView, moment: Moment, #[prop(optional)] targets: TargetNames) -> impl IntoView {
+pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
+    let targets = webhook.targets();
     let disabled = webhook.disabled_because.as_deref().map(to_sentence).map(|disabled_reason| {
         view! {
             <Notice tone=Tone::Danger title=t!(webhooks.disabled_title)>

@@ -110,6 +110,10 @@ fn check_facts(data: &RequestPageData) -> CheckFacts {
         held_by: overview.held_by.clone(),
         refusals_if_enforced: overview.refusals_if_enforced.clone(),
         session: overview.break_glass.as_ref().and_then(|offer| offer.session),
-        ..CheckFacts::new(RequestWithContext::new(request.clone(), overview.context.clone()), data.me, data.moment)
+        ..CheckFacts::new(
+            RequestWithContext { view: request.clone(), context: overview.context.clone() },
+            data.me,
+            data.moment,
+        )
     }
 }

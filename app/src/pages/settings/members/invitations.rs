@@ -79,7 +79,7 @@ impl Invitations {
 
 async fn load_form(system: &System, viewer: &Viewer, pending: &[InvitationView]) -> Result<InviteFormData, AppError> {
     let shortage = match page::query("invite").as_deref() {
-        Some("approver") => service::home::setup_status(system, &viewer.caller).await?.and_then(|one| one.shortage),
+        Some("approver") => service::home::setup_progress(system, &viewer.caller).await?.and_then(|one| one.shortage),
         _ => None,
     };
     let is_invited =

@@ -36,7 +36,8 @@ async fn load() -> Result<PageData, AppError> {
     let mut form = form::state_for::<ImportProjects>();
     let mut preview = None;
     if form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEW_STATUS) {
-        match import(&system()?, &viewer.caller, ProjectListBody::new(form.value("list", ""), true)).await {
+        match import(&system()?, &viewer.caller, ProjectListBody { list: form.value("list", ""), dry_run: true }).await
+        {
             Ok(result) => preview = Some(result),
             Err(error) => form.refused = Some(error.into()),
         }

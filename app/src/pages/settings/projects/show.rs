@@ -2,7 +2,6 @@
 
 use governance::ids::ProjectId;
 use governance::wire::directory::{ClusterView, ProjectBody, ProjectView};
-use governance::wire::environments::ProjectDetails;
 use governance::wire::requests::RequestView;
 use governance::{Permission, Place};
 use leptos::prelude::*;
@@ -28,7 +27,7 @@ use crate::{AppError, form, page};
 
 struct ProjectPageData {
     viewer: Viewer,
-    details: ProjectDetails,
+    details: ProjectView,
     staffing: Option<Staffing>,
     clusters: Vec<ClusterView>,
     access: AccessChoices,
@@ -51,7 +50,7 @@ async fn load() -> Result<ProjectPageData, AppError> {
     Ok(ProjectPageData {
         executor: executing,
         staffing: resource_access::staffing(&system, &viewer.caller, id).await?,
-        details: projects::show_details(&system, &viewer.caller, id).await?,
+        details: projects::show(&system, &viewer.caller, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
         access: AccessChoices::load(&system, &viewer.caller, id.into()).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,

@@ -13,7 +13,7 @@ use leptos::prelude::*;
 use service::accounts::code_hosts;
 use service::directory::environments;
 use service::page::PageRequest;
-use service::requests::{self, RequestListFilter};
+use service::requests::{self, RequestQuery};
 use service::{Caller, System, cluster_gates, reruns, service_accounts};
 use words::view;
 
@@ -76,9 +76,8 @@ async fn load() -> Result<RecipePageData, AppError> {
     let access = AccountAccess::load(&system, caller, Some(account)).await?;
     let mut newest = None;
     if let Some(number) = service_accounts::newest_request(&system, caller, token_id).await? {
-        let filter = RequestListFilter { number: Some(number), ..RequestListFilter::default() };
-        let mut found =
-            requests::list_with_context(&system, caller, &(&filter).into(), &PageRequest::default()).await?;
+        let filter = RequestQuery { number: Some(number), ..RequestQuery::default() };
+        let mut found = requests::list_with_context(&system, caller, &filter, &PageRequest::default()).await?;
         newest = Some((number, found.items.pop()));
     }
     let target = chosen.or_else(|| likely_target(&environments, &pipeline, &access)).cloned();
@@ -110,11 +109,11 @@ async fn load() -> Result<RecipePageData, AppError> {
 async fn find_closed_gate(system: &System, caller: &Caller, account: &str) -> Result<Option<ClusterId>, AppError> {
     let mut closed = None;
     for (cluster, state) in cluster_gates::states(system, caller).await? {
-        let gate = cluster_gates::show_details(system, caller, cluster).await?;
+        let gate = cluster_gates::show(system, caller, cluster).await?;
         if gate.sync_accounts.iter().any(|name| name == account) {
             return Ok(None);
         }
-        let sees_argocd = gate.view.settings.argocd_namespace.is_some_and(|name| !name.is_empty());
+        let sees_argocd = gate.settings.argocd_namespace.is_some_and(|name| !name.is_empty());
         if state.mode != GateMode::Off && sees_argocd {
             closed.get_or_insert(cluster);
         }

@@ -3,7 +3,6 @@
 use governance::Permission;
 use governance::names::sort_key;
 use leptos::prelude::*;
-use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
 use service::webhooks;
 use words::view;
@@ -21,16 +20,16 @@ pub fn WebhooksPage() -> impl IntoView {
     page::load_in_frame(
         async {
             let viewer = require_permission(Permission::OrganizationManage).await?;
-            let mut webhooks = webhooks::list_with_targets(&system()?, &viewer.caller).await?;
+            let mut webhooks = webhooks::list(&system()?, &viewer.caller).await?;
             // Sort here rather than in the service, so that the REST API keeps its order.
-            webhooks.sort_by_cached_key(|(webhook, _)| sort_key(&webhook.name));
+            webhooks.sort_by_cached_key(|webhook| sort_key(&webhook.name));
             Ok::<_, AppError>((viewer, webhooks))
         },
         |(viewer, webhooks)| render(viewer, webhooks),
     )
 }
 
-fn render(viewer: Viewer, webhooks: Vec<(WebhookView, TargetNames)>) -> impl IntoView {
+fn render(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
     let moment = viewer.moment;
     let new = || {
         view! { <LinkButton href="/settings/webhooks/new" variant=Variant::Primary icon=Glyph::Plus>{t!(webhooks.new)}</LinkButton> }
@@ -51,7 +50,7 @@ fn render(viewer: Viewer, webhooks: Vec<(WebhookView, TargetNames)>) -> impl Int
         let columns = [t!(webhooks.name), t!(webhooks.events), t!(webhooks.state), t!(webhooks.last_delivery)]
             .map(Column::text)
             .to_vec();
-        let row = |(webhook, targets)| view! { <WebhookRow webhook moment targets /> };
+        let row = |webhook| view! { <WebhookRow webhook moment /> };
         let rows: Vec<_> = webhooks.into_iter().map(row).collect();
         view! { <Table caption=t!(webhooks.caption) columns>{rows}</Table> }.into_any()
     };

@@ -37,6 +37,8 @@ pub fn NewWebhookPage() -> impl IntoView {
             // New webhooks default to the upcoming CDEvents version, since they have no existing receivers to break.
             cdevents: (!format.is_chat()).then_some(CdEventsVersion::V06),
             chat: format.has_chat_apps().then_some(Chat::Auto),
+            projects: None,
+            clusters: None,
         };
         let (title, description) = match format {
             Format::Standard => (t!(webhooks.new), t!(webhooks.new_description)),

@@ -51,15 +51,15 @@ async fn load() -> Result<WebhookPageData, AppError> {
     let state = page::query("state").and_then(|text| text.parse().ok());
     let after = page::query("after");
     let seek = PageRequest { after: after.clone(), limit: Some(DELIVERIES_PER_PAGE) };
-    let (webhook, targets) = webhooks::show_with_targets(&system, &viewer.caller, id).await?;
+    let webhook = webhooks::show(&system, &viewer.caller, id).await?;
     let deliveries = webhooks::deliveries(&system, &viewer.caller, id, state, &seek).await?;
-    let targets = TargetChoices::load(&system, &viewer.caller, targets).await?;
+    let targets = TargetChoices::load(&system, &viewer.caller, webhook.targets()).await?;
     Ok(WebhookPageData { viewer, webhook, targets, deliveries, state, after })
 }
 
 fn render(data: WebhookPageData) -> impl IntoView {
     let WebhookPageData { viewer, webhook, targets, deliveries, state, after } = data;
-    let (moment, limit) = (viewer.moment, targets.stored.clone());
+    let moment = viewer.moment;
     let badges =
         view! { <span id="webhook-state" data-live=""><WebhookBadge webhook=webhook.clone() large=true /></span> };
     let refresh_ms = poll_delay_ms(deliveries.items.iter().map(|delivery| delivery.next_attempt_at), moment.now);
@@ -75,7 +75,7 @@ fn render(data: WebhookPageData) -> impl IntoView {
             <ErrorSummary title=t!(webhooks.retry_failed) errors={form::state_for::<RetryDeadDeliveries>().problems(&[])} />
             <ErrorSummary title=t!(webhooks.rotate_failed) errors={form::state_for::<RotateWebhookSecret>().problems(&[])} />
             <div id="webhook-status" data-live="" data-live-again=refresh_ms>
-                <WebhookStatus webhook=webhook.clone() moment targets=limit />
+                <WebhookStatus webhook=webhook.clone() moment />
             </div>
             <Deliveries webhook=webhook.clone() deliveries state after moment />
             <EditWebhook webhook=webhook.clone() targets />
@@ -108,6 +108,8 @@ fn EditWebhook(webhook: WebhookView, targets: TargetChoices) -> impl IntoView {
         enabled: webhook.enabled,
         cdevents: webhook.cdevents,
         chat: webhook.chat,
+        projects: None,
+        clusters: None,
     };
     view! {
         <Card title=t!(webhooks.settings)>

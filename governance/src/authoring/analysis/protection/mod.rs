@@ -194,7 +194,7 @@ impl<'a> ProtectionAnalysis<'a> {
                 .retain(|index, _| policies.policies[*index].template.conditions.matches_target(&target, directory));
             all.schedules.retain(|index| {
                 let bound = &directory.schedules()[*index];
-                bound.environments(directory).is_empty() || bound.mode_at(&[target], directory) == Some(Mode::Enforce)
+                bound.environments.is_empty() || bound.mode_at(&[target], directory) == Some(Mode::Enforce)
             });
             all
         });

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum ApprovalNeed {
     Never,
     /// Only at some times, or for some kinds of change.
@@ -22,7 +21,6 @@ pub enum ApprovalNeed {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Protection {
     pub needs_approval: ApprovalNeed,
     /// A few words for a table: "2 approvals", "No approval Mon–Fri", "Test mode", "Unprotected".
@@ -54,7 +52,6 @@ pub struct Protection {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Gap {
     /// When, or why.
     pub says: String,
@@ -69,7 +66,6 @@ pub struct Gap {
 /// A policy that is bound where a target is, protects the action, and matches the target's name and labels.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[non_exhaustive]
 pub struct BoundPolicy {
     pub id: TemplateId,
     pub name: String,

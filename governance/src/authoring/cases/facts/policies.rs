@@ -17,15 +17,15 @@ pub(super) type NamedPolicies<'a> = Vec<(&'a str, Option<Policy>)>;
 
 pub(super) fn build_schedules(
     document: &TestDocument,
-    directory: &mut Directory,
+    directory: &Directory,
     errors: &mut Vec<DocumentIssue>,
 ) -> Vec<BoundSchedule> {
     let TestDocument { schedules, bindings, policies, organization, .. } = document;
     let declared = DeclaredSchedules { schedules: Some(schedules), bindings, policies, holder: SOURCE_NAME };
     let (mut found, mut ids) = (FieldErrors::default(), (0..).map(sequential_id));
     let mut new_id = || ids.next().unwrap_or_default();
-    let actions = directory.actions().clone();
-    let schedules = declared.check(directory, &actions, organization.timezone, &mut new_id, &mut found);
+    let actions = directory.actions();
+    let schedules = declared.check(directory, actions, organization.timezone, &mut new_id, &mut found);
     errors.extend(
         found.0.into_iter().map(|error| DocumentIssue::new(Path::default().field(&error.field), error.message)),
     );

@@ -4,7 +4,6 @@ use super::dangers::is_size;
 use crate::change_summary::{PayloadFormat, SummaryLine};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LineKind {
     /// An object or a statement, which the headline counts by its action.
     Object,

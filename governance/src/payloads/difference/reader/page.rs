@@ -15,7 +15,6 @@ const MAX_SHOWN_FIELDS: usize = 500;
 
 /// Never store or send this.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PageSummary {
     /// Like [`PayloadChanges::summary`], with the short values that the page doesn't hide.
     pub summary: ChangeSummary,

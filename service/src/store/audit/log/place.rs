@@ -3,13 +3,12 @@
 use super::{build_views, rows};
 use crate::Error;
 use crate::store::Tx;
-use crate::store::database::json;
 use crate::store::entities::events::{Column as C, Entity};
 use crate::store::entities::schedule_versions;
 use crate::store::requests::search::{containing, likely};
 use governance::event::EventKind as K;
 use governance::ids::OrganizationId;
-use governance::resources::{BoundSchedule, Environment, Target};
+use governance::resources::{Environment, Target};
 use governance::wire::events::EventView;
 use governance::{Facts, Place};
 use sea_orm::sea_query::Expr;
@@ -126,11 +125,11 @@ async fn select(
         schedule_versions::Entity::find().filter(schedule_versions::Column::OrganizationId.eq(organization.0));
     let mut subjects = BTreeSet::new();
     for row in versions.all(&**tx).await? {
-        let then: BoundSchedule = json::deserialize(&row.content)?;
-        let limit: Vec<String> = row.environments.as_deref().map(json::deserialize).transpose()?.unwrap_or_default();
+        let mut then = crate::store::policies::schedules::parse_content(&row)?;
         // A wider target can get environments of any name, so a limit doesn't rule it out.
-        let is_wider = targets.iter().any(|target| target.environment.is_none());
-        let directory = &directory.clone().with_schedule_limit(&then, if is_wider { Vec::new() } else { limit });
+        if targets.iter().any(|target| target.environment.is_none()) {
+            then.environments.clear();
+        }
         if then.mode_at(targets, directory).is_none() {
             continue;
         }

@@ -30,12 +30,12 @@ impl From<Model> for ScimConnection {
 
 /// Returns an organization's connections, the oldest first.
 pub async fn for_organization(tx: &Tx, organization: OrganizationId) -> Result<Vec<ScimConnection>, Error> {
-    list_matching(tx, C::OrganizationId.eq(organization.0)).await
+    list(tx, C::OrganizationId.eq(organization.0)).await
 }
 
 /// Returns a provider's connections in all organizations.
 pub async fn for_issuer(tx: &Tx, issuer: &str) -> Result<Vec<ScimConnection>, Error> {
-    list_matching(tx, C::Issuer.eq(issuer)).await
+    list(tx, C::Issuer.eq(issuer)).await
 }
 
 pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result<Option<ScimConnection>, Error> {
@@ -43,10 +43,10 @@ pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result
 }
 
 pub async fn by_hash(tx: &Tx, hash: &str) -> Result<Option<ScimConnection>, Error> {
-    Ok(list_matching(tx, C::SecretHash.eq(hash)).await?.pop())
+    Ok(list(tx, C::SecretHash.eq(hash)).await?.pop())
 }
 
-pub(super) async fn list_matching(tx: &Tx, filter: Expr) -> Result<Vec<ScimConnection>, Error> {
+pub(super) async fn list(tx: &Tx, filter: Expr) -> Result<Vec<ScimConnection>, Error> {
     let rows = Entity::find().filter(filter).order_by_asc(C::Id).all(&**tx).await?;
     Ok(rows.into_iter().map(ScimConnection::from).collect())
 }

@@ -29,21 +29,21 @@ pub struct StoredScimUser {
 
 /// Returns the matching users, the oldest first.
 pub async fn find(tx: &Tx, connection: Uuid, lookup: Lookup<'_>) -> Result<Vec<StoredScimUser>, Error> {
-    list_matching(tx, connection, lookup.condition(C::Id, C::NameKey, C::ExternalId)).await
+    list(tx, connection, lookup.condition(C::Id, C::NameKey, C::ExternalId)).await
 }
 
 /// Returns the users with these ids. Skips unknown ids.
 pub async fn by_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result<Vec<StoredScimUser>, Error> {
     let mut found = Vec::new();
     for ids in Vec::from_iter(ids.iter().copied()).chunks(MAX_ROWS_PER_STATEMENT) {
-        found.extend(list_matching(tx, connection, C::Id.is_in(ids.to_vec())).await?);
+        found.extend(list(tx, connection, C::Id.is_in(ids.to_vec())).await?);
     }
     Ok(found)
 }
 
 /// Finds a user by their primary email address.
 pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<StoredScimUser>, Error> {
-    Ok(list_matching(tx, connection, C::Email.eq(email)).await?.pop())
+    Ok(list(tx, connection, C::Email.eq(email)).await?.pop())
 }
 
 /// Returns the users who have this address as any of their email addresses. The user whose primary address it is comes
@@ -53,7 +53,7 @@ pub async fn by_any_email(tx: &Tx, connection: Uuid, address: &str) -> Result<Ve
     // user. SQLite lowercases only ASCII letters.
     let pattern = if address.is_ascii() { format!("%{address}%") } else { "%".to_owned() };
     let in_json = Func::lower(Expr::col(C::Attributes)).like(pattern);
-    let mut found = list_matching(tx, connection, C::Email.eq(address).or(in_json)).await?;
+    let mut found = list(tx, connection, C::Email.eq(address).or(in_json)).await?;
     found.retain(|user| user.resource.attributes.addresses().contains(address));
     found.sort_by_key(|user| user.resource.attributes.email() != address);
     Ok(found)
@@ -68,10 +68,10 @@ pub async fn reassign(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error
 }
 
 pub async fn for_member(tx: &Tx, connection: Uuid, member: MemberId) -> Result<Option<StoredScimUser>, Error> {
-    Ok(list_matching(tx, connection, C::MemberId.eq(member.0)).await?.pop())
+    Ok(list(tx, connection, C::MemberId.eq(member.0)).await?.pop())
 }
 
-async fn list_matching(tx: &Tx, connection: Uuid, filter: impl IntoCondition) -> Result<Vec<StoredScimUser>, Error> {
+async fn list(tx: &Tx, connection: Uuid, filter: impl IntoCondition) -> Result<Vec<StoredScimUser>, Error> {
     let query = Entity::find().filter(C::ConnectionId.eq(connection)).filter(filter).order_by_asc(C::Id);
     let user = |row: Model| {
         let attributes = json::deserialize(&row.attributes)?;
@@ -94,7 +94,7 @@ pub async fn managing_connections(tx: &Tx, login: LoginId) -> Result<Vec<ScimCon
     let users = Entity::find()
         .filter(C::MemberId.in_subquery(memberships.select_only().column(members::Column::Id).into_query()));
     let ids = users.select_only().column(C::ConnectionId).into_query();
-    connections::list_matching(tx, scim_connections::Column::Id.in_subquery(ids)).await
+    connections::list(tx, scim_connections::Column::Id.in_subquery(ids)).await
 }
 
 /// Inserts or replaces a user.

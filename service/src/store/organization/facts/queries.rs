@@ -95,7 +95,6 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
     let directory = directory.with_actions(actions::read(tx, organization).await?);
     let directory = directory.with_restore(crate::store::database::restores::find(tx, organization).await?);
     let current = schedules::current(tx, organization).await?;
-    let directory = schedules::with_limits(directory, &current);
     Ok(directory.with_schedules(current.into_iter().map(|version| version.content).collect()))
 }
 

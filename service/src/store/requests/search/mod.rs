@@ -460,6 +460,3 @@ impl ScanSource {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::deprecated::store_search::*;

@@ -78,9 +78,15 @@ async fn under_break_glass_the_job_is_rerun_and_its_starter_hears_at_once_that_n
     let request = scene.open(1).await;
     scene.fake.state().end(1, JobStatus::Failed);
     let session = one_hour_session();
-    break_glass::let_through(scene.system(), &cast.di, request.id, LetThroughBody::new(false), Some(&session))
-        .await
-        .unwrap();
+    break_glass::let_through(
+        scene.system(),
+        &cast.di,
+        request.id,
+        LetThroughBody { allow_older: false },
+        Some(&session),
+    )
+    .await
+    .unwrap();
     scene.after(15).await;
     assert_eq!(scene.posts(), [1]);
     assert!(scene.newest_notification(&cast.cy).await.contains("Re-run the job"));

@@ -50,7 +50,7 @@ impl CodeHostApi for FakeHost {
     async fn identify(&self, access: &HostAccess) -> Result<HostAccount, HostError> {
         let name = access.token.expose_secret().to_owned();
         let email = format!("{name}@example.com");
-        self.state().error.clone().map_or(Ok(HostAccount::new(ACCOUNT_ID, name, Some(email))), Err)
+        self.state().error.clone().map_or(Ok(HostAccount { id: ACCOUNT_ID, name, email: Some(email) }), Err)
     }
 
     async fn read_run(&self, _: &HostAccess, _: &Origin) -> Result<HostRun, HostError> {

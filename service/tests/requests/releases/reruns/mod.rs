@@ -36,7 +36,7 @@ impl Scene {
         releases.world.system = releases.world.system.clone().with_code_hosts(fake.clone());
         let account = releases.start_job(json!({})).await.caller.member;
         let trust = body(json!({ "host": "gitlab", "repository": "acme/shop" }));
-        service_accounts::add_trust(releases.system(), &releases.cast.di, account, trust, None).await.unwrap();
+        service_accounts::trust(releases.system(), &releases.cast.di, account, trust, None).await.unwrap();
         Self { releases, host, fake }
     }
 

@@ -43,7 +43,7 @@ async fn planned_start_that_passes_during_an_outage_starts_nothing() {
         for minutes_late in [5, 25] {
             let scene = Scene::new(host).await;
             let mut planned = release("1.0");
-            planned.options.not_before = Some((scene.system().now() + TimeDelta::hours(1)).to_rfc3339());
+            planned.body.not_before = Some((scene.system().now() + TimeDelta::hours(1)).to_rfc3339());
             scene.fake.state().jobs.push(HostJob::new(1, "deploy".into(), 1, JobStatus::Failed));
             scene.approve(&scene.job(1, json!({})).await.submit(planned).await.unwrap()).await;
             scene.after(15).await;

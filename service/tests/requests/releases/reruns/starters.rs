@@ -129,7 +129,7 @@ async fn retry_of_a_bots_job_continues_its_request_at_gitlab_although_only_a_new
     let scene = Scene::new(CodeHost::GitLab).await;
     let account = scene.job(50, json!({})).await.caller.member;
     let trust = body(json!({ "host": "gitlab", "repository": "acme/shop", "bots": ["renovate"] }));
-    service::service_accounts::add_trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
+    service::service_accounts::trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
     scene.fake.state().jobs.push(HostJob::new(1, "deploy".into(), 1, JobStatus::Failed));
     let by_bot = scene.job(1, json!({ "user_login": "renovate", "user_email": "renovate@example.com" })).await;
     let request = by_bot.submit_with_key(release("1.0"), Some("1")).await.unwrap();
@@ -145,7 +145,7 @@ async fn next_child_pipeline_inherits_the_starter_only_for_one_persons_project_a
     let scene = Scene::new(CodeHost::GitLab).await;
     let account = scene.job(50, json!({})).await.caller.member;
     let trust = body(json!({ "host": "gitlab", "repository": "acme/fork" }));
-    service::service_accounts::add_trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
+    service::service_accounts::trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
     let rerun = async |id: u64, email: &str| {
         scene.fake.state().jobs.push(HostJob::new(id, id.to_string(), 1, JobStatus::Failed));
         let job = scene.job(id, json!({ "pipeline_id": id, "sha": "abc", "user_email": email })).await;

@@ -142,7 +142,7 @@ impl<'a> Configuration<'a> {
                 json!(others)
             )
         };
-        Self { settings, is_guarded: (settings.has_tolerances() && settings.mode == GateMode::Enforce).then(describe) }
+        Self { settings, is_guarded: (settings.has_tolerances && settings.mode == GateMode::Enforce).then(describe) }
     }
 
     /// Returns a short hash of all that the configuration takes from Countersign. The cluster sends it with each call,
@@ -202,7 +202,7 @@ fn webhooks(settings: &GateSettings, is_guarded: Option<&str>) -> Vec<Value> {
     );
     let is_controller =
         format!("request.userInfo.username == {}", json!(settings.argocd_account("argocd-application-controller")));
-    let (has_argocd, has_tolerances) = (!settings.argocd_namespace.is_empty(), settings.has_tolerances());
+    let (has_argocd, has_tolerances) = (!settings.argocd_namespace.is_empty(), settings.has_tolerances);
     let mut untrusted = vec![("not-trusted", format!("!({is_trusted})")), ("is-change", IS_CHANGE.to_owned())];
     if settings.sees_hooks() {
         let (is_hook, was_hook) = (is_hook("object"), is_hook("oldObject"));

@@ -62,8 +62,8 @@ fn with_progress(member: MemberId, approvals: &[MemberId]) -> RequestWithContext
     }
     let viewer = Viewer { member, token: false };
     let view = RequestView::new(&request, None, &facts, viewer, "https://countersign.example", moment().now);
-    let mut context = RequestContext::default();
-    context.progress = RequestProgress::new(&request, None, &facts.roster);
+    let context =
+        RequestContext { progress: RequestProgress::new(&request, None, &facts.roster), ..RequestContext::default() };
     RequestWithContext { view, context }
 }
 

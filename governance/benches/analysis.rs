@@ -32,6 +32,7 @@ fn directory() -> Directory {
         id: ProjectId(id(5, number)),
         slug: format!("project-{number}"),
         name: format!("Project {number}"),
+        aliases: Vec::new(),
     };
     let environment = |number: u64| Environment {
         id: EnvironmentId(id(6, number)),
@@ -39,12 +40,18 @@ fn directory() -> Directory {
         name: ["staging", "production"][(number % 2) as usize].to_owned(),
         cluster: (number % 4 < 2).then(|| ClusterId(id(7, number % CLUSTERS))),
         freeze: None,
+        aliases: Vec::new(),
+        labels: Default::default(),
+        counts_as: None,
     };
     let cluster = |number| Cluster {
         id: ClusterId(id(7, number)),
         slug: format!("cluster-{number}"),
         name: format!("Cluster {number}"),
         environment: Some("production".to_owned()),
+        aliases: Vec::new(),
+        labels: Default::default(),
+        gate: None,
     };
     Directory::new((0..PROJECTS).map(project), (0..2 * PROJECTS).map(environment), (0..CLUSTERS).map(cluster))
 }

@@ -128,7 +128,7 @@ pub use timing::{options, queue, schedule, start, superseding, time, zone};
 
 pub use action::{Action, ActionType, Category, Executor, Risk};
 pub use factor::{Confirmation, Factor};
-pub use facts::{Facts, RequestFacts, Settings, Superseding};
+pub use facts::{Facts, Settings, Superseding};
 pub use fields::{FieldError, FieldErrors};
 pub use gate::{Gate, GateDecision};
 pub use payload::{Digest, Payload};

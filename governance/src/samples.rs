@@ -83,12 +83,28 @@ pub fn roster() -> Roster {
 
 /// Returns the sample project, its environments and the cluster.
 pub fn directory() -> Directory {
-    let environment =
-        |id, name: &str, cluster| Environment { id, project: API, name: name.to_owned(), cluster, freeze: None };
+    let environment = |id, name: &str, cluster| Environment {
+        id,
+        project: API,
+        name: name.to_owned(),
+        cluster,
+        freeze: None,
+        aliases: Vec::new(),
+        labels: Default::default(),
+        counts_as: None,
+    };
     Directory::new(
-        [Project { id: API, slug: "api".into(), name: "API".into() }],
+        [Project { id: API, slug: "api".into(), name: "API".into(), aliases: Vec::new() }],
         [environment(STAGING, "staging", None), environment(PRODUCTION, "production", Some(EU_1))],
-        [Cluster { id: EU_1, slug: "eu-1".into(), name: "Europe 1".into(), environment: Some("production".into()) }],
+        [Cluster {
+            id: EU_1,
+            slug: "eu-1".into(),
+            name: "Europe 1".into(),
+            environment: Some("production".into()),
+            aliases: Vec::new(),
+            labels: Default::default(),
+            gate: None,
+        }],
     )
 }
 

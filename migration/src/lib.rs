@@ -104,6 +104,9 @@ mod m0084_rollbacks_by_rerun;
 mod m0085_rejections_by_branch;
 mod m0086_rate_limits;
 mod m0087_release_contents;
+mod m0088_ruled_out_dangers;
+mod m0089_headlines;
+mod m0090_handled_mails;
 mod postgres_faults;
 mod postgres_options;
 
@@ -203,6 +206,9 @@ impl MigratorTrait for Migrator {
             Box::new(m0085_rejections_by_branch::Migration),
             Box::new(m0086_rate_limits::Migration),
             Box::new(m0087_release_contents::Migration),
+            Box::new(m0088_ruled_out_dangers::Migration),
+            Box::new(m0089_headlines::Migration),
+            Box::new(m0090_handled_mails::Migration),
         ]
     }
 }

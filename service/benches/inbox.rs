@@ -38,6 +38,7 @@ const EXTRA_MEMBERS: usize = 195;
 const ROUNDS: usize = 300;
 
 /// An inbox query to measure: a request list, the tab counts, or a global search.
+#[expect(clippy::large_enum_variant, reason = "there are only a few cases")]
 enum InboxBenchCase {
     List(RequestQuery),
     Counts,

@@ -157,12 +157,10 @@ impl ReplayJob {
                 let mut replay = Replay::new(&self.policy, &places, &facts);
                 while let Some(batch) = batches.blocking_recv() {
                     for row in &batch {
-                        let assessment =
-                            row.assessment.for_condition(self.policy.template.conditions.changes, row.ruled_out);
                         if row.is_bypassed {
-                            replay.add_bypassed(&row.request, assessment);
+                            replay.add_bypassed(&row.request, row.assessment);
                         } else {
-                            replay.add_request(&row.request, assessment);
+                            replay.add_request(&row.request, row.assessment);
                         }
                     }
                 }

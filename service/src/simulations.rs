@@ -6,7 +6,6 @@ use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::store::requests::{self, artifacts};
 use crate::{Caller, Error, System};
-use governance::RequestFacts;
 use governance::break_glass::Sessions;
 use governance::danger::Assessment;
 use governance::ids::RequestId;
@@ -31,8 +30,8 @@ pub async fn simulate(
     let payload = body.payload.as_ref().filter(|_| assumed.is_none());
     let (reading, _) =
         summarize(system, payload, async { authorize(&system.store.read().await?, caller).await }).await?;
-    let ruled_out = reading.as_ref().map(|reading| reading.ruled_out).unwrap_or_default();
-    let assessment = assumed.or(reading.map(|reading| reading.summary.assessment())).unwrap_or(Assessment::NO_PAYLOAD);
+    let read = reading.map(|reading| reading.summary.assessment().ruling_out(reading.ruled_out));
+    let assessment = assumed.or(read).unwrap_or(Assessment::NO_PAYLOAD);
     // One snapshot answers both, so no transaction is needed.
     let tx = system.store.read_autocommit().await?;
     authorize(&tx, caller).await?;
@@ -48,9 +47,6 @@ pub async fn simulate(
         let mut scenario = body.check(&facts, member, now)?;
         scenario.input.assessment = Some(assessment);
         let Scenario { input, reviews, at } = &scenario;
-        let mut own = RequestFacts::default();
-        own.ruled_out = ruled_out;
-        let facts = facts.with_request(input.id, own);
         Ok((dry_run(input, reviews, &facts, *at), scenario, facts))
     };
     let (mut played, scenario, facts) =

@@ -70,11 +70,12 @@ pub async fn set_account_access(
     let current = AccountAccess::load(&system, &caller, Some(id)).await?;
     let chosen = current.parse(&groups, &append_names(access, &more_access), team)?;
     let shown = BTreeSet::from_iter(shown);
-    let mut change = resource_access::AccountAccessChange::default();
-    change.add = chosen.iter().copied().filter(|one| !shown.contains(&one.id())).collect();
     let granted = current.granted().map(|one| one.resource);
-    change.remove = granted.filter(|one| shown.contains(&one.id()) && !chosen.contains(one)).collect();
-    change.confirmed = confirmed;
+    let change = resource_access::AccountAccessChange {
+        add: chosen.iter().copied().filter(|one| !shown.contains(&one.id())).collect(),
+        remove: granted.filter(|one| shown.contains(&one.id()) && !chosen.contains(one)).collect(),
+        confirmed,
+    };
     resource_access::set_for_account(&system, &caller, id, &change).await?;
     form::redirect_with_notice(&service_account_url(id), t!(grants.saved));
     Ok(())

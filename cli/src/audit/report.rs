@@ -49,13 +49,15 @@ pub struct Args {
 
 impl Args {
     fn selection(&self) -> Selection {
-        let mut selection = Selection::default();
-        (selection.from, selection.until) = self.period.bounds();
-        selection.timezone = self.period.timezone;
-        selection.project.clone_from(&self.target.project);
-        selection.environment.clone_from(&self.target.environment);
-        selection.cluster.clone_from(&self.target.cluster);
-        selection
+        let (from, until) = self.period.bounds();
+        Selection {
+            from,
+            until,
+            project: self.target.project.clone(),
+            environment: self.target.environment.clone(),
+            cluster: self.target.cluster.clone(),
+            timezone: self.period.timezone,
+        }
     }
 
     fn files(&self) -> impl Iterator<Item = (ReportFormat, &String)> {

@@ -66,7 +66,7 @@ fn print_table(CoverageView { action, items, .. }: &CoverageView, out: &mut dyn 
         let colour = match protection.needs_approval {
             ApprovalNeed::Always => GREEN,
             ApprovalNeed::Sometimes => YELLOW,
-            _ => RED,
+            ApprovalNeed::Never => RED,
         };
         let gap = protection.gap.iter().map(|gap| gap.says.as_str());
         let frozen = protection.frozen.as_ref().map(|_| t!(policies.frozen));

@@ -39,7 +39,7 @@ pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Fa
         reason,
         options: &input.options,
     }
-    .decide_with(crate::gate::Origin::Caller, facts.for_request(input.id).ruled_out, facts, at);
+    .decide(facts, at);
     let authorized = facts_with_authorized_requester(input, facts);
     let opened = Request::open(input.clone(), &authorized, at);
     let mut opened = opened.map(|outcome| outcome.request);

@@ -310,7 +310,7 @@ impl Happening {
         (!text.is_empty()).then_some(text.as_str())
     }
 
-    /// The events of results are released, so only their text says that someone ended access.
+    /// Only the text of a stored result says that someone ended access.
     pub(crate) fn ends_access(&self) -> bool {
         match self {
             Self::RequestSucceeded { detail, executor: None } => detail == ACCESS_ENDED,

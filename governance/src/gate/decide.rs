@@ -4,7 +4,7 @@ use super::{Bypass, Gate, GateDecision, MissingGrant, Origin, freezing, statemen
 use crate::Timestamp;
 use crate::action::Action;
 use crate::actor::Actor;
-use crate::danger::{Assessment, Dangers};
+use crate::danger::Assessment;
 use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
 use crate::options::RequestOptions;
@@ -44,17 +44,16 @@ pub struct Proposed<'a> {
 impl Proposed<'_> {
     /// Decides whether the request is allowed, pending, bypassed or blocked.
     pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(Origin::Caller, Dangers::NONE, facts, at)
+        self.decide_with(Origin::Caller, facts, at)
     }
 
     /// Like [`Self::decide`], for a change at a cluster's gate. That needs no grant, since Kubernetes has authorized it.
     pub fn decide_at_cluster(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(Origin::ClusterGate, Dangers::NONE, facts, at)
+        self.decide_with(Origin::ClusterGate, facts, at)
     }
 
-    /// `ruled_out` has the dangers that the payload can't have, although it wasn't read in full.
-    pub(crate) fn decide_with(self, origin: Origin, ruled_out: Dangers, facts: &Facts, at: Timestamp) -> GateDecision {
-        let resolution = self.find_policies(ruled_out, facts, at);
+    pub(crate) fn decide_with(self, origin: Origin, facts: &Facts, at: Timestamp) -> GateDecision {
+        let resolution = self.find_policies(facts, at);
         let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
         let needs_approval = !enforced.is_empty();
 
@@ -93,13 +92,12 @@ impl Proposed<'_> {
         }
     }
 
-    fn find_policies(self, ruled_out: Dangers, facts: &Facts, at: Timestamp) -> Resolution {
+    fn find_policies(self, facts: &Facts, at: Timestamp) -> Resolution {
         let input = ResolveInput {
             actions: self.actions,
             targets: self.targets,
             at,
             assessment: self.assessment,
-            ruled_out,
             start_period: self.options.start_period(at),
         };
         facts.policies.resolve(&input, &facts.directory, facts.settings.timezone)

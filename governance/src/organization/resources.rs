@@ -1,12 +1,9 @@
 //! Projects, environments and clusters, and the targets that refer to them.
-//!
-//! A released struct can't get new fields without breaking programs. So `Directory` also holds data that was added
-//! later. Examples are the name that an environment counts as (`countsAs`), and the environment names that a schedule
-//! is limited to.
 
 mod cluster_gate;
 mod deleted;
 mod environment_names;
+mod gate_json;
 mod labels;
 mod lookup;
 mod place;
@@ -23,14 +20,11 @@ pub use schedules::{BoundSchedule, ScheduleBinding};
 
 use crate::Timestamp;
 use crate::action::{Action, Actions, Definition};
-use crate::danger::Dangers;
 use crate::fields::FieldErrors;
-use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, RequestId};
+use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use crate::labels::Labels;
-use crate::queue::QueuePosition;
 use crate::restore::Restore;
 use crate::shared::Shared;
-use crate::superseding::Lineage;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -40,6 +34,8 @@ pub struct Project {
     /// The identifier used in URLs and pipelines. Unique in the organization.
     pub slug: String,
     pub name: String,
+    /// Other names, as pipelines and other systems write them.
+    pub aliases: Vec<String>,
 }
 
 /// The time, author and reason of an environment's freeze.
@@ -62,6 +58,12 @@ pub struct Environment {
     /// The cluster that hosts the environment.
     pub cluster: Option<ClusterId>,
     pub freeze: Option<Freeze>,
+    /// Other names, as pipelines and other systems write them.
+    pub aliases: Vec<String>,
+    /// Its own labels, without those of its cluster.
+    pub labels: Labels,
+    /// A second name that conditions, schedules and filters match.
+    pub counts_as: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,6 +74,11 @@ pub struct Cluster {
     pub name: String,
     /// The environment name that conditions use for targets that name only this cluster.
     pub environment: Option<String>,
+    /// Other names, as pipelines and other systems write them.
+    pub aliases: Vec<String>,
+    pub labels: Labels,
+    /// `None` if the gate was never set up.
+    pub gate: Option<GateSettings>,
 }
 
 /// The resource that an action applies to, or the organization if all fields are empty. An environment always comes
@@ -97,31 +104,17 @@ impl Target {
 
 /// A snapshot of one organization's resources. Clones share the data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Directory(
-    Shared<Resources>,
-    /// The verified runs of the requests at hand. Most calls add one, which must not copy the resources.
-    Shared<BTreeMap<RequestId, Lineage>>,
-);
+pub struct Directory(Shared<Resources>);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Resources {
     projects: BTreeMap<ProjectId, Project>,
     environments: BTreeMap<EnvironmentId, Environment>,
     clusters: BTreeMap<ClusterId, Cluster>,
-    /// Other names of a project, an environment or a cluster, as pipelines and other systems write them.
-    aliases: BTreeMap<Place, Vec<String>>,
     /// The actions that can be requested.
     actions: Actions,
-    /// The labels of environments and clusters. Resources without labels have no entry.
-    labels: BTreeMap<Place, Labels>,
-    gates: BTreeMap<ClusterId, GateSettings>,
-    counts_as: BTreeMap<EnvironmentId, String>,
     schedules: Shared<Vec<BoundSchedule>>,
     restore: Option<Restore>,
-    /// Only for the request that is being decided on.
-    queued: Option<(RequestId, QueuePosition)>,
-    /// For those of the requests at hand whose doubt is about only some dangers, the other ones.
-    ruled_out: Shared<BTreeMap<RequestId, Dangers>>,
     /// `None` unless they were loaded.
     deleted: Option<Directory>,
 }
@@ -136,18 +129,9 @@ impl Directory {
             projects: projects.into_iter().map(|project| (project.id, project)).collect(),
             environments: environments.into_iter().map(|environment| (environment.id, environment)).collect(),
             clusters: clusters.into_iter().map(|cluster| (cluster.id, cluster)).collect(),
-            aliases: BTreeMap::new(),
-            actions: Actions::default(),
-            labels: BTreeMap::new(),
-            gates: BTreeMap::new(),
-            counts_as: BTreeMap::new(),
-            schedules: Shared::default(),
-            restore: None,
-            queued: None,
-            ruled_out: Shared::default(),
-            deleted: None,
+            ..Resources::default()
         };
-        Self(Shared::from(resources), Shared::default())
+        Self(Shared::from(resources))
     }
 
     /// Sets the actions that can be requested.
@@ -172,62 +156,15 @@ impl Directory {
         self.0.restore.as_ref()
     }
 
-    /// Sets a request's position in the queue of its target, in place of any other request's.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_queue_position(mut self, request: RequestId, position: QueuePosition) -> Self {
-        let queued = (position != QueuePosition::default()).then_some((request, position));
-        // A write copies the shared data.
-        if self.0.queued != queued {
-            self.0.queued = queued;
-        }
-        self
-    }
-
-    pub(crate) fn queue_position(&self, request: RequestId) -> QueuePosition {
-        self.0.queued.filter(|(id, _)| *id == request).map(|(_, position)| position).unwrap_or_default()
-    }
-
-    /// Adds the verified runs of requests, which decide their order.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_lineages(mut self, requests: impl IntoIterator<Item = (RequestId, Lineage)>) -> Self {
-        for (request, lineage) in requests.into_iter().filter(|(_, lineage)| lineage.run.is_some()) {
-            self.1.insert(request, lineage);
-        }
-        self
-    }
-
-    #[doc(hidden)]
-    pub fn lineage(&self, request: RequestId) -> Lineage {
-        self.1.get(&request).cloned().unwrap_or_default()
-    }
-
-    /// Adds the dangers that the doubts of requests can't concern.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_ruled_out(mut self, requests: impl IntoIterator<Item = (RequestId, Dangers)>) -> Self {
-        for (request, dangers) in requests.into_iter().filter(|(_, dangers)| !dangers.is_empty()) {
-            self.0.ruled_out.insert(request, dangers);
-        }
-        self
-    }
-
-    /// Returns the dangers that a request's doubt can't concern.
-    pub fn ruled_out(&self, request: RequestId) -> Dangers {
-        self.0.ruled_out.get(&request).copied().unwrap_or_default()
-    }
-
-    /// Sets the other names of a resource.
-    #[must_use]
-    pub fn with_aliases(mut self, place: Place, aliases: Vec<String>) -> Self {
-        self.0.aliases.insert(place, aliases);
-        self
-    }
-
     /// Returns the other names of a resource.
     pub fn aliases(&self, place: Place) -> &[String] {
-        self.0.aliases.get(&place).map_or(&[], Vec::as_slice)
+        let aliases = match place {
+            Place::Organization => None,
+            Place::Project(id) => self.project(id).map(|project| &project.aliases),
+            Place::Environment(id) => self.environment(id).map(|environment| &environment.aliases),
+            Place::Cluster(id) => self.cluster(id).map(|cluster| &cluster.aliases),
+        };
+        aliases.map_or(&[], Vec::as_slice)
     }
 
     #[must_use]

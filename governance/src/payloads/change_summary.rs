@@ -76,7 +76,6 @@ pub struct ChangeCounts {
 pub struct ChangeSummary {
     pub format: PayloadFormat,
     /// The counts in words, such as "Destroys 2, adds 1, changes 30".
-    #[serde(deserialize_with = "heading::deserialize_headline")]
     pub headline: String,
     pub counts: ChangeCounts,
     /// All dangers that were found, including those of omitted lines.
@@ -109,7 +108,7 @@ pub struct SummaryLine {
 
 impl ChangeSummary {
     pub const fn assessment(&self) -> Assessment {
-        Assessment { dangers: self.dangers, doubt: self.doubt }
+        Assessment::new(self.dangers, self.doubt)
     }
 
     /// Whether the stored summary can have lost whole lines to its limit.

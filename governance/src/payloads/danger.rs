@@ -220,19 +220,31 @@ impl Doubt {
 
 /// The result of reading a request's payload, as far as policies need it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Assessment {
     pub dangers: Dangers,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub doubt: Option<Doubt>,
+    /// The dangers that the doubt can't concern. SQL that can't be parsed could destroy data, but can't expose a service.
+    #[serde(default, skip_serializing_if = "rules_out_nothing")]
+    pub ruled_out: Dangers,
+}
+
+fn rules_out_nothing(ruled_out: &Dangers) -> bool {
+    ruled_out.is_empty()
 }
 
 impl Assessment {
-    pub const NO_PAYLOAD: Self = Self { dangers: Dangers::NONE, doubt: Some(Doubt::NoPayload) };
-    pub const NOT_READ: Self = Self { dangers: Dangers::NONE, doubt: Some(Doubt::NotRead) };
+    pub const NO_PAYLOAD: Self = Self::new(Dangers::NONE, Some(Doubt::NoPayload));
+    pub const NOT_READ: Self = Self::new(Dangers::NONE, Some(Doubt::NotRead));
+
+    pub const fn new(dangers: Dangers, doubt: Option<Doubt>) -> Self {
+        Self { dangers, doubt, ruled_out: Dangers::NONE }
+    }
 
     /// Returns the assessment of a payload that was read in full.
     pub const fn certain(dangers: Dangers) -> Self {
-        Self { dangers, doubt: None }
+        Self::new(dangers, None)
     }
 
     /// Discards the assessment if Countersign runs the action itself. A harmless payload doesn't make deleting a
@@ -244,7 +256,7 @@ impl Assessment {
 
     /// Returns the dangers that were found or can't be ruled out.
     pub fn possible_dangers(self) -> Dangers {
-        self.dangers | self.doubt.map_or(Dangers::NONE, Doubt::possible_dangers)
+        self.dangers | self.doubt.map_or(Dangers::NONE, Doubt::possible_dangers).without(self.ruled_out)
     }
 
     /// Whether the change meets a `changes` condition. It does if one of the dangers was found or can't be ruled out.
@@ -252,12 +264,10 @@ impl Assessment {
         condition.is_empty() || !(self.possible_dangers() & condition).is_empty()
     }
 
-    /// Returns the assessment by which to judge a `changes` condition. A doubt doesn't count if all of the condition's
-    /// dangers are `ruled_out`: a column's new type can destroy, but can't expose.
+    /// Narrows the doubt about a payload that was read in part. Any other doubt stays as it is.
     #[must_use]
-    pub fn for_condition(self, condition: Dangers, ruled_out: Dangers) -> Self {
-        let is_beside_the_point = self.doubt == Some(Doubt::Unreadable) && condition.without(ruled_out).is_empty();
-        if is_beside_the_point { Self::certain(self.dangers) } else { self }
+    pub fn ruling_out(self, ruled_out: Dangers) -> Self {
+        if self.doubt == Some(Doubt::Unreadable) { Self { ruled_out, ..self } } else { self }
     }
 
     /// Whether the change meets the condition only because of a doubt.

@@ -7,7 +7,7 @@ use super::protects::every_action;
 use super::{Binding, Conditions, Mode, Place, Policy, PolicySet, Template};
 use crate::Timestamp;
 use crate::action::Action;
-use crate::danger::{Assessment, Dangers};
+use crate::danger::Assessment;
 use crate::finding::{Finding, Rule};
 use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
@@ -89,8 +89,6 @@ pub struct ResolveInput<'a> {
     pub at: Timestamp,
     /// The dangers in the payload.
     pub assessment: Assessment,
-    /// The dangers that the payload can't have, although it wasn't read in full.
-    pub ruled_out: Dangers,
     /// The time in which a planned request can start.
     pub start_period: Option<Period>,
 }
@@ -98,7 +96,7 @@ pub struct ResolveInput<'a> {
 impl<'a> ResolveInput<'a> {
     /// Describes a request without a payload or a planned start.
     pub const fn new(actions: &'a [Action], targets: &'a [Target], at: Timestamp) -> Self {
-        Self { actions, targets, at, assessment: Assessment::NO_PAYLOAD, ruled_out: Dangers::NONE, start_period: None }
+        Self { actions, targets, at, assessment: Assessment::NO_PAYLOAD, start_period: None }
     }
 }
 
@@ -184,7 +182,6 @@ impl<'a> Resolver<'a> {
         at: Timestamp,
     ) -> (Option<PolicyMatch>, Finding) {
         let conditions = &policy.template.conditions;
-        let assessment = assessment.for_condition(conditions.changes, self.input.ruled_out);
         let in_schedule = conditions.matches_schedule(at, self.directory);
         let conditions_hold =
             in_schedule && conditions.matches_time(at, self.zone) && assessment.meets(conditions.changes);

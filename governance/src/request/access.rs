@@ -149,7 +149,7 @@ impl Access {
             return refuse(t!(access.needs_target).to_owned());
         }
         match gates_at(target, directory)[..] {
-            [(id, gate)] if gate.has_tolerances() => Ok(Target { cluster: Some(id), ..target }),
+            [(id, gate)] if gate.has_tolerances => Ok(Target { cluster: Some(id), ..target }),
             [(id, _)] => refuse(t!(access.needs_tolerances, cluster = Place::Cluster(id).name(directory))),
             [] => refuse(t!(access.no_gate, target = one_line(&directory.name(&target), 200))),
             _ => refuse(t!(access.several_gates).to_owned()),
@@ -225,8 +225,8 @@ impl Request {
         self.admission.is_some() && Definition::for_built_in(self.action).is_none_or(|own| *own != *self.definition)
     }
 
-    /// Whether someone other than its requester has ended this access. [`State::Failed`] is released, so only the
-    /// stored text tells that from a failed command.
+    /// Whether someone other than its requester has ended this access. Only the stored text tells that from a failed
+    /// command.
     pub(crate) fn is_stopped_access(&self) -> bool {
         self.is_access() && matches!(&self.state, State::Failed { detail, .. } if says_access_stopped(detail))
     }

@@ -42,7 +42,7 @@ impl Request {
         if !self.awaits_decision() || !asked.is_subset(muted) || facts.roster.active(self.requester).is_none() {
             return None;
         }
-        if self.awaits_break_glass(facts) {
+        if self.awaits_break_glass() {
             // The session's holder already knows.
             return (self.awaited_holder(facts, now) != Some(self.requester)).then_some(Unasked::AwaitsBreakGlass);
         }
@@ -59,7 +59,7 @@ impl Request {
     /// Removes the absent members whose delegate is asked in their place, and everyone if only break-glass can run the
     /// request. `muted` has the members who get no notification when a request needs them.
     pub fn retain_asked(&self, members: &mut BTreeSet<MemberId>, facts: &Facts, muted: &BTreeSet<MemberId>) {
-        if self.awaits_break_glass(facts) {
+        if self.awaits_break_glass() {
             members.clear();
         }
         for delegation in facts.roster.delegations() {
@@ -73,9 +73,9 @@ impl Request {
 
     /// Returns the holder of the session that the request waits for. No one else can run it, so they hear of it.
     pub fn awaited_holder(&self, facts: &Facts, now: Timestamp) -> Option<MemberId> {
-        let awaited = facts.for_request(self.id).awaited_session?;
+        let awaited = self.awaited_session?;
         let holder = facts.sessions.find_usable(awaited, &facts.roster, now)?.holder;
-        self.awaits_break_glass(facts).then_some(holder)
+        self.awaits_break_glass().then_some(holder)
     }
 
     /// Whether the delegate can give this approval, and the members who are present can then complete the request. If a

@@ -184,7 +184,7 @@ impl Request {
         // A policy that requires a reason or a ticket also requires one for a bypass.
         violations.extend(statements_required(&added.iter().collect::<Vec<_>>(), &self.reason, &self.options));
         if self.ran_since.is_some() {
-            violations.extend(self.outdated_violation(facts));
+            violations.extend(self.outdated_violation());
         }
         violations.extend(self.holder_violation(facts));
         violations

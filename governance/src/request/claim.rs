@@ -273,7 +273,7 @@ impl Request {
 
         violations.extend(start.reasons);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
-        violations.extend(self.outdated_violation(facts));
+        violations.extend(self.outdated_violation());
         violations.extend(self.access_violation(facts));
         violations.extend(self.holder_violation(facts));
         violations.extend(self.is_held_by_restore(facts).then(Violation::restored));

@@ -39,8 +39,8 @@ impl Request {
     }
 
     /// Whether the request opened despite a freeze, and no session has let it through yet. Nothing else can run it.
-    pub fn awaits_break_glass(&self, facts: &Facts) -> bool {
-        self.session.is_none() && facts.for_request(self.id).awaited_session.is_some()
+    pub fn awaits_break_glass(&self) -> bool {
+        self.session.is_none() && self.awaited_session.is_some()
     }
 
     /// Expires an open request, because the session that it awaits has ended early.
@@ -151,11 +151,11 @@ impl Request {
             .chain(promotions.map(|policy| t!(timing.skipped_promotion, policy)))
             .chain(self.cool_off(now).map(|cool_off| t!(timing.skipped_cool_off, policy = policy(cool_off))))
             .chain(self.options.future_start(now).is_some().then(|| t!(timing.skipped_planned_start).to_owned()))
-            .chain(self.predecessor(facts).is_some().then(|| t!(timing.skipped_turn).to_owned()))
+            .chain(self.predecessor().is_some().then(|| t!(timing.skipped_turn).to_owned()))
             .chain(self.skipped_access(facts).into_iter().map(|skipped| skipped.message))
             .chain(self.is_held_by_restore(facts).then(|| t!(timing.skipped_restore).to_owned()))
             .collect();
-        if skipped.is_empty() && self.awaits_break_glass(facts) {
+        if skipped.is_empty() && self.awaits_break_glass() {
             skipped.push(t!(timing.skipped_earlier_freeze).to_owned());
         }
         skipped.dedup();

@@ -70,7 +70,7 @@ use crate::Timestamp;
 use crate::action::{Action, Definition};
 use crate::actor::Actor;
 use crate::change_summary::ChangeSummary;
-use crate::danger::{Assessment, Dangers};
+use crate::danger::Assessment;
 use crate::evaluation::evaluate::eligible_approvals;
 use crate::evaluation::{ApproverSuggestion, PolicyVerdict, suggest_approvers};
 use crate::factor::Factor;
@@ -81,9 +81,11 @@ use crate::options::RequestOptions;
 use crate::payload::{Digest, Payload};
 use crate::people::{Permission, Requesters, Roster};
 use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch, ResolveInput};
+use crate::queue::QueuePosition;
 use crate::resources::{Directory, Target};
 use crate::schedule::Period;
 use crate::shared::Shared;
+use crate::superseding::Lineage;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -176,6 +178,14 @@ pub struct Request {
     /// For an open request with [`Self::promotion_rules`], the runs of its artifact. Derived when loading and never
     /// stored. Lists leave it out, and no rule is met without it.
     pub history: Option<ArtifactHistory>,
+    /// The pipeline run that opened the request, which decides its order.
+    pub lineage: Lineage,
+    /// The requests that go before this one on its target. Derived when loading and never stored. Lists leave it out.
+    pub queue_position: QueuePosition,
+    /// The break-glass session for which the request opened despite a freeze.
+    pub awaited_session: Option<BreakGlassSessionId>,
+    /// The request that has since recorded a change on this one's target, made during an outage.
+    pub outage_record: Option<RequestId>,
 }
 
 /// The details of a request that a cluster's gate opened. Only that gate claims it, when the command runs again. It
@@ -286,11 +296,6 @@ impl Request {
         all_actions(self.action, self.admission.as_ref())
     }
 
-    /// Returns the dangers that were found in the payload, or that its doubt can concern.
-    pub fn possible_dangers(&self, directory: &Directory) -> Dangers {
-        self.assessment.dangers | self.assessment.possible_dangers().without(directory.ruled_out(self.id))
-    }
-
     /// Returns the current policies that would apply to the request at `at`, or at any time of `start_period`.
     fn current_policies(&self, facts: &Facts, at: Timestamp, start_period: Option<Period>) -> Vec<PolicyMatch> {
         let input = ResolveInput {
@@ -298,7 +303,6 @@ impl Request {
             targets: &self.targets(),
             at,
             assessment: self.assessment,
-            ruled_out: facts.for_request(self.id).ruled_out,
             start_period,
         };
         facts.policies.resolve(&input, &facts.directory, facts.settings.timezone).matched

@@ -75,7 +75,7 @@ impl Request {
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
-        if self.awaits_break_glass(facts) {
+        if self.awaits_break_glass() {
             return Err(Refusal::NobodyToNudge(t!(refusals.only_break_glass).to_owned()));
         }
         Ok(())

@@ -21,12 +21,14 @@ use crate::evaluation::ApproverPool;
 use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
-use crate::ids::{MemberId, RequestId, TokenId};
+use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
 use crate::options::RequestOptions;
 use crate::payload::{self, Digest};
 use crate::policy::PolicyMatch;
+use crate::queue::QueuePosition;
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
+use crate::superseding::Lineage;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Request {
@@ -91,6 +93,10 @@ pub struct RequestInput {
     pub assessment: Option<Assessment>,
     /// Set if a cluster's gate opens the request.
     pub admission: Option<Admission>,
+    /// See [`Request::lineage`].
+    pub lineage: Lineage,
+    /// See [`Request::awaited_session`].
+    pub awaited_session: Option<BreakGlassSessionId>,
 }
 
 impl RequestInput {
@@ -112,6 +118,8 @@ impl RequestInput {
             options: RequestOptions::default(),
             assessment: None,
             admission: None,
+            lineage: Lineage::default(),
+            awaited_session: None,
         }
     }
 
@@ -170,6 +178,10 @@ impl RequestInput {
             options: self.options,
             wait: None,
             history: None,
+            lineage: self.lineage,
+            queue_position: QueuePosition::default(),
+            awaited_session: self.awaited_session,
+            outage_record: None,
         }
     }
 
@@ -192,7 +204,6 @@ impl RequestInput {
     }
 
     fn ask_gate(&self, origin: Origin, facts: &Facts, now: Timestamp) -> GateDecision {
-        let own_facts = facts.for_request(self.id);
         let proposed = Proposed {
             by: &self.actor(),
             actions: &all_actions(self.action, self.admission.as_ref()),
@@ -201,10 +212,10 @@ impl RequestInput {
             reason: Some(&self.reason),
             options: &self.options,
         };
-        let mut decision = proposed.decide_with(origin, own_facts.ruled_out, facts, now);
+        let mut decision = proposed.decide_with(origin, facts, now);
 
         // In an incident, a pipeline can ask despite a freeze, so that a break-glass session can then approve it by hand.
-        if own_facts.awaited_session.is_some() {
+        if self.awaited_session.is_some() {
             decision.excuse_waits();
         }
         decision

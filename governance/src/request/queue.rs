@@ -29,7 +29,7 @@ impl Request {
     /// Finds the request's position among those that waited with it. `runs` has the ones that were claimed, the latest
     /// last, and `approved` has the others. `moved_at` is the last time that one started or became ready,
     /// or else the time of this one's approval. After it has skipped its turn, only a later failure holds it.
-    pub fn queue_position(
+    pub fn find_queue_position(
         &self,
         runs: &[QueueRun],
         approved: &[Self],
@@ -41,7 +41,7 @@ impl Request {
         let blocks: Vec<Vec<Violation>> = approved.iter().map(|other| other.claim_violations(facts, now)).collect();
         let others = || approved.iter().zip(&blocks).filter(|(other, _)| other.state_at(now) == StateName::Approved);
         let replacement = |older: &Self| {
-            let newer = others().filter(|(other, blocks)| blocks.is_empty() && other.replaces(older, facts, now));
+            let newer = others().filter(|(other, blocks)| blocks.is_empty() && other.replaces(older, now));
             newer.map(|(other, _)| other.number).max()
         };
 
@@ -49,8 +49,8 @@ impl Request {
         let goes_first = |(other, blocks): &(&Self, &Vec<Violation>)| {
             let cool_off = if other.action == self.action { other.cool_off(now) } else { None };
             other.number < self.number
-                && !self.replaces(other, facts, now)
-                && !other.replaces(self, facts, now)
+                && !self.replaces(other, now)
+                && !other.replaces(self, now)
                 && blocks.iter().all(|block| Some(block) == cool_off.as_ref())
                 && replacement(other).is_none()
         };
@@ -85,12 +85,12 @@ impl Request {
         runs.iter().rfind(holds).map(|failed| failed.number)
     }
 
-    pub fn waits_only_for_executor(&self, facts: &Facts) -> bool {
-        facts.for_request(self.id).queue_position.is_at_executor()
+    pub fn waits_only_for_executor(&self) -> bool {
+        self.queue_position.is_at_executor()
     }
 
-    pub(super) fn predecessor(&self, facts: &Facts) -> Option<Predecessor> {
-        facts.for_request(self.id).queue_position.behind
+    pub(super) fn predecessor(&self) -> Option<Predecessor> {
+        self.queue_position.behind
     }
 
     /// Lets the request run without waiting for its turn. Returns `None` if it doesn't wait for one. Only the requester
@@ -99,7 +99,7 @@ impl Request {
         if let Some(member) = by.member_id() {
             self.check_can_manage(member, facts)?;
         }
-        if self.predecessor(facts).is_none() {
+        if self.predecessor().is_none() {
             return Ok(None);
         }
         Ok(Some(Outcome::new(self, by, now, Happening::RequestResumed)))

@@ -18,10 +18,10 @@ use super::{Basis, Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::event::{Actor, Happening};
-use crate::facts::{Facts, RequestFacts, Superseding};
+use crate::facts::{Facts, Superseding};
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
-use crate::superseding::{Contender, Cutoff, Lineage};
+use crate::superseding::{Contender, Cutoff};
 
 impl StateName {
     /// Returns whether a request in this state can supersede older ones.
@@ -60,7 +60,8 @@ impl Request {
     }
 
     /// Returns the facts that decide the request's order among those for the same thing.
-    pub fn contender(&self, mut lineage: Lineage, now: Timestamp) -> Contender {
+    pub fn contender(&self, now: Timestamp) -> Contender {
+        let mut lineage = self.lineage.clone();
         // No one can approve a pending plan without confirming the request that supersedes it.
         if self.state.name() == StateName::Pending && lineage.plan.is_some() {
             lineage.confirmed_newer = self.superseded_by.map(|(_, number)| number);
@@ -69,17 +70,13 @@ impl Request {
         Contender { lineage, ..plain }
     }
 
-    /// Asks [`Contender::supersedes`], with the verified runs that the facts have.
-    pub(super) fn replaces(&self, older: &Self, facts: &Facts, now: Timestamp) -> bool {
-        let contender = |request: &Self| request.contender(facts.for_request(request.id).lineage, now);
-        contender(self).supersedes(&contender(older))
+    pub(super) fn replaces(&self, older: &Self, now: Timestamp) -> bool {
+        self.contender(now).supersedes(&older.contender(now))
     }
 
-    /// Returns whether this request supersedes `older`, a pending request of the same organization, if neither has a
-    /// verified run. [`Contender::supersedes`] covers those, too.
+    /// Returns whether this request supersedes `older`, a pending request of the same organization.
     pub fn supersedes(&self, older: &Self, now: Timestamp) -> bool {
-        let contender = |request: &Self| request.contender(Lineage::default(), now);
-        older.state_at(now) == StateName::Pending && contender(self).supersedes(&contender(older))
+        older.state_at(now) == StateName::Pending && self.replaces(older, now)
     }
 
     /// Returns `None` unless the request is approved. `has_waited` says whether others can have passed it.
@@ -108,21 +105,20 @@ impl Request {
     }
 
     /// Returns the number of the request that has run or can run in this one's place, unless someone overrode that.
-    pub(super) fn out_of_date_by(&self, facts: &Facts) -> Option<u64> {
+    pub(super) fn out_of_date_by(&self) -> Option<u64> {
         let State::Approved { despite, .. } = self.state else { return None };
-        let newer = self.ran_since.map(|(_, newer)| newer).or(facts.for_request(self.id).queue_position.replaced_by);
+        let newer = self.ran_since.map(|(_, newer)| newer).or(self.queue_position.replaced_by);
         newer.filter(|newer| despite != Some(*newer))
     }
 
-    pub(super) fn outdated_violation(&self, facts: &Facts) -> Option<Violation> {
-        let RequestFacts { lineage, outage_record, .. } = facts.for_request(self.id);
-        let is_outage = self.ran_since.is_some_and(|(id, _)| outage_record == Some(id));
-        Some(match self.out_of_date_by(facts)? {
+    pub(super) fn outdated_violation(&self) -> Option<Violation> {
+        let is_outage = self.ran_since.is_some_and(|(id, _)| self.outage_record == Some(id));
+        Some(match self.out_of_date_by()? {
             record if is_outage => Violation::outage_recorded(record),
             newer if self.ran_since.is_none() => Violation::newer_ready(newer),
-            first if first < self.number && lineage.is_late() => Violation::asked_late(first),
+            first if first < self.number && self.lineage.is_late() => Violation::asked_late(first),
             older if older < self.number => Violation::let_through_since(older),
-            newer if lineage.plan.is_some() => Violation::newer_plan(newer),
+            newer if self.lineage.plan.is_some() => Violation::newer_plan(newer),
             newer => Violation::newer_released(newer),
         })
     }
@@ -136,7 +132,7 @@ impl Request {
         if self.state_at(now) != StateName::Approved {
             return Ok(None);
         }
-        let Some(newer) = self.out_of_date_by(facts) else { return Ok(None) };
+        let Some(newer) = self.out_of_date_by() else { return Ok(None) };
         if let State::Approved { despite, .. } = &mut self.state {
             *despite = Some(newer);
         }
@@ -146,7 +142,7 @@ impl Request {
     /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it.
     /// Returns `None` if `newer` doesn't supersede it.
     pub fn supersede_by(mut self, newer: &Self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
-        if self.state_at(now) != StateName::Pending || !newer.replaces(&self, facts, now) {
+        if !newer.supersedes(&self, now) {
             return None;
         }
         if facts.settings.superseding == Superseding::Cancel {

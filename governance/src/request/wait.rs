@@ -54,7 +54,7 @@ impl Request {
             return EarliestStart { at: Some(now), reasons: Vec::new() };
         }
         let start = self.delays(facts, now);
-        match self.predecessor(facts) {
+        match self.predecessor() {
             Some(behind) if !start.must_wait() => EarliestStart { at: None, reasons: vec![Violation::queued(behind)] },
             _ => start.limited_to(self.latest_deadline(facts, now), facts.settings.timezone),
         }
@@ -62,7 +62,7 @@ impl Request {
 
     /// Like [`Self::earliest_start`], without the other requests for the target.
     pub(super) fn delays(&self, facts: &Facts, now: Timestamp) -> EarliestStart {
-        if self.awaits_break_glass(facts) {
+        if self.awaits_break_glass() {
             return EarliestStart { at: None, reasons: vec![Violation::awaits_break_glass()] };
         }
         let planned =
@@ -154,7 +154,7 @@ impl Request {
             _ => Vec::new(),
         };
         warnings.retain(Violation::is_expiring_first);
-        warnings.extend(self.note_new_obstacle(facts, time));
+        warnings.extend(self.note_new_obstacle(time));
         // This event notifies the requester now, and not when the request is due.
         let warning =
             (!warnings.is_empty()).then_some(Happening::ClaimRefused { violations: warnings, executor: None });
@@ -164,14 +164,14 @@ impl Request {
     }
 
     /// Returns, once for each, the run of another request that keeps this one from going on by itself.
-    fn note_new_obstacle(&mut self, facts: &Facts, now: Timestamp) -> Option<Violation> {
+    fn note_new_obstacle(&mut self, now: Timestamp) -> Option<Violation> {
         if self.state_at(now) != StateName::Approved {
             return None;
         }
         let wait = self.wait?;
-        let is_stalled = facts.for_request(self.id).queue_position.is_stalled;
-        let (number, obstacle) = match (self.ran_since.and(self.out_of_date_by(facts)), self.predecessor(facts)) {
-            (Some(newer), _) => (newer, self.outdated_violation(facts)?),
+        let is_stalled = self.queue_position.is_stalled;
+        let (number, obstacle) = match (self.ran_since.and(self.out_of_date_by()), self.predecessor()) {
+            (Some(newer), _) => (newer, self.outdated_violation()?),
             (None, Some(failed @ Predecessor::Failed(number))) => (number, Violation::queued(failed)),
             (None, Some(behind @ (Predecessor::Running(number) | Predecessor::Waiting(number)))) if is_stalled => {
                 (number | STALLED, Violation::stalled_behind(number, matches!(behind, Predecessor::Running(_))))
@@ -230,7 +230,7 @@ impl Request {
         }
         let deadline = self.state.deadline()?;
         match self.wait {
-            Some(_) if self.predecessor(facts).is_some() => Some(deadline.min(now + QUEUE_CHECK_INTERVAL)),
+            Some(_) if self.predecessor().is_some() => Some(deadline.min(now + QUEUE_CHECK_INTERVAL)),
             Some(wait) => Some(wait.until.unwrap_or(deadline)),
             None => {
                 let period = now..deadline;

@@ -1,5 +1,5 @@
 //! A request's place among the requests that waited with it for one target (docs/reference/timing.md, "The queue").
-//! [`Request::queue_position`](crate::Request::queue_position) finds it.
+//! [`Request::find_queue_position`](crate::Request::find_queue_position) finds it.
 
 use crate::Timestamp;
 use crate::action::Action;

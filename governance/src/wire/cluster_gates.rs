@@ -91,7 +91,7 @@ impl ClusterGateBody {
             trusted_groups: list(&settings.trusted_groups),
             exempt_namespaces: list(&settings.exempt_namespaces),
             argocd_namespace: Some(settings.argocd_namespace.clone()),
-            free_paths: list(&settings.entered_paths()),
+            free_paths: list(&settings.free_paths),
             require_token: Some(settings.require_token),
         }
     }
@@ -102,8 +102,6 @@ impl ClusterGateBody {
         let mut settings = facts.directory.gate(cluster).cloned().unwrap_or_default();
         let errors = &mut FieldErrors::default();
         let is_turned_on = settings.mode == GateMode::Off && self.mode.is_some_and(|mode| mode != GateMode::Off);
-        // The tolerances and the accounts that can sync are stored among the paths.
-        let other_entries = &settings.free_paths - &settings.entered_paths();
         settings.mode = self.mode.unwrap_or(settings.mode);
         settings.require_token = self.require_token.unwrap_or(settings.require_token);
         if let Some(pairs) = &self.namespaces {
@@ -143,7 +141,6 @@ impl ClusterGateBody {
         for name in settings.namespaces.keys().filter(|name| settings.exempt_namespaces.contains(*name)) {
             errors.add("namespaces", t!(cluster_gate.namespace_is_exempt, name));
         }
-        settings.free_paths.extend(other_entries);
         std::mem::take(errors).or(if is_turned_on { settings.with_tolerances() } else { settings })
     }
 }

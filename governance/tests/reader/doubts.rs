@@ -7,8 +7,7 @@ use governance::danger::{Danger, Dangers};
 fn possible(media_type: &str, before: Option<&str>, text: &str) -> String {
     let changes = read_changes(&payload(media_type, before, text));
     let assessment = changes.summary().assessment();
-    let applies =
-        |danger: &Danger| assessment.for_condition((*danger).into(), changes.ruled_out()).meets((*danger).into());
+    let applies = |danger: &Danger| assessment.ruling_out(changes.ruled_out()).meets((*danger).into());
     let word =
         |danger: Danger| format!("{}{}", danger.word(), if assessment.dangers.contains(danger) { "" } else { "?" });
     Vec::from_iter(Dangers::ALL.iter().filter(applies).map(word)).join(" ")

@@ -68,11 +68,3 @@ fn the_version_is_read_from_each_kind_of_headline() {
     }
     assert_eq!(summary(YAML, Some(&before), &deployment("api", "1.0.0", 8)).version(), None);
 }
-
-#[test]
-fn a_stored_headline_no_longer_promises_that_nothing_else_changed() {
-    let stored = r#"{"format": "values", "headline": "1.0 → 1.1. Nothing else changed.", "dangers": [], "notes": [], "lines": [], "more": 0,
-        "counts": {"destroy": 0, "add": 0, "change": 1, "apply": 0, "import": 0, "move": 0, "moves": 0, "forget": 0}}"#;
-    let summary: governance::change_summary::ChangeSummary = serde_json::from_str(stored).unwrap();
-    assert_eq!(summary.headline, "1.0 → 1.1. No other setting changed.");
-}

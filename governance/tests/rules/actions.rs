@@ -64,19 +64,30 @@ fn directory_with_web_project() -> (Directory, Target, ClusterId) {
     let (web, live, us_1) =
         (ProjectId(Uuid::from_u128(42)), EnvironmentId(Uuid::from_u128(53)), ClusterId(Uuid::from_u128(62)));
     let directory = directory();
-    let projects = directory.projects().cloned().chain([Project { id: web, slug: "web".into(), name: "Web".into() }]);
+    let projects = directory.projects().cloned().chain([Project {
+        id: web,
+        slug: "web".into(),
+        name: "Web".into(),
+        aliases: Vec::new(),
+    }]);
     let environments = directory.environments().cloned().chain([Environment {
         id: live,
         project: web,
         name: "production".into(),
         cluster: None,
         freeze: None,
+        aliases: Vec::new(),
+        labels: Default::default(),
+        counts_as: None,
     }]);
     let clusters = directory.clusters().cloned().chain([Cluster {
         id: us_1,
         slug: "us-1".into(),
         name: "United States 1".into(),
         environment: None,
+        aliases: Vec::new(),
+        labels: Default::default(),
+        gate: None,
     }]);
     let all =
         Directory::new(projects.collect::<Vec<_>>(), environments.collect::<Vec<_>>(), clusters.collect::<Vec<_>>());

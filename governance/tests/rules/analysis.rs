@@ -114,7 +114,10 @@ fn unknown_environment_name_is_reported() {
     assert!(findings(&facts, noon())[0].says.contains("named prod,"));
     let mut aliased = facts_with([(policy_for(&["staging", "prod/eu"]), Place::Organization)]);
     assert!(!findings(&aliased, noon())[0].advice.contains("production"));
-    aliased.directory = aliased.directory.with_aliases(Place::Environment(PRODUCTION), vec!["Prod/EU".to_owned()]);
+    let production = aliased.directory.environment(PRODUCTION).unwrap().clone();
+    aliased.directory = aliased
+        .directory
+        .with_environment(governance::Environment { aliases: vec!["Prod/EU".to_owned()], ..production });
     assert_eq!(findings(&aliased, noon())[0].advice, "Did you mean production?", "conditions know no other names");
 
     let label = |facts: &mut Facts| {
@@ -123,6 +126,9 @@ fn unknown_environment_name_is_reported() {
             slug: "us-1".into(),
             name: "US".into(),
             environment: Some("Prod".into()),
+            aliases: Vec::new(),
+            labels: Default::default(),
+            gate: None,
         };
         let directory = &facts.directory;
         facts.directory = Directory::new(

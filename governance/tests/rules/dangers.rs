@@ -25,7 +25,7 @@ fn bound(policies: &[Policy]) -> governance::Facts {
 #[test]
 fn the_condition_fails_closed_and_says_why() {
     let explain = |condition: Danger, dangers: &[Danger], doubt| {
-        let finding = Assessment { dangers: dangers.iter().copied().collect(), doubt }.check(condition.into()).unwrap();
+        let finding = Assessment::new(dangers.iter().copied().collect(), doubt).check(condition.into()).unwrap();
         (finding.holds, finding.says)
     };
     let no_before = Some(Doubt::NoBefore);

@@ -45,7 +45,6 @@ mod quorum;
 mod remaining_approvers;
 mod reminders;
 mod replay;
-mod request_facts;
 mod resolution;
 mod restrictions;
 mod resubmission;

@@ -16,7 +16,16 @@ const DECOMPOSED_NAME: &str = "Cafe\u{301} gate";
 const SAME_NAME_ENVIRONMENT: EnvironmentId = EnvironmentId(Uuid::from_u128(77));
 
 fn environment(id: EnvironmentId, name: &str) -> Environment {
-    Environment { id, project: API, name: name.into(), cluster: None, freeze: None }
+    Environment {
+        id,
+        project: API,
+        name: name.into(),
+        cluster: None,
+        freeze: None,
+        aliases: Vec::new(),
+        labels: Default::default(),
+        counts_as: None,
+    }
 }
 
 fn target(project: &str, environment: &str, cluster: &str) -> TargetBody {
@@ -25,11 +34,12 @@ fn target(project: &str, environment: &str, cluster: &str) -> TargetBody {
 
 #[test]
 fn target_is_resolved_case_insensitively_and_by_aliases() {
+    let plain = directory();
+    let arn = "arn:aws:eks:eu-west-1:123456789012:cluster/prod";
     let directory = directory()
-        .with_environment(environment(STAGING, "Produção"))
-        .with_aliases(Place::Project(API), vec!["acme/api".into()])
-        .with_aliases(Place::Environment(STAGING), vec!["review/login".into()])
-        .with_aliases(Place::Cluster(EU_1), vec!["arn:aws:eks:eu-west-1:123456789012:cluster/prod".into()]);
+        .with_environment(Environment { aliases: vec!["review/login".into()], ..environment(STAGING, "Produção") })
+        .with_project(governance::Project { aliases: vec!["acme/api".into()], ..plain.project(API).unwrap().clone() })
+        .with_cluster(governance::Cluster { aliases: vec![arn.into()], ..plain.cluster(EU_1).unwrap().clone() });
     let staging = Target { project: Some(API), environment: Some(STAGING), cluster: Some(EU_1) };
     for (project, environment, cluster) in [
         ("API", "PRODUC\u{327}A\u{303}O", "EU-1"),

@@ -41,7 +41,7 @@ fn failure_holds_the_next_request_until_someone_lets_it_go_on() {
     let request = approved_by(&facts, &[ANA]);
     let failed = State::Failed { at: after(10), claim: CLAIM, detail: String::new() };
     let runs = [QueueRun::new(41, failed, "release".into(), None)];
-    let is_held = |skipped_at| request.queue_position(&runs, &[], noon(), skipped_at, &facts, after(20)).is_held();
+    let is_held = |skipped_at| request.find_queue_position(&runs, &[], noon(), skipped_at, &facts, after(20)).is_held();
 
     assert!(is_held(None));
     assert!(is_held(Some(after(9))));

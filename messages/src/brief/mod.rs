@@ -75,7 +75,7 @@ impl RequestBrief {
         let state = request.state_at(now);
         let reviews_with = |verdict: Verdict| request.reviews.iter().filter(move |review| review.verdict == verdict);
         let rejection = reviews_with(Verdict::Reject).next().map(|review| strip_markdown(&review.comment));
-        let needs_approvals = state == StateName::Pending && !request.awaits_break_glass(facts);
+        let needs_approvals = state == StateName::Pending && !request.awaits_break_glass();
         let verdicts = if needs_approvals { request.verdicts(roster) } else { Vec::new() };
         let needs = request.enforced().zip(&verdicts).map(|(matched, verdict)| {
             (matched.policy.template.name.as_str(), verdict.describe_missing(&matched.policy, roster))

@@ -178,12 +178,12 @@ mod tests {
     proptest! {
         #[test]
         fn every_email_is_sent_deferred_or_dropped_exactly_once(
-            kinds in prop::collection::vec((0..3_u8, any::<bool>()), 0..20), active: bool, hours: Option<(u8, u8)>,
+            kinds in prop::collection::vec((0..2_u8, any::<bool>()), 0..20), active: bool, hours: Option<(u8, u8)>,
             newest: Option<u8>,
         ) {
             let quiet = hours.and_then(|(from, to)| QuietHours::new("", from % 24, to % 24, Tz::UTC).ok());
             let all: Vec<_> = kinds.iter().enumerate().map(|(mail, (kind, stale))| {
-                let occasion = [NOTIFICATION, MailPurpose::Handled, MailPurpose::Alert][usize::from(*kind)];
+                let occasion = [NOTIFICATION, MailPurpose::Alert][usize::from(*kind)];
                 DueMail { mail, purpose: occasion, queued_at: seconds_ago(60), stale: *stale }
             }).collect();
             let newest = newest.map(|seconds| seconds_ago(seconds.into()));

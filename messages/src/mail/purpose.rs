@@ -6,8 +6,6 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MailPurpose {
     Notification(NotificationKind),
-    /// A follow-up to an approval email, which releases before 0.6.0 sent. One that is still queued is dropped.
-    Handled,
     Alert,
     /// A test that checks whether email arrives.
     Test,
@@ -18,7 +16,6 @@ impl MailPurpose {
     pub const fn key(self) -> &'static str {
         match self {
             Self::Notification(kind) => kind.key(),
-            Self::Handled => "handled",
             Self::Alert => "alert",
             Self::Test => "test",
         }
@@ -34,7 +31,6 @@ impl FromStr for MailPurpose {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
         match text {
-            "handled" => Ok(Self::Handled),
             "alert" => Ok(Self::Alert),
             "test" => Ok(Self::Test),
             kind => kind.parse().map(Self::Notification),
@@ -49,7 +45,7 @@ mod tests {
     #[test]
     fn every_purpose_round_trips_through_its_key() {
         let notifications = NotificationKind::ALL.into_iter().map(MailPurpose::Notification);
-        for purpose in notifications.chain([MailPurpose::Handled, MailPurpose::Alert, MailPurpose::Test]) {
+        for purpose in notifications.chain([MailPurpose::Alert, MailPurpose::Test]) {
             assert_eq!(purpose.key().parse(), Ok(purpose));
         }
         assert_eq!("nothing".parse::<MailPurpose>(), Err(()));

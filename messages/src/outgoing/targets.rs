@@ -104,7 +104,7 @@ impl TargetFilter {
                 Resource::Project { .. } => {
                     (&mut names.projects, directory.project(ProjectId(id)).map(|one| &one.slug))
                 }
-                _ => (&mut names.clusters, directory.cluster(ClusterId(id)).map(|one| &one.slug)),
+                Resource::Cluster(_) => (&mut names.clusters, directory.cluster(ClusterId(id)).map(|one| &one.slug)),
             };
             list.push(slug.map_or_else(|| id.to_string(), String::clone));
         }

@@ -42,12 +42,12 @@ pub(super) async fn identify(calls: HostCalls<'_>) -> Result<HostAccount, HostEr
 pub(super) async fn read_run(calls: HostCalls<'_>, repository: &str, run: &str) -> Result<HostRun, HostError> {
     let path = format!("/repos/{repository}/actions/runs/{run}");
     let Run { status, run_attempt } = calls.get(&path).await?;
-    let mut run = HostRun::default();
-    run.is_finished = status.as_deref() == Some("completed");
-    run.attempt = run_attempt;
     let jobs = calls.get_pages(&format!("{path}/jobs?filter=all"), |page: JobPage| page.jobs).await?;
-    run.jobs = jobs.into_iter().map(convert_job).collect();
-    Ok(run)
+    Ok(HostRun {
+        is_finished: status.as_deref() == Some("completed"),
+        attempt: run_attempt,
+        jobs: jobs.into_iter().map(convert_job).collect(),
+    })
 }
 
 /// Not `rerun-failed-jobs`, which would also repeat a deployment that failed.

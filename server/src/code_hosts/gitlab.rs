@@ -29,10 +29,9 @@ pub(super) async fn identify(calls: HostCalls<'_>) -> Result<HostAccount, HostEr
 pub(super) async fn read_run(calls: HostCalls<'_>, project: &str, pipeline: &str) -> Result<HostRun, HostError> {
     let path = format!("{}/pipelines/{pipeline}/jobs?include_retried=true", project_path(project));
     let jobs = calls.get_pages(&path, |page: Vec<Job>| page).await?;
-    let mut run = HostRun::default();
-    run.jobs = jobs.into_iter().map(convert_job).collect();
-    run.is_finished = run.jobs.iter().all(|job| job.status != JobStatus::Unfinished);
-    Ok(run)
+    let jobs = Vec::from_iter(jobs.into_iter().map(convert_job));
+    let is_finished = jobs.iter().all(|job| job.status != JobStatus::Unfinished);
+    Ok(HostRun { is_finished, attempt: None, jobs })
 }
 
 pub(super) fn rerun_path(project: &str, job: u64) -> String {

@@ -59,9 +59,11 @@ pub async fn sign_in(world: &SeedContext, run: Option<PipelineRun>) -> Result<St
         user_login: Some(STARTER.to_owned()),
         ..JobClaims::default()
     };
-    let mut run_claims = RunClaims::default();
-    run_claims.sha = run.map(|run| run.commit.to_owned());
-    run_claims.pipeline_id = run.map(|run| run.id.to_string());
+    let run_claims = RunClaims {
+        sha: run.map(|run| run.commit.to_owned()),
+        pipeline_id: run.map(|run| run.id.to_string()),
+        ..RunClaims::default()
+    };
     let (system, account) = (&world.system, job::RequestedServiceAccount::default());
     Ok(job::sign_in(system, &claims, &run_claims, system.now(), account).await?.token)
 }

@@ -28,7 +28,7 @@ pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let file = PolicyFile { actions, policies, bindings: binding_entries(), schedules: Some(vec![weekend_freeze()]) };
     let options = ApplyOptions { reason: CHANGE_REASON.to_owned(), ..ApplyOptions::default() };
     world.clock.advance(TimeDelta::minutes(3));
-    files::apply(&world.system, &olivia, &file.into(), &options, None).await.map(drop)
+    files::apply(&world.system, &olivia, &file, &options, None).await.map(drop)
 }
 
 fn cluster_command_policy() -> PolicyBody {

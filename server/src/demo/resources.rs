@@ -46,7 +46,7 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
                 labels: None,
                 counts_as: None,
             };
-            let view = environments::create(&world.system, &marcus, body.into(), None).await?;
+            let view = environments::create(&world.system, &marcus, body, None).await?;
             world.environments.insert(format!("{slug}/{environment}"), EnvironmentId(view.id));
         }
         if slug == PRIVATE_PROJECT {

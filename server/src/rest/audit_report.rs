@@ -61,9 +61,14 @@ async fn download_report(
     if query.bom && format != ReportFormat::Csv {
         return Err(Problem::invalid_field("bom", t!(problems.only_for_csv)));
     }
-    let mut selection = Selection::default();
-    (selection.from, selection.until) = (query.from, query.until);
-    (selection.project, selection.environment, selection.cluster) = (query.project, query.environment, query.cluster);
+    let selection = Selection {
+        from: query.from,
+        until: query.until,
+        project: query.project,
+        environment: query.environment,
+        cluster: query.cluster,
+        ..Selection::default()
+    };
     let built = audit::report(&system, &caller, selection).await?;
     let file_name = format!("{}.{}", built.file_stem, format.key());
     let chunks = stream_output(move |out| built.report.write(format, out));

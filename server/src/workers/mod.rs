@@ -49,7 +49,7 @@ pub fn start(
 
     workers.spawn_outbox(Webhooks, Some(&sender));
     workers.spawn_outbox(Executions, Some(&sender));
-    workers.spawn_outbox(Reruns::default(), Some(&RerunTransport));
+    workers.spawn_outbox(Reruns, Some(&RerunTransport));
     workers.spawn_outbox(AccountMails, mailer.as_ref());
     workers.spawn_outbox(Mails::Urgent, mailer.as_ref());
     workers.spawn_outbox(Mails::Ordinary, mailer.as_ref());

@@ -118,8 +118,8 @@ impl Scene {
 
     async fn look(&self) {
         let system = &self.acme.site.state.system;
-        let rerun = Reruns::default().lease_due(system, &[]).await.unwrap().remove(0);
-        Reruns::default().settle(system, &rerun, &rerun.attempt(system).await).await.unwrap();
+        let rerun = Reruns.lease_due(system, &[]).await.unwrap().remove(0);
+        Reruns.settle(system, &rerun, &rerun.attempt(system).await).await.unwrap();
     }
 
     fn calls(&self) -> Vec<String> {

@@ -1,9 +1,11 @@
 //! The compared release, the named production, the imported project and the narrowed doubt that releases store since
 //! 0.5.0.
 
+use sea_orm::EntityTrait;
 use serde_json::json;
+use service::store::entities::mails;
 
-use super::data::{RELEASES, get, list_all, log_in_as, open_release};
+use super::data::{RELEASES, get, list_all, log_in_as, open_release, open_release_with};
 
 /// These have one ID for each release.
 const COMPARED_REQUESTS: [&str; RELEASES.len() - 4] = [
@@ -62,4 +64,31 @@ async fn a_doubt_stays_narrowed() {
         let request = get(&owner, &format!("/requests/{id}")).await;
         assert_eq!(request["possibleDangers"], json!(["destroy"]), "{request}");
     }
+}
+
+#[tokio::test]
+async fn stored_headlines_are_reworded_once() {
+    let (_site, owner, _) = open_release(&RELEASES[6]).await;
+    let mut views = String::new();
+    for request in list_all(&owner, "/requests").await {
+        views += &get(&owner, &format!("/requests/{}", request["id"].as_str().unwrap())).await.to_string();
+    }
+    assert!(views.contains("1.5.0. No other setting changed."));
+    assert!(!views.contains("Nothing else changed"));
+}
+
+#[tokio::test]
+async fn follow_up_mails_are_removed_and_others_stay() {
+    let mail = |id: &str, occasion: &str| {
+        format!(
+            "INSERT INTO mails (id, organization_id, member_id, occasion, state, attempts, created_at) \
+             SELECT {id}, organization_id, requester_id, '{occasion}', 'sent', 1, opened_at FROM requests WHERE number = 4 \
+             AND reason LIKE 'Switch the loader%';"
+        )
+    };
+    let rows = ["DELETE FROM mails;", &mail("id", "handled"), &mail("requester_id", "alert")].concat();
+    let (site, ..) = open_release_with(&RELEASES[4], &rows, &[]).await;
+    let tx = site.system.store.read().await.unwrap();
+    let left = mails::Entity::find().all(&*tx).await.unwrap();
+    assert_eq!(Vec::from_iter(left.iter().map(|mail| mail.occasion.as_str())), ["alert"]);
 }

@@ -11,7 +11,7 @@ pub struct Model {
     pub member_id: Uuid,
     pub request_id: Option<Uuid>,
     pub event_id: Option<Uuid>,
-    /// The reason for the email: a kind of notification, a request that others have handled, an alert or a test.
+    /// The reason for the email: a kind of notification, an alert or a test.
     pub occasion: String,
     pub state: String,
     pub attempts: i32,

@@ -1,4 +1,4 @@
-//! The dangers that a request's doubt can't concern.
+//! Unused, because a request's assessment has these dangers. Drop the table in the next release.
 
 use sea_orm::entity::prelude::*;
 

@@ -8,6 +8,7 @@ use crate::requests::opening::superseding::supersede;
 use crate::requests::{commit_with_view, record_outcome};
 use crate::store::requests::LoadedRequest;
 use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::superseding;
 use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::break_glass::Session;
@@ -161,7 +162,7 @@ async fn approve(
     let outcome = request.clone().let_through(session, body.allow_older, facts, now)?;
     let done = record_outcome(tx, system, current, &outcome).await?;
     // It replaced nothing when it opened.
-    if done.loaded.hints.awaited_session.is_some() {
+    if done.loaded.request.awaited_session.is_some() {
         supersede(tx, &done.loaded, &done.facts, now).await?;
     }
     Ok(done)
@@ -189,5 +190,12 @@ async fn find_run_since_opening(
     loaded: &LoadedRequest,
     now: Timestamp,
 ) -> Result<Option<(RequestId, u64)>, Error> {
-    loaded.find_newer_run(tx, Cutoff::unreviewed(Some(loaded.request.opened_at)), now).await
+    superseding::find_newer_run(
+        tx,
+        loaded.organization,
+        &loaded.request,
+        Cutoff::unreviewed(Some(loaded.request.opened_at)),
+        now,
+    )
+    .await
 }

@@ -231,8 +231,7 @@ impl Enforcement<'_> {
     /// Claims an approved request. If the claim is refused, the refusal is recorded and the second value is `false`.
     async fn claim(&self, loaded: &LoadedRequest) -> Result<(LoadedRequest, bool), Error> {
         let (request, actor) = (loaded.request.clone(), Actor::member(self.asked.member));
-        let facts = loaded.add_own_facts(self.facts.clone());
-        let decision = request.claim(&facts, actor, self.system.new_id(), loaded.request.digest, self.now)?;
+        let decision = request.claim(self.facts, actor, self.system.new_id(), loaded.request.digest, self.now)?;
         Ok((requests::record(self.tx, loaded, &decision.outcome, self.facts).await?, decision.answer.is_ok()))
     }
 
@@ -297,8 +296,7 @@ impl Enforcement<'_> {
         let gathering = draft::find_gathering(self).await?;
         // A command's first change records the refused claim for all of them.
         if let Some(approved) = in_state(StateName::Approved).filter(|_| gathering.is_none()) {
-            let facts = approved.add_own_facts(self.facts.clone());
-            let violations = approved.request.claim_violations(&facts, self.now);
+            let violations = approved.request.claim_violations(self.facts, self.now);
             if !violations.is_empty() {
                 let (refused, _) = self.claim(approved).await?;
                 if refused.request.state_at(self.now) == StateName::Pending {

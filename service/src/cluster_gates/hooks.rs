@@ -62,7 +62,7 @@ pub(super) async fn passes_as_release_hook(
     decision: &GateDecision,
 ) -> Result<bool, Error> {
     let is_possible =
-        gate.settings.has_tolerances() && user.starts_with("system:serviceaccount:") && change.tool.is_none();
+        gate.settings.has_tolerances && user.starts_with("system:serviceaccount:") && change.tool.is_none();
     if !is_possible
         || changes::find_running_releases(&system.store.read_autocommit().await?, gate.cluster()).await?.is_empty()
     {

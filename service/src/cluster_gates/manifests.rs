@@ -17,6 +17,7 @@ use crate::{Error, System};
 use admission::{Manifest, Release, Terms, Usage};
 use governance::Action;
 use governance::Facts;
+use governance::danger::Dangers;
 use governance::event::Actor;
 use governance::gate::GateDecision;
 use governance::gate::current_access_scope;
@@ -145,7 +146,9 @@ pub(super) fn with_access_command(step: &Enforcement<'_>, hint: String) -> Hint 
 
 /// Returns the actions and dangers for which the release was approved.
 pub(super) fn terms(release: &Release, request: &Request) -> Terms {
-    release.terms.clone().unwrap_or_else(|| Terms { actions: request.actions(), assessment: request.assessment })
+    // The gate decides on what the cluster gets, so a doubt about the payload concerns every danger.
+    let assessment = request.assessment.ruling_out(Dangers::NONE);
+    release.terms.clone().unwrap_or_else(|| Terms { actions: request.actions(), assessment })
 }
 
 /// Says where the change differs from an approved request of its user for the same release or object.

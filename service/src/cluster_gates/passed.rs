@@ -16,8 +16,7 @@ pub async fn passed(system: &System, caller: &Caller, id: RequestId) -> Result<P
     let (tx, now) = (system.store.read().await?, system.now());
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.reader(), id, now).await?;
-    let mut passed = PassedChanges::default();
-    passed.items = records::list(&tx, id).await?;
+    let mut passed = PassedChanges { items: records::list(&tx, id).await?, ..PassedChanges::default() };
     if request.is_access() && request.state_at(now) == StateName::Executing {
         passed.access_ends_at = match issued_credentials::find(&tx, &request).await? {
             Some(issued) => Some(issued.expires_at),

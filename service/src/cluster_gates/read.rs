@@ -39,9 +39,9 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
         }
         let Ok(memory) = budget.reserve(bytes, deadline - Instant::now()).await else { break Obstacle::Busy };
         let (body, secret_key, facts) = (body.clone(), gate.secret_key()?, gate.facts.clone());
-        let (cluster, has_tolerances) = (gate.cluster(), gate.settings.has_tolerances());
-        let has_release_tolerances = gate.settings.has_release_tolerances();
-        let has_sync_tolerances = gate.settings.has_sync_tolerances();
+        let (cluster, has_tolerances) = (gate.cluster(), gate.settings.has_tolerances);
+        let has_release_tolerances = gate.settings.has_release_tolerances;
+        let has_sync_tolerances = gate.settings.has_sync_tolerances;
         let now = system.now();
         let argocd = ArgoCdAccounts::for_gate(&gate.settings);
         let read = move || {
@@ -71,7 +71,7 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
     let review = blocking(move || Review::parse_outline(&body)).await?.map_err(invalid)?;
     let argocd =
         ArgoCdAccounts::for_gate(&gate.settings).with_remote(can_be_remote(&review, gate.cluster(), &gate.facts));
-    let classified = classify_unread(&review, &argocd, gate.settings.has_tolerances(), obstacle);
+    let classified = classify_unread(&review, &argocd, gate.settings.has_tolerances, obstacle);
     Ok(ReadReview { classified, review, memory: Reservation::default() })
 }
 

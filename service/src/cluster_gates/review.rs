@@ -186,11 +186,11 @@ async fn record_unprotected(
     targets: &BTreeSet<Target>,
 ) -> Result<(), Error> {
     let GateCaller { settings, facts, .. } = gate;
-    if settings.mode == GateMode::Enforce && settings.has_tolerances() {
+    if settings.mode == GateMode::Enforce && settings.has_tolerances {
         return way_back::prepare_unprotected(system, gate, &holder(review.user(), None), change).await;
     }
     let fails_closed = || {
-        !settings.has_tolerances() || change.is_application() || targets.iter().any(|target| is_guarded(facts, target))
+        !settings.has_tolerances || change.is_application() || targets.iter().any(|target| is_guarded(facts, target))
     };
     if settings.mode != GateMode::Observe
         || change.is_dry_run

@@ -86,7 +86,7 @@ fn find_refusal(step: &Enforcement<'_>, request: &Request, command: &SyncCommand
             None => t!(cluster_gate.sync_not_compared, number),
         }));
     }
-    if !step.gate.settings.sync_accounts().contains(&account) {
+    if !step.gate.settings.sync_accounts.contains(&account) {
         let name = step.facts.roster.member_name(account);
         return Some(Hint::Reason(t!(cluster_gate.sync_not_allowed, number, name)));
     }
@@ -157,10 +157,11 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
 /// Adds the dangers of what the release removes, such as a network policy. Without a base, they can be any.
 fn assess_with_removals(own: Assessment, comparison: Option<&Comparison>) -> Assessment {
     match comparison {
-        _ if own.doubt != Some(Doubt::NoBefore) => own,
+        // The gate decides on what the cluster gets, so a doubt about the payload concerns every danger.
+        _ if own.doubt != Some(Doubt::NoBefore) => own.ruling_out(Dangers::NONE),
         Some(comparison) => {
             let changes = comparison.summary.assessment();
-            Assessment { dangers: own.dangers | changes.dangers, doubt: changes.doubt }
+            Assessment::new(own.dangers | changes.dangers, changes.doubt)
         }
         None => Assessment::NOT_READ,
     }

@@ -103,7 +103,7 @@ impl Run<'_> {
         let request = self.read_request().await?;
         let number = request.number;
         let positions = match positions {
-            _ if !step.gate.settings.has_release_tolerances() => {
+            _ if !step.gate.settings.has_release_tolerances => {
                 return Ok(RunVerdict::denied(t!(cluster_gate.run_needs_tolerances, number)));
             }
             Ok(positions) => positions,
@@ -127,7 +127,7 @@ impl Run<'_> {
         };
         let comparison = self.read_comparison().await?;
         let before = self.load_before(&request, comparison.as_ref().filter(|one| is_settled(one))).await?;
-        let tolerates_dropped_hooks = step.gate.settings.has_sync_tolerances();
+        let tolerates_dropped_hooks = step.gate.settings.has_sync_tolerances;
         let release = match release.under_run(self.manifest, &before, terms, tolerates_dropped_hooks) {
             Ok(release) => release,
             Err(object) => return Ok(RunVerdict::denied(t!(cluster_gate.run_removes_unseen, object, number))),

@@ -32,7 +32,7 @@ pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<Clu
     };
     let is_outdated =
         |row: &GateRow| Configuration::new(&settings, id, &facts).compare(&row.key, &row.last_revision).is_some();
-    let sync_accounts = settings.sync_accounts().into_iter().filter_map(|id| facts.roster.service_account(id));
+    let sync_accounts = settings.sync_accounts.iter().filter_map(|id| facts.roster.service_account(*id));
     Ok(ClusterGateView {
         settings: ClusterGateBody::from_settings(&settings, &facts),
         last_seen_at: row.as_ref().and_then(|row| row.last_seen_at),

@@ -40,9 +40,9 @@ pub async fn states(system: &System, caller: &Caller) -> Result<BTreeMap<Cluster
             has_called,
             has_old_settings: outdated == Some(Outdated::Settings),
             has_old_split: outdated == Some(Outdated::Guarded),
-            has_tolerances: settings.has_tolerances(),
-            has_release_tolerances: settings.has_release_tolerances(),
-            has_sync_tolerances: settings.has_sync_tolerances(),
+            has_tolerances: settings.has_tolerances,
+            has_release_tolerances: settings.has_release_tolerances,
+            has_sync_tolerances: settings.has_sync_tolerances,
         };
         Some((id, state))
     };

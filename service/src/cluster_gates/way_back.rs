@@ -65,7 +65,7 @@ pub(super) async fn passes(step: &Enforcement<'_>, releases: &[ListedRelease]) -
         (found.has_failed && (is_recent || is_going_back(found))) || (found.is_running && uninstalls)
     };
     for found @ ListedRelease { permit, listed, release, .. } in releases.iter().filter(can_go_back) {
-        if !step.gate.settings.has_tolerances() {
+        if !step.gate.settings.has_tolerances {
             break;
         }
         let is_rollback = change.actions.contains(&Action::ClusterRollback);

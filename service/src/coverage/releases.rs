@@ -3,8 +3,8 @@
 use super::{begin_read, images};
 use crate::requests::reading::context::review_progress;
 use crate::store::Tx;
+use crate::store::requests::read_many;
 use crate::store::requests::releases::{self, Ending, Label};
-use crate::store::requests::{narrowed_doubts, read_many};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, RequestId};
 use governance::wire::directory::TokenScope;
@@ -75,7 +75,6 @@ pub(super) async fn describe(
     now: Timestamp,
 ) -> Result<BTreeMap<RequestId, Release>, Error> {
     let open = read_many(&tx, caller.reader(), unfinished.iter().map(|id| id.0).collect(), now).await?;
-    let facts = narrowed_doubts::add_to_facts(&tx, &open, facts).await?;
     let ids = Vec::from_iter(open.iter().map(|request| request.id).chain(endings.iter().map(|ending| ending.request)));
     let mut labels = releases::labels(&tx, &ids).await?;
     drop(tx);

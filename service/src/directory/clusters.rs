@@ -23,7 +23,7 @@ use governance::{FieldErrors, Permission, Place};
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let mut clusters: Vec<_> = directory.clusters().map(|cluster| views::cluster_view(cluster, &directory)).collect();
+    let mut clusters: Vec<_> = directory.clusters().map(views::cluster_view).collect();
     clusters.sort_by(|a, b| a.slug.cmp(&b.slug));
     Ok(clusters)
 }
@@ -32,10 +32,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, 
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    directory
-        .cluster(id)
-        .map(|cluster| views::cluster_view(cluster, &directory))
-        .ok_or(Error::NotFound(t!(errors.cluster)))
+    directory.cluster(id).map(views::cluster_view).ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
 #[operation]
@@ -52,18 +49,15 @@ pub async fn create(
         let directory = facts::directory(&tx, caller.organization).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
             let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
-            return Ok(views::cluster_view(cluster, &directory));
+            return Ok(views::cluster_view(cluster));
         }
-        let ValidatedCluster { cluster, aliases, labels } = validate(system.new_id(), &body, &directory)?;
+        let cluster = validate(system.new_id(), &body, &directory)?;
         let place = Place::Cluster(cluster.id);
-        let created = directory.clone().with_cluster(cluster.clone()).with_labels(place, labels);
-        let created = created.with_aliases(place, aliases);
+        let created = directory.clone().with_cluster(cluster.clone());
         name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
         resources::insert_cluster(&tx, caller.organization, &cluster).await?;
-        resources::set_aliases(&tx, place, created.aliases(place)).await?;
-        resources::set_labels(&tx, place, created.labels(place)).await?;
         events::record(&tx, system, caller, EventSubject::for_cluster(&cluster), Happening::ClusterCreated).await?;
-        if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
+        if let Some(change) = labels::changes(&Labels::new(), &cluster.labels) {
             events::record(
                 &tx,
                 system,
@@ -75,7 +69,7 @@ pub async fn create(
         }
         record_created(&tx, caller, key, cluster.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(views::cluster_view(&cluster, &created))
+        Ok(views::cluster_view(&cluster))
     })
     .await
 }
@@ -96,11 +90,10 @@ pub async fn update(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-    let ValidatedCluster { cluster: after, aliases, labels } = validate(id, &body, &directory)?;
+    let after = validate(id, &body, &directory)?;
     let place = Place::Cluster(id);
-    let relabelled = labels::changes(directory.labels(place), &labels);
-    let changed = directory.clone().with_cluster(after.clone()).with_labels(place, labels);
-    let changed = changed.with_aliases(place, aliases);
+    let relabelled = labels::changes(&before.labels, &after.labels);
+    let changed = directory.clone().with_cluster(after.clone());
     if after.environment != before.environment {
         policy_guards::authorize_cluster_change(&tx, caller, id).await?;
     }
@@ -117,20 +110,21 @@ pub async fn update(
         coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
         coverage_loss::record(&tx, system, caller, place, &changed).await?;
     }
-    if after != *before || changed.aliases(place) != directory.aliases(place) {
+    let renamed = *before != Cluster { labels: before.labels.clone(), ..after.clone() };
+    if renamed {
         name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
-        resources::update_cluster(&tx, &after).await?;
-        resources::set_aliases(&tx, place, changed.aliases(place)).await?;
+        // New labels follow with their own event.
+        resources::update_cluster(&tx, &Cluster { labels: before.labels.clone(), ..after.clone() }).await?;
         name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
         events::record(&tx, system, caller, EventSubject::for_cluster(&after), Happening::ClusterChanged).await?;
     }
     if let Some(change) = relabelled {
-        resources::set_labels(&tx, place, changed.labels(place)).await?;
+        resources::update_cluster(&tx, &after).await?;
         events::record(&tx, system, caller, EventSubject::for_cluster(&after), Happening::ClusterLabelled { change })
             .await?;
     }
     tx.commit().await?;
-    Ok(views::cluster_view(&after, &changed))
+    Ok(views::cluster_view(&after))
 }
 
 /// Deletes a cluster, and cancels its open requests. Fails with [`Error::Conflict`] if it hosts an environment, a policy
@@ -159,13 +153,7 @@ pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(
     tx.commit().await
 }
 
-struct ValidatedCluster {
-    cluster: Cluster,
-    aliases: Vec<String>,
-    labels: Labels,
-}
-
-fn validate(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<ValidatedCluster, Error> {
+fn validate(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<Cluster, Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
@@ -182,5 +170,6 @@ fn validate(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<
     let others = directory.clusters().map(|cluster| Place::Cluster(cluster.id));
     let aliases = naming.check(&mut errors, directory, others);
     let labels = input::labels(&mut errors, Place::Cluster(id), body.labels.as_ref(), directory);
-    Ok(errors.or(ValidatedCluster { cluster: Cluster { id, slug, name, environment }, aliases, labels })?)
+    let gate = directory.gate(id).cloned();
+    Ok(errors.or(Cluster { id, slug, name, environment, aliases, labels, gate })?)
 }

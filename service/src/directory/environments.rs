@@ -74,18 +74,14 @@ async fn insert(
     body: &EnvironmentBody,
     directory: &Directory,
 ) -> Result<(Environment, Directory), Error> {
-    let ValidatedEnvironment { environment, aliases, labels, counts_as } =
-        validate(system.new_id(), None, body, directory)?;
+    let environment = validate(system.new_id(), None, body, directory)?;
     let place = Place::Environment(environment.id);
-    let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
-    let created = created.with_aliases(place, aliases).with_counts_as(environment.id, counts_as);
+    let created = directory.clone().with_environment(environment.clone());
     name_reuse::check_policies_preserved(tx, caller, place, directory, &created).await?;
-    resources::insert_environments(tx, caller.organization, &[&environment], &created).await?;
-    resources::set_aliases(tx, place, created.aliases(place)).await?;
-    resources::set_labels(tx, place, created.labels(place)).await?;
+    resources::insert_environments(tx, caller.organization, std::slice::from_ref(&environment)).await?;
     let about = EventSubject::for_environment(&environment, &created);
     events::record(tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
-    if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
+    if let Some(change) = labels::changes(&Labels::new(), &environment.labels) {
         events::record(tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
     }
     Ok((environment, created))
@@ -107,15 +103,12 @@ pub async fn update(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    let ValidatedEnvironment { environment: after, aliases, labels, counts_as } =
-        validate(id, Some(before), &body, &directory)?;
+    let after = validate(id, Some(before), &body, &directory)?;
     let place = Place::Environment(id);
-    let counts_differently = counts_as.as_deref() != directory.counts_as(id);
     // Like a rename, a changed alias can redirect pipelines to an environment with different policies.
-    let renamed = after != *before || aliases != directory.aliases(place) || counts_differently;
-    let relabelled = labels::changes(directory.labels(place), &labels);
-    let changed = directory.clone().with_environment(after.clone()).with_labels(place, labels);
-    let changed = changed.with_aliases(place, aliases).with_counts_as(id, counts_as);
+    let renamed = *before != Environment { labels: before.labels.clone(), ..after.clone() };
+    let relabelled = labels::changes(&before.labels, &after.labels);
+    let changed = directory.clone().with_environment(after.clone());
     if renamed || relabelled.is_some() {
         policy_guards::authorize_environment_change(&tx, caller, before, &directory).await?;
         policy_guards::check_protected_coverage(&tx, caller, &directory, &changed).await?;
@@ -127,9 +120,7 @@ pub async fn update(
         }
         coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
         coverage_loss::record(&tx, system, caller, place, &changed).await?;
-        resources::update_environment(&tx, &after, changed.counts_as(id)).await?;
-        resources::set_aliases(&tx, place, changed.aliases(place)).await?;
-        resources::set_labels(&tx, place, changed.labels(place)).await?;
+        resources::update_environment(&tx, &after).await?;
         name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
     }
     let about = EventSubject::for_environment(&after, &directory);
@@ -159,18 +150,11 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     policy_guards::check_unbound(&tx, caller, place, &directory).await?;
     policy_guards::check_unmapped(id, &directory)?;
     deleted_target::cancel_requests(&tx, caller.organization, place, caller.actor(), system.now()).await?;
-    resources::keep_inherited_labels(&tx, id, &directory).await?;
+    resources::keep_inherited_labels(&tx, environment, &directory).await?;
     resources::delete_environment(&tx, id, system.now()).await?;
     let about = EventSubject::for_environment(environment, &directory);
     events::record(&tx, system, caller, about, Happening::EnvironmentDeleted).await?;
     tx.commit().await
-}
-
-struct ValidatedEnvironment {
-    environment: Environment,
-    aliases: Vec<String>,
-    labels: Labels,
-    counts_as: Option<String>,
 }
 
 fn validate(
@@ -178,7 +162,7 @@ fn validate(
     before: Option<&Environment>,
     body: &EnvironmentBody,
     directory: &Directory,
-) -> Result<ValidatedEnvironment, Error> {
+) -> Result<Environment, Error> {
     let mut errors = FieldErrors::default();
     let project = resolve_project(&mut errors, before, body.project.trim(), directory);
     let name = input::environment_name(&mut errors, "name", &body.name);
@@ -205,12 +189,7 @@ fn validate(
     };
     let freeze = before.and_then(|before| before.freeze.clone());
     let project = errors.or(project)?.ok_or_else(|| Error::field("project", t!(errors.required)))?;
-    Ok(ValidatedEnvironment {
-        environment: Environment { id, project, name, cluster: found, freeze },
-        aliases,
-        labels,
-        counts_as,
-    })
+    Ok(Environment { id, project, name, cluster: found, freeze, aliases, labels, counts_as })
 }
 
 /// Returns the project that `text` names. An existing environment must keep its project.

@@ -56,24 +56,23 @@ pub async fn store_former_names(
     }
     let (organization, row, until) = (caller.organization, system.new_id(), system.now());
     let labels = before.all_labels(place);
-    let counts_as = place.target(before).environment.and_then(|id| before.counts_as(id)).map(str::to_owned);
     match place {
         Place::Organization => {}
         Place::Project(id) => {
             if let Some(project) = before.project(id) {
-                let former = FormerResource { resource: project.clone(), names, labels, counts_as, until };
+                let former = FormerResource { resource: project.clone(), names, until };
                 resources::insert_former_project(tx, organization, row, &former).await?;
             }
         }
         Place::Environment(id) => {
             if let Some(environment) = before.environment(id) {
-                let former = FormerResource { resource: environment.clone(), names, labels, counts_as, until };
+                let former = FormerResource { resource: Environment { labels, ..environment.clone() }, names, until };
                 resources::insert_former_environment(tx, organization, row, &former).await?;
             }
         }
         Place::Cluster(id) => {
             if let Some(cluster) = before.cluster(id) {
-                let former = FormerResource { resource: cluster.clone(), names, labels, counts_as, until };
+                let former = FormerResource { resource: cluster.clone(), names, until };
                 resources::insert_former_cluster(tx, organization, row, &former).await?;
             }
         }
@@ -105,8 +104,8 @@ impl NameChange<'_> {
             // Checking the last holder is enough, because it was checked against the holders before it.
             let Some(last) = former.iter().find(|former| former.had_name(name)) else { continue };
             let place = Place::Cluster(last.resource.id);
-            let directory = self.after.clone().with_cluster(last.resource.clone());
-            let directory = directory.with_labels(place, last.labels.clone());
+            let gate = self.after.gate(last.resource.id).cloned();
+            let directory = self.after.clone().with_cluster(Cluster { gate, ..last.resource.clone() });
             self.check_against_holder(&FormerHolder { place, directory, until: last.until }, name, new_holder).await?;
         }
         Ok(())
@@ -170,10 +169,8 @@ impl NameChange<'_> {
                     let names = self.after.names(place).map(str::to_owned).collect();
                     let labels = self.after.all_labels(place);
                     candidates.push(FormerResource {
-                        resource: environment.clone(),
+                        resource: Environment { labels, ..environment.clone() },
                         names,
-                        labels,
-                        counts_as: self.after.counts_as(environment.id).map(str::to_owned),
                         until: project.until,
                     });
                 }
@@ -197,9 +194,7 @@ impl NameChange<'_> {
         // A schedule still lists its bindings to a deleted project, although they have ended.
         let live = |bound: &BoundSchedule| BoundSchedule { bindings: bound.live_bindings(self.after), ..bound.clone() };
         let directory = self.after.clone().with_schedules(self.after.schedules().iter().map(live).collect());
-        let directory = directory.with_environment(former.resource.clone());
-        let directory = directory.with_counts_as(former.resource.id, former.counts_as.clone());
-        FormerHolder { place, directory: directory.with_labels(place, former.labels.clone()), until: former.until }
+        FormerHolder { place, directory: directory.with_environment(former.resource.clone()), until: former.until }
     }
 
     async fn check_against_holder(

@@ -9,6 +9,7 @@ use governance::event::Happening;
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::policy::production::{PRODUCTION, is_production, not_covering};
 use governance::resources::Cluster;
+use governance::resources::Environment;
 use governance::wire::directory::EnvironmentView;
 use governance::{Permission, Place};
 use std::collections::BTreeSet;
@@ -47,8 +48,9 @@ pub async fn include(system: &System, caller: &Caller, targets: &ProductionTarge
     for id in &targets.environments {
         let environment = directory.environment(*id).ok_or(Error::NotFound(t!(errors.environment)))?;
         policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
-        if directory.counts_as(*id).is_none() {
-            changed = changed.with_counts_as(*id, Some(PRODUCTION.to_owned()));
+        if environment.counts_as.is_none() {
+            let environment = Environment { counts_as: Some(PRODUCTION.to_owned()), ..environment.clone() };
+            changed = changed.with_environment(environment.clone());
             environments.push(environment);
         }
     }
@@ -64,12 +66,12 @@ pub async fn include(system: &System, caller: &Caller, targets: &ProductionTarge
     }
     // Checks and events read the facts, which are loaded again after each write. So the writes stand together.
     for environment in &environments {
-        resources::update_environment(&tx, environment, Some(PRODUCTION)).await?;
+        resources::update_environment(&tx, environment).await?;
     }
     for cluster in &clusters {
         resources::update_cluster(&tx, cluster).await?;
     }
-    for environment in environments {
+    for environment in &environments {
         tx.evidence().set_attributes(Place::Environment(environment.id), &changed);
         let about = EventSubject::for_environment(environment, &directory);
         events::record(&tx, system, caller, about, Happening::EnvironmentChanged).await?;

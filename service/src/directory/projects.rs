@@ -10,7 +10,6 @@ use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ProjectId;
-use governance::policy::production::preset_counts_as;
 use governance::resources::{Directory, Project};
 use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
@@ -72,12 +71,12 @@ pub async fn create(
             let project = facts.directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
             return Ok(views::project_view(project, &facts.directory));
         }
-        let (project, aliases) = validate(system.new_id(), &new.body, &facts.directory)?;
+        let project = validate(system.new_id(), &new.body, &facts.directory)?;
         let mut additions = Additions::new(system, &facts);
         let mut errors = FieldErrors::default();
         let grantees = additions.grantees(&mut errors, &new.team, &new.service_account);
-        additions.add_project(project.clone(), aliases, grantees);
-        additions.add_environments(&mut errors, project.id, &new.environments, preset_counts_as);
+        additions.add_project(project.clone(), grantees);
+        additions.add_environments(&mut errors, project.id, &new.environments);
         errors.or(())?;
         let created = additions.check(&tx, caller).await?.map_err(|reused| Error::Conflict(reused.message))?;
         additions.save(&tx, caller, &created).await?;
@@ -97,13 +96,12 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
-    let (after, aliases) = validate(id, &body, &directory)?;
+    let after = validate(id, &body, &directory)?;
     let place = Place::Project(id);
-    let changed = directory.clone().with_project(after.clone()).with_aliases(place, aliases);
-    if after != *before || changed.aliases(place) != directory.aliases(place) {
+    let changed = directory.clone().with_project(after.clone());
+    if after != *before {
         name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
         resources::update_project(&tx, &after).await?;
-        resources::set_aliases(&tx, place, changed.aliases(place)).await?;
         name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
         events::record(&tx, system, caller, EventSubject::for_project(&after), Happening::ProjectChanged).await?;
     }
@@ -111,8 +109,7 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     Ok(views::project_view(&after, &changed))
 }
 
-/// Validates the body, and returns the project and its aliases.
-fn validate(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<(Project, Vec<String>), Error> {
+fn validate(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<Project, Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
@@ -126,5 +123,5 @@ fn validate(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<
     };
     let others = directory.projects().map(|project| Place::Project(project.id));
     let aliases = naming.check(&mut errors, directory, others);
-    Ok(errors.or((Project { id, slug, name }, aliases))?)
+    Ok(errors.or(Project { id, slug, name, aliases })?)
 }

@@ -1,5 +1,6 @@
 //! Converts directory entities to the views that the API and the pages show.
 
+use governance::Timestamp;
 use governance::ids::{MemberId, TeamId};
 use governance::names::sort_key;
 use governance::people::{Member, OrgRole, Roster};
@@ -7,7 +8,6 @@ use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::wire::Ref;
 use governance::wire::directory::ProjectView;
 use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgRoleView, TeamView};
-use governance::{Place, Timestamp};
 use std::collections::BTreeMap;
 
 pub(super) fn member_view(member: &Member, roster: &Roster, joined_at: Timestamp) -> MemberView {
@@ -65,7 +65,7 @@ fn project_with<'a>(
 ) -> ProjectView {
     let mut environments: Vec<_> = own.into_iter().map(|one| environment_view(one, directory)).collect();
     environments.sort_by_cached_key(|environment| sort_key(&environment.name));
-    let aliases = directory.aliases(Place::Project(project.id)).to_vec();
+    let aliases = project.aliases.clone();
     ProjectView { id: project.id.0, slug: project.slug.clone(), name: project.name.clone(), environments, aliases }
 }
 
@@ -78,21 +78,21 @@ pub(super) fn environment_view(environment: &Environment, directory: &Directory)
         name: environment.name.clone(),
         cluster: cluster.map(|cluster| Ref::new(cluster.id.0, &cluster.slug)),
         freeze: environment.freeze.clone(),
-        aliases: directory.aliases(Place::Environment(environment.id)).to_vec(),
-        labels: directory.labels(Place::Environment(environment.id)).clone(),
+        aliases: environment.aliases.clone(),
+        labels: environment.labels.clone(),
         inherited_labels: directory.inherited_labels(environment),
-        counts_as: directory.counts_as(environment.id).map(str::to_owned),
+        counts_as: environment.counts_as.clone(),
     }
 }
 
-pub(super) fn cluster_view(cluster: &Cluster, directory: &Directory) -> ClusterView {
+pub(super) fn cluster_view(cluster: &Cluster) -> ClusterView {
     ClusterView {
         id: cluster.id.0,
         slug: cluster.slug.clone(),
         name: cluster.name.clone(),
         environment: cluster.environment.clone(),
-        aliases: directory.aliases(Place::Cluster(cluster.id)).to_vec(),
-        labels: directory.labels(Place::Cluster(cluster.id)).clone(),
+        aliases: cluster.aliases.clone(),
+        labels: cluster.labels.clone(),
     }
 }
 

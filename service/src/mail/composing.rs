@@ -80,7 +80,6 @@ impl RecipientContext {
         let stale = match purpose {
             MailPurpose::Alert | MailPurpose::Test => false,
             MailPurpose::Notification(kind) => !self.news.contains(&mail.id) || self.disabled_kinds.contains(&kind),
-            MailPurpose::Handled => true,
         };
         DueMail { queued_at: mail.created_at, mail, purpose, stale }
     }
@@ -102,7 +101,7 @@ impl RecipientContext {
                     let bypassed = self.load_bypassed_request(tx, system, &event).await?.map(Box::new);
                     return Ok(Some(self.render(system, &MemberEmail::Alert(AlertEmail { event, session, bypassed }))));
                 }
-                MailPurpose::Notification(_) | MailPurpose::Handled => {}
+                MailPurpose::Notification(_) => {}
             }
         }
         let mut news = self.load_request_updates(tx, system, mails).await?;

@@ -47,7 +47,6 @@ async fn notify_approvers(system: &System, about: RequestKey) -> Result<(), Erro
         let started = Instant::now();
         let loaded =
             requests::load_for_update(&tx, Reader::system(about.organization), about.request, system.now()).await?;
-        let facts = loaded.add_own_facts(facts);
         let request = loaded.request;
         let muted = members_who_muted(&tx, about.organization, NotificationKind::Waiting).await?;
         let Some(late) = find_deferred(&tx, about.request).await? else { return Ok(()) };

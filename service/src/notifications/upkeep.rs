@@ -12,12 +12,10 @@ use crate::store::outgoing::notifications::{
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::RequestFacts;
 use governance::audience::{Attention, AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
 use governance::event::NotificationKind;
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 /// The maximum number of requests checked per organization in one round.
@@ -74,7 +72,6 @@ async fn send_expiry_warning(system: &System, organization: OrganizationId, id: 
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let loaded = requests::load_for_update(&tx, Reader::system(organization), id, now).await?;
-    let facts = loaded.add_own_facts(facts);
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Expiring).await?;
     let muted_delegates = muted.clone();
     let find_recipients = move || {
@@ -111,8 +108,7 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
             None => return Ok(0),
         },
     };
-    let (pending, awaited_sessions) =
-        store::pending_requests(&tx, organization, progress.before, REQUEST_BATCH_SIZE, system.now()).await?;
+    let pending = store::pending_requests(&tx, organization, progress.before, REQUEST_BATCH_SIZE, system.now()).await?;
     let open = store::notified_approvers(&tx, pending.iter().map(|request| request.id)).await?;
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
     let facts = facts::load(&tx, organization).await?;
@@ -127,13 +123,6 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
     };
     // Most requests are up to date. Check them outside the write transaction, so that writers don't wait.
     let is_stale = move |request: &Request| {
-        // Of a request's own facts, only this one changes who is asked.
-        let mut facts = Cow::Borrowed(&facts);
-        if let Some(session) = awaited_sessions.get(&request.id) {
-            let mut own = RequestFacts::default();
-            own.awaited_session = Some(*session);
-            facts = Cow::Owned(facts.into_owned().with_request(request.id, own));
-        }
         let asked = request.asked_approvers(&facts, &muted);
         if asked.is_empty() {
             return open.contains_key(&request.id);
@@ -175,7 +164,6 @@ async fn sync_approver_notifications(
     if loaded.request.state.name() != StateName::Pending {
         return Ok(false);
     }
-    let facts = loaded.add_own_facts(facts);
     let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
     let approvers = {
         let request = loaded.request.clone();

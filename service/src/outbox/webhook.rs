@@ -214,10 +214,10 @@ async fn is_routine(tx: &Tx, system: &System, delivery: &Delivery, facts: &Facts
     let Some((request, kind)) = event.request.zip(event.kind) else { return Ok(false) };
     let loaded = requests::read_loaded(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
     let compared = loaded.hints.comparison()?.map_or(Dangers::NONE, |comparison| comparison.summary.dangers);
-    if loaded.hints.lineage.rolls_back_to.is_some() {
+    if loaded.request.lineage.rolls_back_to.is_some() {
         return Ok(false);
     }
-    Ok(loaded.hints.lineage.is_record() || is_routine_step(kind, &loaded.request, compared, &facts.directory))
+    Ok(loaded.request.lineage.is_record() || is_routine_step(kind, &loaded.request, compared, &facts.directory))
 }
 
 /// A request's target can have become private, or left the webhook's filter, since the delivery was queued. An

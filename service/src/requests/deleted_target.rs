@@ -22,7 +22,6 @@ pub(crate) async fn cancel_requests(
         let loaded = requests::load_for_update(tx, Reader::system(organization), id, now).await?;
         let changes_policies = loaded.request.action == Action::EnvironmentPolicyUpdate;
         let payload = if changes_policies { requests::payload(tx, id).await? } else { None };
-        let facts = loaded.add_own_facts(facts.clone());
         if let Some(outcome) = loaded.request.clone().cancel_with_resource(deleted, payload.as_ref(), &facts, by, now) {
             requests::record(tx, &loaded, &outcome, &facts).await?;
         }

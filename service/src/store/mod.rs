@@ -29,8 +29,6 @@ pub use entities;
 pub use outgoing::lease::Attempted;
 pub use requests::reader::Reader;
 pub use requests::related::RelatedRowHints;
-// Released operations take and return its types under this path.
-pub use requests::search;
 
 use crate::Error;
 use sea_orm::{DbErr, RuntimeErr, SqlErr};

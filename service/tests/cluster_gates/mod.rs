@@ -222,8 +222,9 @@ impl GateFixture {
         let (organization, tx) =
             (self.cast.di.organization, self.system().store.write_as(&self.cast.di).await.unwrap());
         let facts = service::store::organization::facts::load_for_change(&tx, organization).await.unwrap();
-        let mut settings = facts.directory.gate(self.cast.eu_1).unwrap().clone();
-        settings.free_paths.retain(|path| keeps(path));
+        let mut stored = serde_json::to_value(facts.directory.gate(self.cast.eu_1).unwrap()).unwrap();
+        stored["freePaths"].as_array_mut().unwrap().retain(|path| keeps(path.as_str().unwrap()));
+        let settings = serde_json::from_value(stored).unwrap();
         service::store::cluster_gates::save(&tx, organization, self.cast.eu_1, &settings).await.unwrap();
         tx.commit().await.unwrap();
         // An event makes every process load the facts again.

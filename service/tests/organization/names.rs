@@ -65,9 +65,18 @@ async fn name_differing_only_in_case_or_normalization_is_a_duplicate() {
 async fn create_duplicate_environments(world: &World, cast: &SampleOrganization) -> (EnvironmentView, EnvironmentId) {
     let one = environments::create(&world.system, &cast.di, environment_body(COMPOSED_NAME, None), None).await.unwrap();
     let id = EnvironmentId(Uuid::from_u128(7));
-    let other = Environment { id, project: cast.api, name: DECOMPOSED_NAME.into(), cluster: None, freeze: None };
+    let other = Environment {
+        id,
+        project: cast.api,
+        name: DECOMPOSED_NAME.into(),
+        cluster: None,
+        freeze: None,
+        aliases: Vec::new(),
+        labels: Default::default(),
+        counts_as: None,
+    };
     let tx = world.system.store.write().await.unwrap();
-    resources::insert_environments(&tx, cast.organization, &[&other], &governance::Directory::default()).await.unwrap();
+    resources::insert_environments(&tx, cast.organization, &[other]).await.unwrap();
     tx.commit().await.unwrap();
     (one, id)
 }

@@ -134,7 +134,9 @@ pub fn AccessCard(choices: AccessChoices, can_manage: bool) -> impl IntoView {
         let (mode, others) = match choices.stored.mode {
             AccessMode::Open => (t!(grants.open), None),
             AccessMode::Restricted => (t!(grants.restricted), None),
-            _ => (t!(grants.private), Some(view! { <p class="text-sm text-muted">{t!(grants.other_readers)}</p> })),
+            AccessMode::Private => {
+                (t!(grants.private), Some(view! { <p class="text-sm text-muted">{t!(grants.other_readers)}</p> }))
+            }
         };
         view! {
             <div class="grid gap-4">
@@ -162,7 +164,7 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
     let mode = match choices.stored.mode {
         AccessMode::Open => "open",
         AccessMode::Restricted => "restricted",
-        _ => "private",
+        AccessMode::Private => "private",
     };
     let mode = form.value("mode", mode);
     let choice = |text: String| Choice::new(text.clone(), text);

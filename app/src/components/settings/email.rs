@@ -110,7 +110,6 @@ fn FailedMailRow(mail: FailedMail, moment: Moment) -> impl IntoView {
 fn purpose_label(occasion: MailPurpose) -> &'static str {
     match occasion {
         MailPurpose::Notification(kind) => kind.title(),
-        MailPurpose::Handled => t!(email.about_decision),
         MailPurpose::Alert => t!(email.about_alert),
         MailPurpose::Test => t!(email.about_test),
     }

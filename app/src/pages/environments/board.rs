@@ -158,7 +158,7 @@ fn protection_mark(item: &CoverageItem) -> Option<AnyView> {
         ApprovalNeed::Always => (Tone::Neutral, Glyph::ShieldCheck, protection.approvals.to_string()),
         _ if !item.production => return None,
         ApprovalNeed::Sometimes => (Tone::Warn, Glyph::TriangleAlert, t!(board.partly_protected).to_owned()),
-        _ => (Tone::Warn, Glyph::TriangleAlert, t!(board.unprotected).to_owned()),
+        ApprovalNeed::Never => (Tone::Warn, Glyph::TriangleAlert, t!(board.unprotected).to_owned()),
     };
     let needs = (tone == Tone::Neutral).then(|| t!(board.needs_approvals, count = protection.approvals));
     let mark = match needs {

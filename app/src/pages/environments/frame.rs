@@ -34,11 +34,13 @@ pub(super) struct Frame {
 
 impl Frame {
     pub async fn load(system: &System, viewer: &Viewer) -> Result<Self, AppError> {
-        let mut query = TableQuery::default();
-        query.action = page::query("action");
-        query.search = page::query("q").unwrap_or_default();
-        query.team = page::query("team").and_then(|id| id.parse().ok());
-        query.page = page::query("page").and_then(|number| number.parse().ok()).unwrap_or(1_usize).saturating_sub(1);
+        let query = TableQuery {
+            action: page::query("action"),
+            search: page::query("q").unwrap_or_default(),
+            team: page::query("team").and_then(|id| id.parse().ok()),
+            project: None,
+            page: page::query("page").and_then(|number| number.parse().ok()).unwrap_or(1_usize).saturating_sub(1),
+        };
         Ok(Self {
             query,
             can_bind: viewer.can(Permission::PoliciesManage),

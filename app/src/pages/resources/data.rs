@@ -49,8 +49,7 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
     let mut board = Vec::new();
     let mut releases = Vec::new();
     if kind == Scope::Project {
-        let mut query = TableQuery::default();
-        query.project = Some(id.into());
+        let query = TableQuery { project: Some(id.into()), ..TableQuery::default() };
         board = coverage::board(&system, caller, &query).await?.rows;
         board.retain(|row| !row.cells.is_empty());
     } else if kind == Scope::Environment {

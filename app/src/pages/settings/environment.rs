@@ -27,7 +27,6 @@ use crate::{AppError, form, page};
 struct EnvironmentPageData {
     viewer: Viewer,
     environment: EnvironmentView,
-    counts_as: Option<String>,
     frozen_by: String,
     can_change_freeze: bool,
     clusters: Vec<ClusterView>,
@@ -51,7 +50,6 @@ async fn load() -> Result<EnvironmentPageData, AppError> {
         None => String::new(),
     };
     Ok(EnvironmentPageData {
-        counts_as: environment.counts_as.clone(),
         frozen_by,
         can_change_freeze: viewer.can_change_freeze(&system, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
@@ -63,8 +61,7 @@ async fn load() -> Result<EnvironmentPageData, AppError> {
 }
 
 fn render(data: EnvironmentPageData) -> impl IntoView {
-    let EnvironmentPageData { viewer, environment, counts_as, frozen_by, can_change_freeze, clusters, waiting, moment } =
-        data;
+    let EnvironmentPageData { viewer, environment, frozen_by, can_change_freeze, clusters, waiting, moment } = data;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let project = &environment.project;
     let title = format!("{} / {}", project.name, environment.name);
@@ -74,11 +71,12 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
     let freeze = FormHandle::new(freeze);
     let details = if can_manage {
         let may_regardless = viewer.can(Permission::PoliciesManage);
-        view! { <EditEnvironment counts_as=counts_as.unwrap_or_default() environment=environment.clone() clusters can_manage_policies=may_regardless /> }
+        view! { <EditEnvironment environment=environment.clone() clusters can_manage_policies=may_regardless /> }
             .into_any()
     } else {
         let cluster = environment.cluster.as_ref().map_or(t!(settings.none), |cluster| &cluster.name).to_owned();
         let labels = format_labels(&environment.labels, &environment.inherited_labels);
+        let counts_as = environment.counts_as.clone();
         view! {
             <Card>
                 <Facts>
@@ -116,7 +114,6 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
 
 #[component]
 fn EditEnvironment(
-    counts_as: String,
     environment: EnvironmentView,
     clusters: Vec<ClusterView>,
     /// Whether the viewer can change the environment even if policies apply to it.
@@ -133,7 +130,7 @@ fn EditEnvironment(
                 <EnvironmentFields
                     form
                     name=environment.name
-                    counts_as
+                    counts_as=environment.counts_as.unwrap_or_default()
                     aliases=environment.aliases
                     labels=environment.labels
                     inherited=environment.inherited_labels

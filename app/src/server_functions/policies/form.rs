@@ -184,13 +184,13 @@ impl PolicyForm {
 
     /// Converts the form for a preview.
     pub fn into_draft(self) -> Draft {
-        let mut draft = Draft::default();
-        draft.new_teams = self.new_team_names();
-        draft.policy = self.id.parse().ok();
-        draft.place = self.place().ok().flatten();
-        draft.skips_smallest = true;
-        draft.body = self.into_body();
-        draft
+        Draft {
+            new_teams: self.new_team_names(),
+            policy: self.id.parse().ok(),
+            place: self.place().ok().flatten(),
+            skips_smallest: true,
+            body: self.into_body(),
+        }
     }
 
     /// Like [`Self::into_body`], but omits the new teams. Use it for checks that only know existing teams.

@@ -83,8 +83,12 @@ pub(super) fn with_hypothetical_resources(
         ),
         name: String::new(),
         environment: name.cloned(),
+        aliases: Vec::new(),
+        labels: Default::default(),
+        gate: None,
     };
-    let any = Project { id: project, slug: t!(analysis.any_project).to_owned(), name: String::new() };
+    let any =
+        Project { id: project, slug: t!(analysis.any_project).to_owned(), name: String::new(), aliases: Vec::new() };
     let mut extended = directory.clone().with_project(any).with_cluster(cluster(0, None));
 
     let names = ConditionTerms::from_conditions([conditions, other]).names;
@@ -99,9 +103,11 @@ pub(super) fn with_hypothetical_resources(
             name: name.unwrap_or_else(|| t!(analysis.any_environment).to_owned()),
             cluster: Some(host),
             freeze: None,
+            aliases: Vec::new(),
+            labels,
+            counts_as: None,
         };
-        let place = Place::Environment(environment.id);
-        extended = extended.with_environment(environment).with_labels(place, labels);
+        extended = extended.with_environment(environment);
     }
     let named = names.iter().enumerate().map(|(number, name)| cluster(number + 1, Some(name)));
     named.fold(extended, Directory::with_cluster)

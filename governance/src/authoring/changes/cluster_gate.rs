@@ -72,17 +72,21 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
         trusted_groups,
         exempt_namespaces,
         argocd_namespace,
-        free_paths: _,
+        free_paths,
         require_token,
+        sync_accounts,
+        has_tolerances,
+        has_release_tolerances,
+        has_sync_tolerances,
     } = settings;
     let plain = |label: String, text: &str| (label, (text.to_owned(), text.to_owned()));
     let one = |label: &str, text: &str| Vec::from_iter((!text.is_empty()).then(|| plain(label.to_owned(), text)));
     let each = |names: &BTreeSet<String>, label: fn(&str) -> String| {
         names.iter().map(|name| plain(label(name), t!(cluster_gate.yes))).collect()
     };
-    let tolerances = GATE_TOLERANCES.iter().filter(|_| settings.has_tolerances());
-    let tolerances = tolerances.chain(RELEASE_TOLERANCES.iter().filter(|_| settings.has_release_tolerances()));
-    let tolerances = tolerances.chain(SYNC_TOLERANCES.iter().filter(|_| settings.has_sync_tolerances()));
+    let tolerances = GATE_TOLERANCES.iter().filter(|_| *has_tolerances);
+    let tolerances = tolerances.chain(RELEASE_TOLERANCES.iter().filter(|_| *has_release_tolerances));
+    let tolerances = tolerances.chain(SYNC_TOLERANCES.iter().filter(|_| *has_sync_tolerances));
     let sync_account = |id: MemberId| {
         let label = t!(cluster_gate.sync_account, name = facts.roster.member_name(id));
         (label, (id.to_string(), t!(cluster_gate.yes).to_owned()))
@@ -100,8 +104,8 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
         each(trusted_groups, |name| t!(cluster_gate.trusted_group, name)),
         each(exempt_namespaces, |name| t!(cluster_gate.exempt_namespace, name)),
         one(t!(cluster_gate.argocd_namespace), argocd_namespace),
-        Vec::from_iter(settings.sync_accounts().into_iter().map(sync_account)),
-        each(&settings.entered_paths(), |name| t!(cluster_gate.free_path, name)),
+        Vec::from_iter(sync_accounts.iter().copied().map(sync_account)),
+        each(free_paths, |name| t!(cluster_gate.free_path, name)),
         one(t!(cluster_gate.require_token), if *require_token { t!(cluster_gate.yes) } else { "" }),
         Vec::from_iter(tolerances.map(|label| plain((*label).to_owned(), t!(cluster_gate.yes)))),
     ];
@@ -155,7 +159,9 @@ pub(crate) enum Loosening {
 
 pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSet<Loosening> {
     let argocd = &after.argocd_namespace;
-    let gains_tolerances = !after.tolerance_entries().is_subset(&before.free_paths);
+    let gains_tolerances = (after.has_tolerances && !before.has_tolerances)
+        || (after.has_release_tolerances && !before.has_release_tolerances)
+        || (after.has_sync_tolerances && !before.has_sync_tolerances);
     let single = [
         (after.mode < before.mode, Loosening::Mode),
         (after.user_prefix != before.user_prefix, Loosening::UserPrefix),
@@ -170,7 +176,7 @@ pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSe
     found.extend(after.trusted_groups.difference(&before.trusted_groups).cloned().map(Loosening::TrustedGroup));
     let exempt = after.exempt_namespaces.difference(&before.exempt_namespaces);
     found.extend(exempt.cloned().map(Loosening::ExemptNamespace));
-    found.extend(after.entered_paths().difference(&before.free_paths).cloned().map(Loosening::FreePath));
-    found.extend(after.sync_accounts().difference(&before.sync_accounts()).copied().map(Loosening::SyncAccount));
+    found.extend(after.free_paths.difference(&before.free_paths).cloned().map(Loosening::FreePath));
+    found.extend(after.sync_accounts.difference(&before.sync_accounts).copied().map(Loosening::SyncAccount));
     found
 }

@@ -1,5 +1,6 @@
 //! The settings of a cluster's gate, the admission webhook that Kubernetes asks about each change (docs/guides/kubernetes.md).
 
+use super::gate_json::GateJson;
 use super::{Directory, Target};
 use crate::glob::matches_glob;
 use crate::ids::{ClusterId, EnvironmentId, MemberId};
@@ -36,16 +37,6 @@ const PROVIDER_USERS: [&str; 18] = [
     "system:vpa-admission-controller",
     "system:vpa-recommender",
 ];
-
-/// The entry of `free_paths` that turns the tolerances on. The settings and their change are released, so neither can
-/// get a field. No one can enter this text as a path, and releases that don't know it ignore it.
-const TOLERANCES_ENTRY: &str = "(tolerances 1)";
-/// The same for [`RELEASE_TOLERANCES`], which came later. Each set has its entry, so that an upgrade loosens no gate.
-const RELEASE_TOLERANCES_ENTRY: &str = "(tolerances 2)";
-const SYNC_TOLERANCES_ENTRY: &str = "(tolerances 3)";
-const TOLERANCE_ENTRIES: [&str; 3] = [TOLERANCES_ENTRY, RELEASE_TOLERANCES_ENTRY, SYNC_TOLERANCES_ENTRY];
-/// Starts an entry of `free_paths` that holds the ID of one of [`GateSettings::sync_accounts`]. No path has a space.
-const SYNC_ACCOUNT_PREFIX: &str = "(syncs) ";
 
 /// The tolerances in words, as approvers of a gate's change read them.
 pub const GATE_TOLERANCES: &[&str] = &[
@@ -97,7 +88,7 @@ impl GateMode {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(from = "GateJson", into = "GateJson")]
 pub struct GateSettings {
     pub mode: GateMode,
     /// Other namespaces count as the cluster alone.
@@ -116,6 +107,15 @@ pub struct GateSettings {
     pub free_paths: BTreeSet<String>,
     /// Whether the API server must send the gate's key as a bearer token, instead of in the URL.
     pub require_token: bool,
+    /// The service accounts whose approved releases cover a sync in Argo CD. The gate trusts each to send what the commit
+    /// renders.
+    pub sync_accounts: BTreeSet<MemberId>,
+    /// Whether [`GATE_TOLERANCES`] hold. Each set has its own switch, so that an upgrade loosens no gate.
+    pub has_tolerances: bool,
+    /// Whether [`RELEASE_TOLERANCES`] hold, too.
+    pub has_release_tolerances: bool,
+    /// Whether [`SYNC_TOLERANCES`] hold, too.
+    pub has_sync_tolerances: bool,
 }
 
 impl Default for GateSettings {
@@ -131,6 +131,10 @@ impl Default for GateSettings {
             argocd_namespace: "argocd".to_owned(),
             free_paths: BTreeSet::new(),
             require_token: false,
+            sync_accounts: BTreeSet::new(),
+            has_tolerances: false,
+            has_release_tolerances: false,
+            has_sync_tolerances: false,
         }
     }
 }
@@ -141,58 +145,19 @@ impl GateSettings {
         Digest::compute(serde_json::to_string(self).unwrap_or_default())
     }
 
-    /// Whether [`GATE_TOLERANCES`] hold. A gate that an earlier release turned on lacks them until a change adds them.
-    pub fn has_tolerances(&self) -> bool {
-        self.free_paths.contains(TOLERANCES_ENTRY)
-    }
-
-    /// Whether [`RELEASE_TOLERANCES`] hold, too.
-    pub fn has_release_tolerances(&self) -> bool {
-        self.free_paths.contains(RELEASE_TOLERANCES_ENTRY)
-    }
-
-    /// Whether [`SYNC_TOLERANCES`] hold, too.
-    pub fn has_sync_tolerances(&self) -> bool {
-        self.free_paths.contains(SYNC_TOLERANCES_ENTRY)
-    }
-
-    /// Returns the service accounts whose approved releases cover a sync in Argo CD. The gate trusts each to send what
-    /// the commit renders.
-    pub fn sync_accounts(&self) -> BTreeSet<MemberId> {
-        self.free_paths.iter().filter_map(|entry| entry.strip_prefix(SYNC_ACCOUNT_PREFIX)?.parse().ok()).collect()
-    }
-
-    pub(crate) fn set_sync_accounts(&mut self, accounts: &BTreeSet<MemberId>) {
-        self.free_paths.retain(|entry| !entry.starts_with(SYNC_ACCOUNT_PREFIX));
-        self.free_paths.extend(accounts.iter().map(|id| format!("{SYNC_ACCOUNT_PREFIX}{id}")));
-    }
-
     /// Turns on all tolerances.
     #[must_use]
-    pub fn with_tolerances(mut self) -> Self {
-        self.free_paths.extend(TOLERANCE_ENTRIES.map(str::to_owned));
-        self
-    }
-
-    /// Returns the entries of `free_paths` that turn tolerances on.
-    pub(crate) fn tolerance_entries(&self) -> BTreeSet<String> {
-        self.free_paths.iter().filter(|entry| TOLERANCE_ENTRIES.contains(&entry.as_str())).cloned().collect()
+    pub fn with_tolerances(self) -> Self {
+        Self { has_tolerances: true, has_release_tolerances: true, has_sync_tolerances: true, ..self }
     }
 
     /// Whether the cluster sends the gate the hooks of Argo CD, whichever cluster that runs in.
     pub fn sees_hooks(&self) -> bool {
-        self.has_tolerances() && !self.argocd_namespace.is_empty()
-    }
-
-    /// Returns the free paths that an admin has entered.
-    pub(crate) fn entered_paths(&self) -> BTreeSet<String> {
-        let is_path =
-            |entry: &&String| !TOLERANCE_ENTRIES.contains(&entry.as_str()) && !entry.starts_with(SYNC_ACCOUNT_PREFIX);
-        self.free_paths.iter().filter(is_path).cloned().collect()
+        self.has_tolerances && !self.argocd_namespace.is_empty()
     }
 
     fn provider_users(&self) -> &'static [&'static str] {
-        if self.has_tolerances() { &PROVIDER_USERS } else { &[] }
+        if self.has_tolerances { &PROVIDER_USERS } else { &[] }
     }
 
     /// Returns the users that pass unasked: the controllers of Kubernetes and Argo CD, and the listed ones.
@@ -257,18 +222,20 @@ impl GateSettings {
 impl Directory {
     #[must_use]
     pub fn with_gate(mut self, cluster: ClusterId, settings: GateSettings) -> Self {
-        self.0.gates.insert(cluster, settings);
+        if let Some(cluster) = self.0.clusters.get_mut(&cluster) {
+            cluster.gate = Some(settings);
+        }
         self
     }
 
     /// Returns the settings of a cluster's gate, or `None` if it was never set up.
     pub fn gate(&self, cluster: ClusterId) -> Option<&GateSettings> {
-        self.0.gates.get(&cluster)
+        self.cluster(cluster)?.gate.as_ref()
     }
 
     /// Returns the gates that let no protected sync start without a request.
     pub fn sync_gates(&self) -> impl Iterator<Item = (ClusterId, &GateSettings)> {
-        let gates = self.0.gates.iter().map(|(cluster, gate)| (*cluster, gate));
+        let gates = self.clusters().filter_map(|cluster| Some((cluster.id, cluster.gate.as_ref()?)));
         gates.filter(|(_, gate)| gate.mode == GateMode::Enforce && gate.sees_hooks())
     }
 

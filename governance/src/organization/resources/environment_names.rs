@@ -29,15 +29,14 @@ impl Directory {
     /// Sets the name that an environment counts as, besides its own.
     #[must_use]
     pub fn with_counts_as(mut self, id: EnvironmentId, name: Option<String>) -> Self {
-        match name {
-            Some(name) => self.0.counts_as.insert(id, name),
-            None => self.0.counts_as.remove(&id),
-        };
+        if let Some(environment) = self.0.environments.get_mut(&id) {
+            environment.counts_as = name;
+        }
         self
     }
 
     pub fn counts_as(&self, id: EnvironmentId) -> Option<&str> {
-        self.0.counts_as.get(&id).map(String::as_str).or_else(|| self.deleted()?.counts_as(id))
+        self.environment_or_deleted(id)?.counts_as.as_deref()
     }
 
     pub(crate) fn environment_names(&self, target: &Target) -> EnvironmentNames<'_> {
@@ -56,6 +55,7 @@ impl Directory {
     pub(crate) fn all_environment_names(&self) -> impl Iterator<Item = &str> {
         let own = self.environments().map(|environment| environment.name.as_str());
         let of_clusters = self.clusters().filter_map(|cluster| cluster.environment.as_deref());
-        own.chain(self.0.counts_as.values().map(String::as_str)).chain(of_clusters)
+        let counted = self.environments().filter_map(|environment| environment.counts_as.as_deref());
+        own.chain(counted).chain(of_clusters)
     }
 }

@@ -8,10 +8,13 @@ impl Directory {
     /// Replaces all labels of an environment or a cluster.
     #[must_use]
     pub fn with_labels(mut self, place: Place, labels: Labels) -> Self {
-        if labels.is_empty() {
-            self.0.labels.remove(&place);
-        } else {
-            self.0.labels.insert(place, labels);
+        let own = match place {
+            Place::Organization | Place::Project(_) => None,
+            Place::Environment(id) => self.0.environments.get_mut(&id).map(|environment| &mut environment.labels),
+            Place::Cluster(id) => self.0.clusters.get_mut(&id).map(|cluster| &mut cluster.labels),
+        };
+        if let Some(own) = own {
+            *own = labels;
         }
         self
     }
@@ -19,12 +22,17 @@ impl Directory {
     /// Returns an environment's or a cluster's own labels.
     pub fn labels(&self, place: Place) -> &Labels {
         static NONE: Labels = Labels::new();
-        self.0.labels.get(&place).or_else(|| self.deleted()?.0.labels.get(&place)).unwrap_or(&NONE)
+        let own = match place {
+            Place::Organization | Place::Project(_) => None,
+            Place::Environment(id) => self.environment_or_deleted(id).map(|environment| &environment.labels),
+            Place::Cluster(id) => self.cluster_or_deleted(id).map(|cluster| &cluster.labels),
+        };
+        own.unwrap_or(&NONE)
     }
 
     /// Returns the labels that an environment inherits from its cluster, except for keys that it sets itself.
     pub fn inherited_labels(&self, environment: &Environment) -> Labels {
-        let own = self.labels(Place::Environment(environment.id));
+        let own = &environment.labels;
         let of_cluster = environment.cluster.map(|id| self.labels(Place::Cluster(id)));
         let inherited = of_cluster.into_iter().flatten();
         let inherited = inherited.filter(|(key, _)| !own.keys().any(|other| names::same(other, key)));

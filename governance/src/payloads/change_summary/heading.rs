@@ -8,7 +8,6 @@
 use super::{ChangeSummary, PayloadFormat, SummaryLine};
 use crate::danger::Doubt;
 use crate::letters::capital;
-use serde::{Deserialize, Deserializer};
 
 const MAX_NAMED_CHANGES: usize = 2;
 /// A longer change stays in the list below the heading.
@@ -89,15 +88,6 @@ impl ChangeSummary {
         let object = if self.format == PayloadFormat::Values { None } else { object };
         (is_one_change && !is_only_counted && is_short(change)).then_some(Part::Field { object, change })
     }
-}
-
-/// Rewords the headlines of earlier releases, which read as a promise about the code.
-pub(super) fn deserialize_headline<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
-    let headline = String::deserialize(deserializer)?;
-    Ok(match headline.strip_suffix(&t!(reader.former_only_version, version = "")) {
-        Some(version) => t!(reader.only_version, version),
-        None => headline,
-    })
 }
 
 /// Returns the text, and the object that it leaves out. Fields of two different objects each have theirs in the text.

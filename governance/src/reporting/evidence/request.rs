@@ -62,7 +62,7 @@ impl Evidence {
             EventKind::RequestOpened => {
                 let scope = scope().filter(|_| request.needs_grant() && request.session.is_none());
                 let origin = outcome.origin().cloned().map(Box::new);
-                let rolls_back_to = facts.for_request(request.id).lineage.rolls_back_to;
+                let rolls_back_to = request.lineage.rolls_back_to;
                 Self {
                     request: Some(Opening::new(request, facts)),
                     origin,

@@ -8,7 +8,7 @@ use super::Session;
 use crate::Timestamp;
 use crate::action::Action;
 use crate::actor::Actor;
-use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
+use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::people::{Permission, Roster};
 use crate::resources::{Directory, Target};
 
@@ -17,39 +17,12 @@ use crate::resources::{Directory, Target};
 pub struct Sessions {
     sessions: Vec<Session>,
     latest_event_at: Option<Timestamp>,
-    /// The request in hand, if it opened for a session despite a freeze.
-    awaited: Option<(RequestId, BreakGlassSessionId)>,
-    /// The request that recorded an outage, if that has outdated the request in hand.
-    outage_record: Option<RequestId>,
 }
 
 impl Sessions {
     /// `latest_event_at` is the latest timestamp of any of the organization's events since the newest session started.
     pub fn new(sessions: impl IntoIterator<Item = Session>, latest_event_at: Option<Timestamp>) -> Self {
-        Self { sessions: sessions.into_iter().collect(), latest_event_at, awaited: None, outage_record: None }
-    }
-
-    /// Notes that a request opens despite a freeze, so that a session's holder can let it through.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn awaited_by(self, request: RequestId, session: BreakGlassSessionId) -> Self {
-        Self { awaited: Some((request, session)), ..self }
-    }
-
-    #[doc(hidden)]
-    pub fn awaited_session(&self, request: RequestId) -> Option<BreakGlassSessionId> {
-        self.awaited.filter(|(id, _)| *id == request).map(|(_, session)| session)
-    }
-
-    /// Notes that this request recorded an outage, so that a refusal can say so.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_outage_record(self, record: RequestId) -> Self {
-        Self { outage_record: Some(record), ..self }
-    }
-
-    pub(crate) const fn outage_record(&self) -> Option<RequestId> {
-        self.outage_record
+        Self { sessions: sessions.into_iter().collect(), latest_event_at }
     }
 
     /// Returns the time to evaluate sessions at: `now`, but never earlier than the latest recorded event.

@@ -81,7 +81,7 @@ impl ClusterGateInput {
         errors.or(())?;
         let mut settings = applied?;
         if let Some(accounts) = accounts {
-            settings.set_sync_accounts(&accounts);
+            settings.sync_accounts = accounts;
         }
         Ok(if self.adds_tolerances { settings.with_tolerances() } else { settings })
     }

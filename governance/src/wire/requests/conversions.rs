@@ -200,7 +200,7 @@ impl RequestView {
     #[must_use]
     pub fn with_violations(mut self, request: &Request, facts: &Facts, now: Timestamp) -> Self {
         // No approval can run it, so the view invites none.
-        if request.awaits_break_glass(facts) {
+        if request.awaits_break_glass() {
             self.can_approve.last = false;
             self.nudge = None;
             self.upcoming = None;

@@ -59,15 +59,28 @@ impl Restrictions {
 
 fn add_resource(directory: Directory, fact: ResourceFact) -> Directory {
     let ResourceFact { name, project, environment, cluster, counts_as, labels } = fact;
+    let aliases = Vec::new();
     match (project, environment, cluster) {
-        (Some(project), Some(id), _) => directory
-            .with_environment(Environment { id, project, name, cluster, freeze: None })
-            .with_counts_as(id, counts_as)
-            .with_labels(Place::Environment(id), labels),
-        (Some(id), None, _) => directory.with_project(Project { id, slug: name, name: String::new() }),
-        (None, _, Some(id)) => directory
-            .with_cluster(Cluster { id, slug: name, name: String::new(), environment: counts_as })
-            .with_labels(Place::Cluster(id), labels),
+        (Some(project), Some(id), _) => directory.with_environment(Environment {
+            id,
+            project,
+            name,
+            cluster,
+            freeze: None,
+            aliases,
+            labels,
+            counts_as,
+        }),
+        (Some(id), None, _) => directory.with_project(Project { id, slug: name, name: String::new(), aliases }),
+        (None, _, Some(id)) => directory.with_cluster(Cluster {
+            id,
+            slug: name,
+            name: String::new(),
+            environment: counts_as,
+            aliases,
+            labels,
+            gate: None,
+        }),
         (None, _, None) => directory,
     }
 }

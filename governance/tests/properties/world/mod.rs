@@ -86,6 +86,8 @@ impl World {
             options: Default::default(),
             assessment: None,
             admission: None,
+            lineage: Default::default(),
+            awaited_session: None,
         }
     }
 }
@@ -138,13 +140,24 @@ fn directory(frozen_mask: u8) -> Directory {
         name: name.to_owned(),
         cluster,
         freeze: freeze(1 << i, at),
+        aliases: Vec::new(),
+        labels: Default::default(),
+        counts_as: None,
     };
-    let project = |i: usize| Project { id: PROJECTS[i], slug: format!("p{i}"), name: format!("Project {i}") };
+    let project = |i: usize| Project {
+        id: PROJECTS[i],
+        slug: format!("p{i}"),
+        name: format!("Project {i}"),
+        aliases: Vec::new(),
+    };
     let cluster = |i: usize, label: Option<&str>| Cluster {
         id: CLUSTERS[i],
         slug: format!("c{i}"),
         name: format!("Cluster {i}"),
         environment: label.map(str::to_owned),
+        aliases: Vec::new(),
+        labels: Default::default(),
+        gate: None,
     };
     Directory::new(
         [project(0), project(1)],

@@ -7,7 +7,9 @@ use crate::store::identity::service_accounts::ServiceAccountRecord;
 use crate::{System, input};
 use governance::grants::{AccessMode, ResourceAccess};
 use governance::ids::ProjectId;
+use governance::labels::Labels;
 use governance::people::Team;
+use governance::policy::production::preset_counts_as;
 use governance::resources::{Environment, Project};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
@@ -28,8 +30,7 @@ pub(super) struct Additions<'a> {
     pub new_teams: Vec<Team>,
     pub new_accounts: Vec<ServiceAccountRecord>,
     projects: Vec<AddedProject>,
-    /// Each with the name that it counts as.
-    environments: Vec<(Environment, Option<String>)>,
+    environments: Vec<Environment>,
 }
 
 /// Those who get a grant in a new project. It's restricted if it has a team.
@@ -41,7 +42,6 @@ pub(super) struct Grantees {
 
 struct AddedProject {
     project: Project,
-    aliases: Vec<String>,
     /// The access as it's stored, and with names for the log. `None` without grantees.
     access: Option<(ResourceAccess, AccessBody)>,
 }
@@ -113,7 +113,7 @@ impl<'a> Additions<'a> {
     }
 
     /// The project's names must be valid and free.
-    pub fn add_project(&mut self, project: Project, aliases: Vec<String>, Grantees { team, account }: Grantees) {
+    pub fn add_project(&mut self, project: Project, Grantees { team, account }: Grantees) {
         let mut access = ResourceAccess::default();
         let mut named = AccessBody::default();
         if let Some(team) = team {
@@ -125,17 +125,11 @@ impl<'a> Additions<'a> {
             named.grants.push(GrantBody::for_service_account(account.name));
         }
         let access = (!named.grants.is_empty()).then_some((access, named));
-        self.projects.push(AddedProject { project, aliases, access });
+        self.projects.push(AddedProject { project, access });
     }
 
     /// The project must have none of these names yet. Errors are in `environments`.
-    pub fn add_environments(
-        &mut self,
-        errors: &mut FieldErrors,
-        project: ProjectId,
-        texts: &[String],
-        counts_as: fn(&str) -> Option<String>,
-    ) {
+    pub fn add_environments(&mut self, errors: &mut FieldErrors, project: ProjectId, texts: &[String]) {
         if texts.len() > MAX_ENVIRONMENTS {
             errors.add("environments", t!(errors.at_most, most = MAX_ENVIRONMENTS));
             return;
@@ -150,9 +144,18 @@ impl<'a> Additions<'a> {
             for error in own.0 {
                 errors.add("environments", format!("`{text}`: {}", error.message));
             }
-            let counts_as = counts_as(&name);
-            let environment = Environment { id: self.system.new_id(), project, name, cluster: None, freeze: None };
-            self.environments.push((environment, counts_as));
+            let counts_as = preset_counts_as(&name);
+            let environment = Environment {
+                id: self.system.new_id(),
+                project,
+                name,
+                cluster: None,
+                freeze: None,
+                aliases: Vec::new(),
+                labels: Labels::new(),
+                counts_as,
+            };
+            self.environments.push(environment);
         }
     }
 }

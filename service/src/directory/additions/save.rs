@@ -45,13 +45,11 @@ impl Additions<'_> {
 
     fn directory(&self) -> Directory {
         let mut directory = self.facts.directory.clone();
-        for AddedProject { project, aliases, .. } in &self.projects {
-            directory =
-                directory.with_project(project.clone()).with_aliases(Place::Project(project.id), aliases.clone());
+        for AddedProject { project, .. } in &self.projects {
+            directory = directory.with_project(project.clone());
         }
-        for (environment, counts_as) in &self.environments {
-            directory =
-                directory.with_environment(environment.clone()).with_counts_as(environment.id, counts_as.clone());
+        for environment in &self.environments {
+            directory = directory.with_environment(environment.clone());
         }
         directory
     }
@@ -61,7 +59,7 @@ impl Additions<'_> {
         let projects = self.projects.iter().map(|added| (added.project.id, Place::Project(added.project.id)));
         let projects =
             projects.filter(|(_, place)| after.names(*place).any(|name| former_names.contains(&names::key(name))));
-        let environments = self.environments.iter().map(|(one, _)| (one.project, Place::Environment(one.id)));
+        let environments = self.environments.iter().map(|one| (one.project, Place::Environment(one.id)));
         projects.chain(environments.filter(|(project, _)| self.facts.directory.project(*project).is_some())).collect()
     }
 
@@ -90,10 +88,7 @@ impl Additions<'_> {
             self.projects.iter().map(|one| (&one.project, one.access.as_ref().map(|(access, _)| access))),
         );
         resources::insert_projects(tx, organization, &rows).await?;
-        for AddedProject { project, aliases, access } in &self.projects {
-            if !aliases.is_empty() {
-                resources::set_aliases(tx, Place::Project(project.id), aliases).await?;
-            }
+        for AddedProject { project, access } in &self.projects {
             log(EventSubject::for_project(project), Happening::ProjectCreated);
             if let Some((access, named)) = access {
                 tx.evidence().set_access(project.id.into(), access);
@@ -102,9 +97,8 @@ impl Additions<'_> {
             }
         }
 
-        let environments = Vec::from_iter(self.environments.iter().map(|(environment, _)| environment));
-        resources::insert_environments(tx, organization, &environments, after).await?;
-        for environment in environments {
+        resources::insert_environments(tx, organization, &self.environments).await?;
+        for environment in &self.environments {
             log(EventSubject::for_environment(environment, after), Happening::EnvironmentCreated);
         }
 

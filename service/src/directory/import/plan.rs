@@ -74,9 +74,9 @@ impl<'a> Plan<'a> {
     fn create(&mut self, errors: &mut FieldErrors, row: &Row) {
         let slug = input::slug(errors, "project", &row.project.to_lowercase());
         let name = if row.name.is_empty() { row.project.clone() } else { input::name(errors, "name", &row.name) };
-        let project = Project { id: self.system.new_id(), slug, name };
+        let project = Project { id: self.system.new_id(), slug, name, aliases: Vec::new() };
         let grantees = self.additions.grantees(errors, &row.team, &row.service_account);
-        self.additions.add_project(project.clone(), Vec::new(), grantees.clone());
+        self.additions.add_project(project.clone(), grantees.clone());
         self.rows.insert(project.id, row.number);
 
         let usual = USUAL_ENVIRONMENTS.map(str::to_owned);
@@ -106,7 +106,7 @@ impl<'a> Plan<'a> {
     }
 
     fn add_environments(&mut self, errors: &mut FieldErrors, project: &Project, names: &[String]) -> ImportedProject {
-        self.additions.add_environments(errors, project.id, names, preset_counts_as);
+        self.additions.add_environments(errors, project.id, names);
         let mut imported = ImportedProject::default();
         imported.slug.clone_from(&project.slug);
         imported.name.clone_from(&project.name);

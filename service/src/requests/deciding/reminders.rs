@@ -41,7 +41,7 @@ async fn remind(system: &System, organization: OrganizationId, id: RequestId) ->
     let RequestWithFacts { loaded, facts } = RequestWithFacts::load(&tx, Reader::system(organization), id, now).await?;
     let (request, roster) = (loaded.request.clone(), facts.roster.clone());
     let outcome =
-        if request.awaits_break_glass(&facts) { None } else { blocking(move || request.remind(&roster, now)).await? };
+        if request.awaits_break_glass() { None } else { blocking(move || request.remind(&roster, now)).await? };
     match &outcome {
         Some(outcome) => {
             requests::record(&tx, &loaded, outcome, &facts).await?;

@@ -6,7 +6,7 @@ use crate::requests::lists::list::view_builder_for;
 use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::store::requests::bound_inputs;
-use crate::store::requests::{self, narrowed_doubts, request_history};
+use crate::store::requests::{self, request_history};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::request::{MAX_BULK_REVIEW_REQUESTS, Request, check_bulk_review};
@@ -28,7 +28,6 @@ pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Re
         found.push(requests::read(&tx, caller.reader(), *id, system.now()).await?);
     }
     let facts = facts::load(&tx, caller.organization).await?;
-    let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
     let mut media_types = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
     let mut histories = request_history::for_views(&tx, caller.organization, &found).await?;
     drop(tx);

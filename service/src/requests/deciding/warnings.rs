@@ -2,6 +2,7 @@
 
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
+use crate::store::requests::superseding;
 use crate::{Caller, Error};
 use governance::Timestamp;
 use governance::ids::RequestId;
@@ -17,9 +18,9 @@ pub(in crate::requests) async fn load_warnings(
 ) -> Result<Vec<String>, Error> {
     let (request, facts) = (&current.loaded.request, &current.facts);
     let fix = find_outdating_request(tx, current, now).await?;
-    let outdated = fix.map(|(id, number)| match current.loaded.hints.outage_record == Some(id) {
+    let outdated = fix.map(|(id, number)| match current.loaded.request.outage_record == Some(id) {
         true => t!(requests.outdated_by_outage, number),
-        false if current.loaded.hints.lineage.plan.is_some() => t!(requests.outdated_by_plan, number),
+        false if current.loaded.request.lineage.plan.is_some() => t!(requests.outdated_by_plan, number),
         false => t!(requests.outdated_by_break_glass, number),
     });
     let start = outdated.or_else(|| request.late_start_warning(facts, now));
@@ -36,5 +37,6 @@ pub(in crate::requests) async fn find_outdating_request(
     if current.loaded.hints.absent.newer_run {
         return Ok(None);
     }
-    current.loaded.find_newer_run(tx, Cutoff::reviewed(now), now).await
+    superseding::find_newer_run(tx, current.loaded.organization, &current.loaded.request, Cutoff::reviewed(now), now)
+        .await
 }

@@ -12,7 +12,7 @@ use crate::store::organization::facts;
 use crate::store::requests::search::{
     self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter,
 };
-use crate::store::requests::{self, narrowed_doubts, payloads, request_history};
+use crate::store::requests::{self, payloads, request_history};
 use crate::{Caller, Error, OrInternal, System};
 use governance::action::ActionType;
 use governance::change_summary::ChangeSummary;
@@ -147,7 +147,6 @@ async fn build_page(
     now: Timestamp,
 ) -> Result<LoadedPage, Error> {
     let Page { items: found, next } = page;
-    let facts = narrowed_doubts::add_to_facts(&tx, &found, facts).await?;
     // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);
     let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };

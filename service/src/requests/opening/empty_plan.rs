@@ -7,7 +7,6 @@ use crate::store::organization::facts;
 use crate::store::requests::{self, LoadedRequest, plans};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System, secret};
-use governance::RequestFacts;
 use governance::pipelines::VerifiedJob;
 use governance::request::{Request, RequestInput};
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView, RequestRef, check_text};
@@ -45,9 +44,7 @@ pub async fn record_empty_plan(
     let now = system.now();
     let mut input = record_input(&tx, system, caller, job.as_ref(), action, target, &facts).await?;
     input.reason = reason;
-    let mut own = RequestFacts::default();
-    own.lineage = lineage;
-    let facts = facts.with_request(input.id, own);
+    input.lineage = lineage;
     let outcome = Request::open_empty_plan(input, &facts, now)?.with_origin(Some(origin));
     let plan = requests::insert(&tx, organization, &outcome, None, None, &facts).await?;
     view.request = Some(RequestRef { id: plan.request.id, number: plan.request.number });
@@ -94,7 +91,7 @@ async fn cancel_earlier_runs(
     facts: &Facts,
     now: Timestamp,
 ) -> Result<Vec<RequestRef>, Error> {
-    let newest = plan.request.contender(plan.hints.lineage.clone(), now);
+    let newest = plan.request.contender(now);
     let mut cancelled = Vec::new();
     for other in plans::open_on_target(tx, plan, now).await? {
         if !newest.is_later_result_of_stack(&other) {

@@ -19,7 +19,7 @@ use governance::payload::{self, BoundInputs, Payload};
 use governance::pipelines::VerifiedJob;
 use governance::request::{Access, Admission, Outcome, Request, RequestInput};
 use governance::superseding::{Lineage, is_plan, plan_digest};
-use governance::{Action, Executor, Facts, Refusal, RequestFacts, Roster, Target, Timestamp};
+use governance::{Action, Executor, Facts, Refusal, Roster, Target, Timestamp};
 use std::collections::BTreeSet;
 
 /// The validated input for opening a request.
@@ -89,18 +89,9 @@ impl NewRequest {
             options: self.options.clone(),
             assessment: None,
             admission: self.admission.clone().map(|(_, admission)| admission),
+            lineage: Lineage::default(),
+            awaited_session: self.awaited_session,
         }
-    }
-
-    /// Adds what the rules must know before they decide.
-    fn add_own_facts(&self, id: RequestId, co_requester: Option<MemberId>, mut facts: Facts) -> Facts {
-        if let Some(member) = co_requester {
-            facts.roster = facts.roster.with_co_requesters([(id, member)]);
-        }
-        let mut own = RequestFacts::default();
-        own.ruled_out = self.ruled_out;
-        own.awaited_session = self.awaited_session;
-        facts.with_request(id, own)
     }
 
     /// Asks the rules. Also returns the summary to store.
@@ -116,7 +107,7 @@ impl NewRequest {
 
         // A payload says nothing about an action that Countersign runs itself.
         let summary = if self.action.executor() == Executor::Countersign { None } else { self.summary.take() };
-        let assessment = summary.as_ref().map(ChangeSummary::assessment);
+        let assessment = summary.as_ref().map(|summary| summary.assessment().ruling_out(self.ruled_out));
         Ok((Request::open(RequestInput { assessment, ..input }, facts, now)?, summary))
     }
 
@@ -141,13 +132,15 @@ pub(crate) async fn open_in_transaction(
     facts: Facts,
 ) -> Result<RequestWithFacts, Error> {
     let organization = caller.organization;
-    let facts = facts::add_deleted_for(tx, organization, new.action, facts).await?;
+    let mut facts = facts::add_deleted_for(tx, organization, new.action, facts).await?;
     let number = u64::try_from(events::next_request_number(tx, organization).await?).or_internal()?;
     let people =
         RequesterAttribution::resolve(system, caller, new.job.as_ref(), new.triggered_by.as_deref(), &facts.roster)?
             .with_co_requester(new.earlier_starters.clone());
     let id = new.admission.as_ref().map_or_else(|| system.new_id(), |(linked_id, _)| *linked_id);
-    let facts = new.add_own_facts(id, people.co_requester, facts);
+    if let Some(member) = people.co_requester {
+        facts.roster = facts.roster.with_co_requesters([(id, member)]);
+    }
 
     let input = new.to_input(id, number, caller, &people);
     let decided = new.decide(input, &facts, system.now());
@@ -155,9 +148,9 @@ pub(crate) async fn open_in_transaction(
     let mut opened = opened.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
 
     // A later run of the pipeline can have asked first.
-    let lineage = new.lineage(&opened, summary.as_ref());
-    let arrival = Arrival::find(tx, organization, &opened.request, lineage, system.now()).await?;
-    let facts = arrival.apply_to(&mut opened.request, facts);
+    opened.request.lineage = new.lineage(&opened, summary.as_ref());
+    let arrival = Arrival::find(tx, organization, &opened.request, system.now()).await?;
+    arrival.apply_to(&mut opened.request);
 
     proposed_changes::add_to_evidence(tx, &opened.request, new.payload.as_ref(), &facts, system.now()).await?;
     let stored = requests::insert(tx, organization, &opened, new.payload.as_ref(), summary.as_ref(), &facts).await?;

@@ -72,7 +72,7 @@ pub async fn open(
     submission: Submission,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
-    let Submission { body, leg, commit_author, secret_hash, .. } = &submission;
+    let Submission { body, leg, commit_author, secret_hash } = &submission;
     check_leg(leg.as_deref())?;
     if commit_author.as_ref().is_some_and(|author| author.len() > MAX_AUTHOR_BYTES) {
         return Err(Error::field(COMMIT_AUTHOR_HEADER, t!(requests.leg_too_long, max = MAX_AUTHOR_BYTES)));

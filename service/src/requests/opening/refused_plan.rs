@@ -6,7 +6,6 @@ use super::summarize::PayloadReading;
 use crate::store::organization::facts;
 use crate::store::requests::{self, plans};
 use crate::{Caller, Error, System};
-use governance::RequestFacts;
 use governance::change_summary::ChangeSummary;
 use governance::pipelines::VerifiedJob;
 use governance::superseding::{is_plan, plan_digest};
@@ -64,9 +63,7 @@ async fn try_record(
     input.reason = check_text("reason", &body.reason).unwrap_or_default();
     input.digest = digest;
     input.assessment = summary.map(ChangeSummary::assessment);
-    let mut own = RequestFacts::default();
-    own.lineage = lineage;
-    let facts = facts.with_request(input.id, own);
+    input.lineage = lineage;
     let outcome = Request::open_refused_plan(input, &facts, system.now())?.with_origin(Some(origin));
     requests::insert(&tx, organization, &outcome, plan.as_ref(), summary, &facts).await?;
     tx.commit().await

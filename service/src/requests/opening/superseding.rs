@@ -6,7 +6,7 @@ use crate::store::requests::request_with_facts::{RequestWithFacts, with_newer_ru
 use crate::store::requests::{self, LoadedRequest, same_run, superseding, waits};
 use crate::store::{Reader, Tx};
 use governance::ids::OrganizationId;
-use governance::superseding::{Contender, Lineage};
+use governance::superseding::Contender;
 use governance::{Facts, Request, StateName, Superseding, Timestamp, Violation};
 
 /// The place of a request that isn't stored yet.
@@ -18,14 +18,8 @@ pub(super) struct Arrival {
 
 impl Arrival {
     /// The organization must be locked.
-    pub async fn find(
-        tx: &Tx,
-        organization: OrganizationId,
-        request: &Request,
-        lineage: Lineage,
-        now: Timestamp,
-    ) -> Result<Self, Error> {
-        let mut own = request.contender(lineage, now);
+    pub async fn find(tx: &Tx, organization: OrganizationId, request: &Request, now: Timestamp) -> Result<Self, Error> {
+        let mut own = request.contender(now);
         let mut later = superseding::from_later_runs(tx, organization, &own, now).await?;
         let mut own_success = None;
         if !later.is_empty() || (own.lineage.rank.is_some() && request.resubmission_of.is_some()) {
@@ -40,17 +34,15 @@ impl Arrival {
         Ok(Self { own, later })
     }
 
-    /// Gives the request its place, and returns the facts with it.
-    pub fn apply_to(&self, request: &mut Request, facts: Facts) -> Facts {
+    /// Gives the request its place.
+    pub fn apply_to(&self, request: &mut Request) {
         // If a later run has already shipped, no one is asked about a pending request.
         if self.own.state == StateName::Pending {
             let shipped = self.later.iter().find(|other| other.overtakes(&self.own));
             request.ran_since = shipped.map(|other| (other.id, other.number));
         }
 
-        let mut own = facts.for_request(request.id);
-        own.lineage = self.own.lineage.clone();
-        facts.with_request(request.id, own)
+        request.lineage = self.own.lineage.clone();
     }
 
     /// Records what the stored request supersedes, or what supersedes it.
@@ -89,8 +81,8 @@ pub(super) async fn gives_way_to_rollback(tx: &Tx, earlier: &RequestWithFacts, n
     let LoadedRequest { request, organization, hints, .. } = loaded;
     let Some(origin) = hints.origin()? else { return Ok(false) };
     let is_set_aside = match request.state_at(now) {
-        StateName::Pending => hints.lineage.is_late() && request.superseded_by.is_some(),
-        StateName::Approved if hints.lineage.is_late() => {
+        StateName::Pending => request.lineage.is_late() && request.superseded_by.is_some(),
+        StateName::Approved if request.lineage.is_late() => {
             request.claim_violations(facts, now).iter().any(Violation::is_newer_released)
         }
         StateName::Cancelled => log::find_cancellation(tx, *organization, request.id).await?.is_automatic,
@@ -100,7 +92,8 @@ pub(super) async fn gives_way_to_rollback(tx: &Tx, earlier: &RequestWithFacts, n
         return Ok(false);
     }
 
-    let arrival = Arrival::find(tx, *organization, request, origin.lineage(hints.lineage.leg.clone()), now).await?;
+    let anew = Request { lineage: origin.lineage(request.lineage.leg.clone()), ..request.clone() };
+    let arrival = Arrival::find(tx, *organization, &anew, now).await?;
     Ok(arrival.own.lineage.rolls_back_to.is_some())
 }
 
@@ -122,14 +115,8 @@ async fn record_superseded(
     facts: &Facts,
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
-    let mut facts = facts.clone();
-    for LoadedRequest { request, hints, .. } in [&older, newer] {
-        let mut own = facts.for_request(request.id);
-        own.lineage = hints.lineage.clone();
-        facts = facts.with_request(request.id, own);
-    }
-    match older.request.clone().supersede_by(&newer.request, &facts, now) {
-        Some(outcome) => requests::record(tx, &older, &outcome, &facts).await,
+    match older.request.clone().supersede_by(&newer.request, facts, now) {
+        Some(outcome) => requests::record(tx, &older, &outcome, facts).await,
         None => Ok(older),
     }
 }

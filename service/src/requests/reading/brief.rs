@@ -5,7 +5,7 @@ use super::comparison::keep_visible;
 use crate::blocking::blocking;
 use crate::store::identity::tokens;
 use crate::store::outgoing::message_settings;
-use crate::store::requests::{self, later_runs, narrowed_doubts, other_requests, payloads, rejections};
+use crate::store::requests::{self, later_runs, other_requests, payloads, rejections};
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::Facts;
@@ -145,7 +145,7 @@ pub(crate) async fn load_brief_without_changes(
         None => None,
     };
     let (base_url, now) = (system.base_url().to_owned(), system.now());
-    let facts = narrowed_doubts::add_to_facts(tx, std::slice::from_ref(&request), facts.clone()).await?;
+    let facts = facts.clone();
     if !PayloadBrief::is_required_for(request.action) {
         return Ok(RequestBrief::new(&request, None, token, &facts, &base_url, now));
     }

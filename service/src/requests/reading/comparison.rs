@@ -114,7 +114,9 @@ pub(in crate::requests) async fn store_new(
     store::mark_as_siblings(tx, &siblings).await?;
     let newest = store::last_successes(tx, environment, 1).await?.pop().map(|success| success.id);
     let reversed = match early {
-        Some(early) if loaded.hints.lineage.rolls_back_to.is_some() => Some(as_rollback(tx, loaded, early, now).await?),
+        Some(early) if loaded.request.lineage.rolls_back_to.is_some() => {
+            Some(as_rollback(tx, loaded, early, now).await?)
+        }
         _ => None,
     };
     let state = match (newest, reversed.as_ref().or(early)) {

@@ -120,16 +120,16 @@ pub(in crate::requests) async fn load_stored_context(
     let mut visible = keep_visible(tx, caller.organization, recipient, found, &current.facts, now).await?;
     let mut context = RequestContext::new(request, now);
     context.comparison = visible.remove(&request.id);
-    context.possible_dangers = request.assessment.doubt.map(|_| request.possible_dangers(&current.facts.directory));
+    context.possible_dangers = request.assessment.doubt.map(|_| request.assessment.possible_dangers());
     context.origin = current.loaded.hints.origin()?;
     let hides_base = !can_read || (is_compared && context.comparison.is_none());
     if !hides_base && commits::job_commit(request.action, context.origin.as_ref()).is_some() {
         context.commits =
             commits::load_visible(tx, caller.organization, recipient, request, &current.facts, now).await?;
     }
-    context.is_empty_plan = current.loaded.hints.lineage.is_empty_plan;
-    context.is_refused_plan = current.loaded.hints.lineage.is_refused_plan;
-    context.rolls_back_to = current.loaded.hints.lineage.rolls_back_to;
+    context.is_empty_plan = current.loaded.request.lineage.is_empty_plan;
+    context.is_refused_plan = current.loaded.request.lineage.is_refused_plan;
+    context.rolls_back_to = current.loaded.request.lineage.rolls_back_to;
     context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.
@@ -176,7 +176,7 @@ pub(in crate::requests) fn progress(
 
 /// `reviewer` is the viewer, if they can approve the pending request.
 pub(crate) fn review_progress(request: &Request, reviewer: Option<MemberId>, facts: &Facts) -> Option<RequestProgress> {
-    let is_in_vain = reviewer.is_some() && request.awaits_break_glass(facts);
+    let is_in_vain = reviewer.is_some() && request.awaits_break_glass();
     let mut progress = RequestProgress::new(request, if is_in_vain { None } else { reviewer }, &facts.roster)?;
     progress.you_cannot_help |= is_in_vain;
     Some(progress)

@@ -14,8 +14,7 @@ pub(super) async fn load_job_view(tx: &Tx, loaded: &LoadedRequest, now: Timestam
     if !request.state_at(now).is_open() || !request.takes_turns() || hints.has_execution {
         return Ok(None);
     }
-    let mut view = JobView::default();
-    view.waiting = now - last_sign(loaded) < MAX_JOB_SILENCE;
+    let mut view = JobView { waiting: now - last_sign(loaded) < MAX_JOB_SILENCE, ..JobView::default() };
     let Some(origin) = hints.origin()? else { return Ok(hints.polled_at.and(Some(view))) };
     view.url = origin.run_url;
     if let Some((job, has_token)) = request_jobs::find_with_token(tx, loaded).await? {

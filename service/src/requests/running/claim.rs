@@ -116,7 +116,7 @@ impl Claimant<'_> {
         loaded.request.check_claimant(self.caller.member, executor, facts).map_err(|wrong| match wrong {
             WrongClaimant::Executor { refusal, .. } => refusal.into(),
             WrongClaimant::OthersAccess => Error::Conflict(t!(cluster_gate.access_not_own).to_owned()),
-            _ => Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()),
+            WrongClaimant::ClusterGate => Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()),
         })
     }
 

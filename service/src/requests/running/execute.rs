@@ -128,7 +128,7 @@ impl ActionRunner<'_> {
         let environments = directory.environments().filter(|environment| environment.project == project.id);
         let mut resource_ids = vec![project.id.0];
         for environment in environments {
-            resources::keep_inherited_labels(self.tx, environment.id, directory).await?;
+            resources::keep_inherited_labels(self.tx, environment, directory).await?;
             resource_ids.push(environment.id.0);
         }
         policies::unbind_all(self.tx, resource_ids).await?;

@@ -24,7 +24,7 @@ pub(crate) async fn update(tx: &Tx, mut current: RequestWithFacts, now: Timestam
         return current.record(tx, &outcome, now).await;
     }
     // A wait for the executor turns into one for a freeze without an event, because neither has a known end.
-    if is_approved && request.wait.is_some() && !request.waits_only_for_executor(&current.facts) {
+    if is_approved && request.wait.is_some() && !request.waits_only_for_executor() {
         queue::join(tx, &mut current.loaded).await?;
     }
     Ok(current)

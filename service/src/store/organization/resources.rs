@@ -6,12 +6,15 @@ use crate::store::entities::{clusters, environments, projects};
 use crate::store::outgoing::executors;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::grants::ResourceAccess;
+use governance::ids::MemberId;
 use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
 use governance::labels::Labels;
+use governance::resources::Freeze;
 use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::{Place, Timestamp, names};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set};
+use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
 /// Fails with [`Error::Conflict`] if a slug is taken. An event must record each access as its evidence.
@@ -28,7 +31,7 @@ pub async fn insert_projects(
                 organization_id: Set(organization.0),
                 slug: Set(project.slug.clone()),
                 name: Set(project.name.clone()),
-                aliases: Set(None),
+                aliases: Set(encode_aliases(&project.aliases)?),
                 deleted_at: Set(None),
                 access: Set(access.map(json::serialize).transpose()?),
             });
@@ -38,70 +41,34 @@ pub async fn insert_projects(
     Ok(())
 }
 
-/// Updates a project's slug and name.
+/// Updates a project's slug, name and aliases.
 pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
     projects::Entity::update_many()
         .col_expr(projects::Column::Slug, Expr::value(project.slug.as_str()))
         .col_expr(projects::Column::Name, Expr::value(project.name.as_str()))
+        .col_expr(projects::Column::Aliases, Expr::value(encode_aliases(&project.aliases)?))
         .filter(projects::Column::Id.eq(project.id.0))
         .exec(&**tx)
         .await?;
     Ok(())
 }
 
-/// Sets the aliases of a project, an environment or a cluster.
-pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<(), Error> {
-    let value = Expr::value(if aliases.is_empty() { None } else { Some(json::serialize(&aliases)?) });
-    match place {
-        Place::Organization => return Ok(()),
-        Place::Project(id) => {
-            let query = projects::Entity::update_many().col_expr(projects::Column::Aliases, value);
-            query.filter(projects::Column::Id.eq(id.0)).exec(&**tx).await?
-        }
-        Place::Environment(id) => {
-            let query = environments::Entity::update_many().col_expr(environments::Column::Aliases, value);
-            query.filter(environments::Column::Id.eq(id.0)).exec(&**tx).await?
-        }
-        Place::Cluster(id) => {
-            let query = clusters::Entity::update_many().col_expr(clusters::Column::Aliases, value);
-            query.filter(clusters::Column::Id.eq(id.0)).exec(&**tx).await?
-        }
-    };
-    Ok(())
-}
-
-/// Sets the labels of an environment or a cluster.
-pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Error> {
-    let value = Expr::value(if labels.is_empty() { None } else { Some(json::serialize(labels)?) });
-    match place {
-        Place::Organization | Place::Project(_) => return Ok(()),
-        Place::Environment(id) => {
-            let query = environments::Entity::update_many().col_expr(environments::Column::Labels, value);
-            query.filter(environments::Column::Id.eq(id.0)).exec(&**tx).await?
-        }
-        Place::Cluster(id) => {
-            let query = clusters::Entity::update_many().col_expr(clusters::Column::Labels, value);
-            query.filter(clusters::Column::Id.eq(id.0)).exec(&**tx).await?
-        }
-    };
-    Ok(())
-}
-
 /// Gives an environment the labels of its cluster as its own, so that they still count once it's deleted.
-pub(crate) async fn keep_inherited_labels(tx: &Tx, id: EnvironmentId, directory: &Directory) -> Result<(), Error> {
-    let place = Place::Environment(id);
-    set_labels(tx, place, &directory.all_labels(place)).await
+pub(crate) async fn keep_inherited_labels(
+    tx: &Tx,
+    environment: &Environment,
+    directory: &Directory,
+) -> Result<(), Error> {
+    let labels = directory.all_labels(Place::Environment(environment.id));
+    update_environment(tx, &Environment { labels, ..environment.clone() }).await
 }
 
 /// A snapshot of a resource at the time when it released names: it was deleted or renamed, so others can use them.
 #[derive(Clone, Debug)]
 pub struct FormerResource<T> {
+    /// Has all labels of that time, including inherited ones.
     pub resource: T,
     pub names: Vec<String>,
-    /// All labels that the resource had at that time.
-    pub labels: Labels,
-    /// The name that an environment counted as.
-    pub counts_as: Option<String>,
     /// The time when the names were released.
     pub until: Timestamp,
 }
@@ -122,8 +89,8 @@ pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Ve
     let former = |row: projects::Model| -> Result<Option<FormerResource<Project>>, Error> {
         let Some(until) = row.deleted_at else { return Ok(None) };
         let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
-        let resource = Project { id: ProjectId(id), slug: row.slug, name: row.name };
-        Ok(Some(FormerResource { resource, names, counts_as: None, labels: Labels::new(), until }))
+        let resource = Project { id: ProjectId(id), aliases: Vec::new(), ..project_from_row(row)? };
+        Ok(Some(FormerResource { resource, names, until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
@@ -138,15 +105,9 @@ pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Form
     let former = |row: environments::Model| -> Result<Option<FormerResource<Environment>>, Error> {
         let Some(until) = row.deleted_at else { return Ok(None) };
         let (id, names) = decode_released_names(row.id, &row.name, row.aliases.as_deref())?;
-        let cluster = row.cluster_id.map(ClusterId);
-        let resource = Environment { id: EnvironmentId(id), project, name: row.name, cluster, freeze: None };
-        Ok(Some(FormerResource {
-            resource,
-            counts_as: row.counts_as,
-            names,
-            labels: parse_labels(row.labels.as_deref())?,
-            until,
-        }))
+        let resource =
+            Environment { id: EnvironmentId(id), freeze: None, aliases: Vec::new(), ..environment_from_row(row)? };
+        Ok(Some(FormerResource { resource, names, until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
@@ -161,14 +122,8 @@ pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Ve
     let former = |row: clusters::Model| -> Result<Option<FormerResource<Cluster>>, Error> {
         let Some(until) = row.deleted_at else { return Ok(None) };
         let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
-        let resource = Cluster { id: ClusterId(id), slug: row.slug, name: row.name, environment: row.environment };
-        Ok(Some(FormerResource {
-            resource,
-            names,
-            counts_as: None,
-            labels: parse_labels(row.labels.as_deref())?,
-            until,
-        }))
+        let resource = Cluster { id: ClusterId(id), aliases: Vec::new(), gate: None, ..cluster_from_row(row)? };
+        Ok(Some(FormerResource { resource, names, until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
@@ -202,10 +157,6 @@ fn encode_released_names(id: Uuid, names: &[String]) -> Result<Option<String>, E
     json::serialize(&all).map(Some)
 }
 
-fn parse_labels(text: Option<&str>) -> Result<Labels, Error> {
-    Ok(text.map(json::deserialize).transpose()?.unwrap_or_default())
-}
-
 /// Records the names that a project released, in a separate row that is marked as deleted.
 pub async fn insert_former_project(
     tx: &Tx,
@@ -236,9 +187,8 @@ pub async fn insert_former_environment(
     let row = environments::ActiveModel {
         id: Set(row),
         aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
-        labels: Set(Some(json::serialize(&former.labels)?)),
         deleted_at: Set(Some(former.until)),
-        ..environment_row(organization, &former.resource, former.counts_as.as_deref())
+        ..environment_row(organization, &former.resource)?
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -254,24 +204,17 @@ pub async fn insert_former_cluster(
     let row = clusters::ActiveModel {
         id: Set(row),
         aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
-        labels: Set(Some(json::serialize(&former.labels)?)),
         deleted_at: Set(Some(former.until)),
-        ..cluster_row(organization, &former.resource)
+        ..cluster_row(organization, &former.resource)?
     };
     row.insert(&**tx).await?;
     Ok(())
 }
 
-/// Inserts unfrozen environments of `directory`. Fails with [`Error::Conflict`] if a name is taken in its project.
-pub async fn insert_environments(
-    tx: &Tx,
-    organization: OrganizationId,
-    new: &[&Environment],
-    directory: &Directory,
-) -> Result<(), Error> {
+/// Inserts unfrozen environments. Fails with [`Error::Conflict`] if a name is taken in its project.
+pub async fn insert_environments(tx: &Tx, organization: OrganizationId, new: &[Environment]) -> Result<(), Error> {
     for chunk in new.chunks(MAX_ROWS_PER_STATEMENT) {
-        let rows =
-            Vec::from_iter(chunk.iter().map(|one| environment_row(organization, one, directory.counts_as(one.id))));
+        let rows: Vec<_> = chunk.iter().map(|one| environment_row(organization, one)).collect::<Result<_, _>>()?;
         environments::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
     }
     Ok(())
@@ -280,9 +223,8 @@ pub async fn insert_environments(
 fn environment_row(
     organization: OrganizationId,
     environment: &Environment,
-    counts_as: Option<&str>,
-) -> environments::ActiveModel {
-    environments::ActiveModel {
+) -> Result<environments::ActiveModel, Error> {
+    Ok(environments::ActiveModel {
         id: Set(environment.id.0),
         organization_id: Set(organization.0),
         project_id: Set(environment.project.0),
@@ -291,17 +233,19 @@ fn environment_row(
         frozen_at: Set(None),
         frozen_by: Set(None),
         freeze_reason: Set(None),
-        counts_as: Set(counts_as.map(str::to_owned)),
-        aliases: Set(None),
-        labels: Set(None),
+        counts_as: Set(environment.counts_as.clone()),
+        aliases: Set(encode_aliases(&environment.aliases)?),
+        labels: Set(encode_labels(&environment.labels)?),
         deleted_at: Set(None),
-    }
+    })
 }
 
-pub async fn update_environment(tx: &Tx, environment: &Environment, counts_as: Option<&str>) -> Result<(), Error> {
-    let Environment { id, name, cluster, .. } = environment;
+pub async fn update_environment(tx: &Tx, environment: &Environment) -> Result<(), Error> {
+    let Environment { id, name, cluster, aliases, labels, counts_as, .. } = environment;
     environments::Entity::update_many()
-        .col_expr(environments::Column::CountsAs, Expr::value(counts_as.map(str::to_owned)))
+        .col_expr(environments::Column::CountsAs, Expr::value(counts_as.clone()))
+        .col_expr(environments::Column::Aliases, Expr::value(encode_aliases(aliases)?))
+        .col_expr(environments::Column::Labels, Expr::value(encode_labels(labels)?))
         .col_expr(environments::Column::Name, Expr::value(name.as_str()))
         .col_expr(environments::Column::ClusterId, Expr::value(cluster.map(|id| id.0)))
         .filter(environments::Column::Id.eq(id.0))
@@ -322,31 +266,33 @@ pub async fn delete_environment(tx: &Tx, id: EnvironmentId, now: Timestamp) -> R
 
 /// Fails with [`Error::Conflict`] if the slug is taken.
 pub async fn insert_cluster(tx: &Tx, organization: OrganizationId, cluster: &Cluster) -> Result<(), Error> {
-    cluster_row(organization, cluster).insert(&**tx).await?;
+    cluster_row(organization, cluster)?.insert(&**tx).await?;
     Ok(())
 }
 
-fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::ActiveModel {
-    clusters::ActiveModel {
+fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> Result<clusters::ActiveModel, Error> {
+    Ok(clusters::ActiveModel {
         id: Set(cluster.id.0),
         organization_id: Set(organization.0),
         slug: Set(cluster.slug.clone()),
         name: Set(cluster.name.clone()),
         environment: Set(cluster.environment.clone()),
-        aliases: Set(None),
-        labels: Set(None),
+        aliases: Set(encode_aliases(&cluster.aliases)?),
+        labels: Set(encode_labels(&cluster.labels)?),
         deleted_at: Set(None),
         gate: Set(None),
         access: Set(None),
-    }
+    })
 }
 
-/// Updates a cluster's slug, its name, and the environment name that policy conditions see for it.
+/// Leaves the cluster's gate alone, because that changes like a policy.
 pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
     clusters::Entity::update_many()
         .col_expr(clusters::Column::Slug, Expr::value(cluster.slug.as_str()))
         .col_expr(clusters::Column::Name, Expr::value(cluster.name.as_str()))
         .col_expr(clusters::Column::Environment, Expr::value(cluster.environment.clone()))
+        .col_expr(clusters::Column::Aliases, Expr::value(encode_aliases(&cluster.aliases)?))
+        .col_expr(clusters::Column::Labels, Expr::value(encode_labels(&cluster.labels)?))
         .filter(clusters::Column::Id.eq(cluster.id.0))
         .exec(&**tx)
         .await?;
@@ -363,4 +309,50 @@ pub async fn delete_cluster(tx: &Tx, id: ClusterId, now: Timestamp) -> Result<bo
         .exec(&**tx)
         .await?;
     Ok(executor)
+}
+
+pub(super) fn project_from_row(row: projects::Model) -> Result<Project, Error> {
+    Ok(Project { id: ProjectId(row.id), slug: row.slug, name: row.name, aliases: decode_or_empty(row.aliases)? })
+}
+
+pub(super) fn environment_from_row(row: environments::Model) -> Result<Environment, Error> {
+    let freeze = row.frozen_at.zip(row.frozen_by).map(|(at, by)| Freeze {
+        at,
+        by: MemberId(by),
+        reason: row.freeze_reason.unwrap_or_default(),
+    });
+    Ok(Environment {
+        id: EnvironmentId(row.id),
+        project: ProjectId(row.project_id),
+        name: row.name,
+        cluster: row.cluster_id.map(ClusterId),
+        freeze,
+        aliases: decode_or_empty(row.aliases)?,
+        labels: decode_or_empty(row.labels)?,
+        counts_as: row.counts_as,
+    })
+}
+
+pub(super) fn cluster_from_row(row: clusters::Model) -> Result<Cluster, Error> {
+    Ok(Cluster {
+        id: ClusterId(row.id),
+        slug: row.slug,
+        name: row.name,
+        environment: row.environment,
+        aliases: decode_or_empty(row.aliases)?,
+        labels: decode_or_empty(row.labels)?,
+        gate: decode_or_empty(row.gate)?,
+    })
+}
+
+fn decode_or_empty<T: DeserializeOwned + Default>(text: Option<String>) -> Result<T, Error> {
+    text.map_or_else(|| Ok(T::default()), |text| json::deserialize(&text))
+}
+
+fn encode_aliases(aliases: &[String]) -> Result<Option<String>, Error> {
+    (!aliases.is_empty()).then(|| json::serialize(&aliases)).transpose()
+}
+
+fn encode_labels(labels: &Labels) -> Result<Option<String>, Error> {
+    (!labels.is_empty()).then(|| json::serialize(labels)).transpose()
 }

@@ -55,7 +55,7 @@ pub(in crate::store) async fn on_request_outcome(
     acting: &OutcomeActors,
     facts: &Facts,
 ) -> Result<bool, Error> {
-    if facts.for_request(outcome.request.id).lineage.is_record() {
+    if outcome.request.lineage.is_record() {
         return Ok(false);
     }
     let previous = before.map(|loaded| &loaded.request);
@@ -71,7 +71,6 @@ pub(in crate::store) async fn on_request_outcome(
     if let Some(before) = before {
         request_jobs::sync_with_request(tx, before, outcome).await?;
     }
-    let own_facts = before.map_or_else(|| facts.clone(), |before| before.add_own_facts(facts.clone()));
-    notifications::notify(tx, organization, previous, outcome, event_ids, acting, &own_facts).await?;
+    notifications::notify(tx, organization, previous, outcome, event_ids, acting, facts).await?;
     executions::sync_with_request(tx, organization, before, outcome, facts).await
 }

@@ -45,14 +45,15 @@ impl RequestJob {
 }
 
 fn from_row(row: Model) -> Result<RequestJob, Error> {
-    let mut rerun = Rerun::default();
-    rerun.next_at = row.next_at;
-    rerun.ready_at = row.ready_at;
-    rerun.started_at = row.started_at;
-    rerun.failure = row.failure;
-    rerun.delay = row.delay;
-    rerun.is_readable = row.is_readable;
-    rerun.posts = json::deserialize(&row.posts)?;
+    let rerun = Rerun {
+        next_at: row.next_at,
+        ready_at: row.ready_at,
+        started_at: row.started_at,
+        failure: row.failure,
+        delay: row.delay,
+        is_readable: row.is_readable,
+        posts: json::deserialize(&row.posts)?,
+    };
     Ok(RequestJob {
         request: RequestId(row.id),
         organization: OrganizationId(row.organization_id),

@@ -5,9 +5,8 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{events, request_policies, requests};
 use crate::store::organization::actions;
-use crate::store::requests::narrowed_doubts;
 use crate::{Error, OrInternal};
-use governance::danger::{Assessment, Dangers};
+use governance::danger::Assessment;
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
@@ -106,8 +105,6 @@ pub struct ReplayReader {
 pub struct ReplayRow {
     pub request: PastRequest,
     pub assessment: Assessment,
-    /// The dangers that the assessment's doubt can't concern.
-    pub ruled_out: Dangers,
     /// Whether a break-glass session skipped the request's policies.
     pub is_bypassed: bool,
 }
@@ -150,13 +147,7 @@ impl ReplayReader {
         if let Some((_, number, .., at, _, _, _)) = rows.last() {
             self.cursor = Some((*at, *number));
         }
-        let mut batch = rows.into_iter().map(|row| self.parse_row(row)).collect::<Result<Vec<_>, Error>>()?;
-        let assessments = batch.iter().map(|row| (row.request.id, row.assessment)).collect();
-        let ruled_out = narrowed_doubts::load(tx, assessments).await?;
-        for row in &mut batch {
-            row.ruled_out = ruled_out.get(&row.request.id).copied().unwrap_or_default();
-        }
-        Ok(batch)
+        rows.into_iter().map(|row| self.parse_row(row)).collect()
     }
 
     pub fn select_batch(&self) -> Select<requests::Entity> {
@@ -217,7 +208,7 @@ impl ReplayReader {
             then: stored.and_then(|stored| stored.past_effect),
         };
         let assessment = crate::store::requests::parse_assessment(assessment.as_deref())?;
-        Ok(ReplayRow { request, assessment, ruled_out: Dangers::NONE, is_bypassed: gate == Gate::Bypassed.word() })
+        Ok(ReplayRow { request, assessment, is_bypassed: gate == Gate::Bypassed.word() })
     }
 
     fn summarize_policies(&mut self, text: String) -> Result<MatchedPolicySummary, Error> {

@@ -4,7 +4,7 @@
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::request_origins;
-use crate::store::entities::requests::{Column as C, Entity};
+use crate::store::entities::requests::{Column as C, Entity, Model};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, RequestId};
@@ -13,7 +13,8 @@ use governance::request::State;
 use governance::superseding::{Contender, Lineage, RunRank};
 use sea_orm::sea_query::{Expr, JoinType, Query};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryResult, QuerySelect, QueryTrait, Select,
+    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryResult, QuerySelect,
+    QueryTrait, Select,
 };
 use uuid::Uuid;
 
@@ -110,27 +111,53 @@ pub(super) fn from_row(row: &QueryResult, now: Timestamp) -> Result<Contender, E
     let session: Option<Uuid> = row.try_get_by("session_id")?;
     let mut contender = Contender::new(id, number, action, row.try_get_by("aim")?, state.name_at(now));
     contender.awaits_break_glass = awaited_session.is_some() && session.is_none();
-    contender.lineage = lineage_from_row(row)?;
+    contender.lineage = RunColumns::from_query_result(row, "")?.parse()?;
     Ok(contender)
 }
 
-pub(super) fn lineage_from_row(row: &QueryResult) -> Result<Lineage, Error> {
-    let branch: Option<String> = row.try_get_by("branch")?;
-    let run_id: Option<i64> = row.try_get_by("run_id")?;
-    let late_behind: Option<i64> = row.try_get_by("late_behind")?;
-    let rolls_back_to: Option<i64> = row.try_get_by("rolls_back_to")?;
-    let plan: Option<String> = row.try_get_by("plan_digest")?;
-    let confirmed_newer: Option<i64> = row.try_get_by("confirmed_newer")?;
+/// The columns that hold a request's verified run.
+#[derive(FromQueryResult)]
+struct RunColumns {
+    run: Option<String>,
+    leg: Option<String>,
+    branch: Option<String>,
+    run_id: Option<i64>,
+    late_behind: Option<i64>,
+    rolls_back_to: Option<i64>,
+    is_empty_plan: bool,
+    plan_digest: Option<String>,
+    is_refused_plan: bool,
+    confirmed_newer: Option<i64>,
+}
 
-    let mut lineage = Lineage::default();
-    lineage.run = row.try_get_by("run")?;
-    lineage.leg = row.try_get_by("leg")?;
-    lineage.rank = branch.zip(run_id).map(|(branch, run_id)| RunRank { branch, run_id });
-    lineage.late_behind = late_behind.map(i64::unsigned_abs);
-    lineage.rolls_back_to = rolls_back_to.map(i64::unsigned_abs);
-    lineage.is_empty_plan = row.try_get_by("is_empty_plan")?;
-    lineage.plan = plan.map(|digest| digest.parse()).transpose().or_internal()?;
-    lineage.is_refused_plan = row.try_get_by("is_refused_plan")?;
-    lineage.confirmed_newer = confirmed_newer.map(i64::unsigned_abs);
-    Ok(lineage)
+impl RunColumns {
+    fn parse(self) -> Result<Lineage, Error> {
+        Ok(Lineage {
+            run: self.run,
+            leg: self.leg,
+            rank: self.branch.zip(self.run_id).map(|(branch, run_id)| RunRank { branch, run_id }),
+            late_behind: self.late_behind.map(i64::unsigned_abs),
+            rolls_back_to: self.rolls_back_to.map(i64::unsigned_abs),
+            is_empty_plan: self.is_empty_plan,
+            plan: self.plan_digest.map(|digest| digest.parse()).transpose().or_internal()?,
+            is_refused_plan: self.is_refused_plan,
+            confirmed_newer: self.confirmed_newer.map(i64::unsigned_abs),
+        })
+    }
+}
+
+pub(super) fn parse_lineage(row: &Model) -> Result<Lineage, Error> {
+    let columns = RunColumns {
+        run: row.run.clone(),
+        leg: row.leg.clone(),
+        branch: row.branch.clone(),
+        run_id: row.run_id,
+        late_behind: row.late_behind,
+        rolls_back_to: row.rolls_back_to,
+        is_empty_plan: row.is_empty_plan,
+        plan_digest: row.plan_digest.clone(),
+        is_refused_plan: row.is_refused_plan,
+        confirmed_newer: row.confirmed_newer,
+    };
+    columns.parse()
 }

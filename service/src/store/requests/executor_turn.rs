@@ -62,7 +62,6 @@ fn is_opened_in_session(request: &Request, facts: &Facts, now: Timestamp) -> boo
 /// A request that something else holds keeps no one waiting.
 async fn can_run(tx: &Tx, other: &LoadedRequest, facts: &Facts, now: Timestamp) -> Result<bool, Error> {
     let request = &other.request;
-    let facts = &other.add_own_facts(facts.clone());
     if request.state_at(now) != StateName::Approved || !request.claim_violations(facts, now).is_empty() {
         return Ok(false);
     }

@@ -15,7 +15,6 @@ pub(super) mod executor_turn;
 pub mod insights;
 pub(crate) mod issued_credentials;
 pub(crate) mod later_runs;
-pub(crate) mod narrowed_doubts;
 mod neighbours;
 pub(crate) mod nudges;
 pub(crate) mod other_requests;
@@ -61,9 +60,10 @@ use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TokenId,
 };
 use governance::payload::{Digest, Payload};
+use governance::queue::QueuePosition;
 use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
 use governance::resources::Target;
-use governance::{Action, Facts, Place, RequestFacts, Timestamp};
+use governance::{Action, Facts, Place, Timestamp};
 pub use neighbours::select_with_probes;
 use related::{RelatedRowHints, RequestRelations};
 pub(crate) use request_with_facts::load_for_gate;
@@ -89,18 +89,7 @@ pub struct LoadedRequest {
 impl LoadedRequest {
     /// Returns `rollback.execute` for a rollback by a re-run, and otherwise the request's action.
     pub(crate) const fn counts_as(&self) -> Action {
-        self.hints.lineage.counts_as(self.request.action)
-    }
-
-    /// Adds what the rules must know of this request alone: its narrowed doubt, its verified run, the break-glass
-    /// session that it opened for, and the recorded outage that has outdated it.
-    pub(crate) fn add_own_facts(&self, facts: Facts) -> Facts {
-        let mut own = facts.for_request(self.request.id);
-        own.ruled_out = self.hints.ruled_out;
-        own.lineage = self.hints.lineage.clone();
-        own.awaited_session = self.hints.awaited_session;
-        own.outage_record = self.hints.outage_record;
-        facts.with_request(self.request.id, own)
+        self.request.lineage.counts_as(self.request.action)
     }
 }
 
@@ -277,6 +266,7 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
     let (action, definition) = actions::parse_with_definition(&row.action, row.action_definition.as_deref())?;
     let state: State = json::deserialize(&row.state_detail)?;
     let overtaken_by = reference(row.overtaken_by_id, row.overtaken_by_number);
+    let lineage = contenders::parse_lineage(&row)?;
     Ok(Request {
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
@@ -317,6 +307,10 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         options: row.options.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         wait: row.wait_state.as_deref().map(json::deserialize).transpose()?,
         history: None,
+        lineage,
+        queue_position: QueuePosition::default(),
+        awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
+        outage_record: row.outage_record_id.map(RequestId),
     })
 }
 
@@ -339,7 +333,7 @@ pub async fn insert(
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
-    let RequestFacts { awaited_session, lineage, ruled_out, .. } = facts.for_request(request.id);
+    let lineage = &request.lineage;
     let basis = if lineage.is_record() { None } else { request_history::basis(request, facts) };
     let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
@@ -388,7 +382,7 @@ pub async fn insert(
         skipped_turn_at: Set(None),
         overtaken_by_id: Set(overtaken_by.map(|(id, _)| id.0)),
         overtaken_by_number: Set(overtaken_by.map(|(_, number)| number.cast_signed())),
-        awaited_session_id: Set(awaited_session.map(|id| id.0)),
+        awaited_session_id: Set(request.awaited_session.map(|id| id.0)),
         outage_record_id: Set(None),
         leg: Set(lineage.leg.clone()),
         polled_at: Set(None),
@@ -429,7 +423,6 @@ pub async fn insert(
         let row = request_origins::ActiveModel { request_id: Set(request.id.0), origin: Set(origin) };
         tx.write_later(request_origins::Entity::insert(row)).await?;
     }
-    narrowed_doubts::insert(tx, organization, request.id, ruled_out).await?;
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events =
         events::append_with_evidence(tx, organization, outcome.events(), Evidence::for_outcome(outcome, facts)).await?;
@@ -441,10 +434,7 @@ pub async fn insert(
         is_release,
         origin,
         has_execution: execution,
-        awaited_session,
-        ruled_out,
         has_later_run: lineage.is_late(),
-        lineage,
         ..RelatedRowHints::default()
     };
     let history = artifacts::load_history(tx, organization, request).await?;
@@ -470,7 +460,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
         loaded.hints.has_waited && request.state != loaded.request.state && request.state.name() == StateName::Failed;
     let was_in_queue = loaded.request.wait.is_some() && loaded.hints.has_waited;
     let has_stopped_waiting = was_in_queue || new_session.is_some() || has_failed_in_queue;
-    let is_in_queue = wait.is_some() && (loaded.hints.has_waited || !request.waits_only_for_executor(facts));
+    let is_in_queue = wait.is_some() && (loaded.hints.has_waited || !request.waits_only_for_executor());
     let waited_until = if is_in_queue { request.state.deadline() } else { has_stopped_waiting.then_some(now) };
     let changed = request_history::update(&loaded.request, request, facts)?
         .apply_if(waited_until, |update, at| update.col_expr(requests::Column::WaitedUntil, Expr::value(at)))
@@ -536,9 +526,9 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     let execution =
         reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &actors, facts).await?;
     let has_waited = loaded.hints.has_waited || waited_until.is_some();
-    let hints = RelatedRowHints { has_execution: execution, has_waited, lineage, basis: None, ..loaded.hints.clone() };
+    let hints = RelatedRowHints { has_execution: execution, has_waited, basis: None, ..loaded.hints.clone() };
     Ok(LoadedRequest {
-        request: Request { wait, ..request.clone() },
+        request: Request { wait, lineage, ..request.clone() },
         organization,
         hints,
         version: loaded.version + 1,

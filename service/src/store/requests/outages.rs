@@ -37,7 +37,7 @@ pub(crate) async fn outdate_covered(
         for request in covered.iter().filter(|request| request.state.name() == StateName::Approved) {
             let loaded = load_for_update(tx, reader, request.id, now).await?;
             if let Some(outcome) = loaded.request.clone().note_outage(outage.number, now) {
-                record(tx, &loaded, &outcome, &loaded.add_own_facts(facts.clone())).await?;
+                record(tx, &loaded, &outcome, facts).await?;
             }
         }
     }

@@ -50,7 +50,7 @@ pub(in crate::store) async fn after_success(
         comparisons::make_due(tx, &affected, release.id, now).await?;
     }
 
-    let shipped = release.contender(before.hints.lineage.clone(), now);
+    let shipped = release.contender(now);
     let mut overtaken = Vec::new();
     for row in &open {
         let other = contenders::from_row(row, now)?;

@@ -61,12 +61,12 @@ pub(super) async fn record_confirmation(
     after: &Request,
     now: Timestamp,
 ) -> Result<Lineage, Error> {
-    let stored = &before.hints.lineage;
+    let stored = &before.request.lineage;
     if after.state.name() != StateName::Approved {
         return Ok(stored.clone());
     }
 
-    let lineage = before.request.contender(stored.clone(), now).lineage;
+    let lineage = before.request.contender(now).lineage;
     if lineage.confirmed_newer != stored.confirmed_newer {
         let number = Expr::value(lineage.confirmed_newer.map(u64::cast_signed));
         tx.write_later(Entity::update_many().col_expr(C::ConfirmedNewer, number).filter(C::Id.eq(after.id.0))).await?;

@@ -1,6 +1,6 @@
-//! Finds the requests that waited together with an approved one. The rules are in [`governance::Request::queue_position`].
+//! Finds the requests that waited together with an approved one. The rules are in [`governance::Request::find_queue_position`].
 
-use super::{LoadedRequest, artifacts, contenders, from_rows, narrowed_doubts, superseding};
+use super::{LoadedRequest, artifacts, contenders, from_rows, superseding};
 use crate::store::database::json;
 use crate::store::entities::claims;
 use crate::store::entities::requests::{self as rows, Column as C};
@@ -9,12 +9,9 @@ use crate::{Error, OrInternal};
 use governance::ids::RequestId;
 use governance::queue::{QueuePosition, QueueRun};
 use governance::request::State;
-use governance::{Action, Executor, Facts, RequestFacts, StateName, Target, Timestamp};
+use governance::{Action, Executor, Facts, StateName, Target, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{
-    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder,
-    QuerySelect, QueryTrait,
-};
+use sea_orm::{ColumnTrait, Condition, EntityTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -75,30 +72,23 @@ pub(in crate::store) async fn position(
     }
     let ids: Vec<Uuid> = open.into_values().flat_map(|ids| ids.into_iter().rev().take(MAX_COMPARED_REQUESTS)).collect();
     let mut approved = Vec::new();
-    let mut outages = BTreeMap::new();
-    let mut facts = facts.clone();
     if !ids.is_empty() {
-        let query = rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).into_query();
-        let mut found = Vec::new();
-        for result in tx.query_all(&query).await? {
-            let row = rows::Model::from_query_result(&result, "")?;
-            let mut other = RequestFacts::default();
-            other.lineage = contenders::lineage_from_row(&result)?;
-            facts = facts.with_request(RequestId(row.id), other);
-            found.push(row);
-        }
-        outages.extend(found.iter().filter_map(|row| Some((row.id, RequestId(row.outage_record_id?)))));
+        let found = rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).all(&**tx).await?;
         approved = from_rows(tx, Reader::system(organization), found, now).await?;
     }
     for other in &mut approved {
         let Some(cutoff) = other.cutoff(true) else { continue };
         other.history = artifacts::load_history(tx, organization, other).await?;
-        let outage = outages.remove(&other.id.0);
-        let lineage = facts.for_request(other.id).lineage;
-        other.ran_since = superseding::find_newer_run(tx, organization, other, &lineage, cutoff, outage, now).await?;
+        other.ran_since = superseding::find_newer_run(tx, organization, other, cutoff, now).await?;
     }
-    let facts = &narrowed_doubts::add_to_facts(tx, &approved, facts).await?;
-    Ok(request.queue_position(&runs, &approved, moved_at.unwrap_or(approved_at), hints.skipped_turn_at, facts, now))
+    Ok(request.find_queue_position(
+        &runs,
+        &approved,
+        moved_at.unwrap_or(approved_at),
+        hints.skipped_turn_at,
+        facts,
+        now,
+    ))
 }
 
 /// An environment is one target, whichever cluster a request names with it.

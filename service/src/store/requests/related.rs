@@ -2,23 +2,19 @@
 //! joins.
 
 use super::neighbours::AbsentNeighbours;
-use super::{contenders, superseding};
+use super::superseding;
 use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::database::prepared::parameter;
-use crate::store::entities::{
-    change_summaries, executions, narrowed_doubts, payloads, request_origins, requests, reviews,
-};
+use crate::store::entities::{change_summaries, executions, payloads, request_origins, requests, reviews};
 use governance::Timestamp;
 use governance::change_summary::{ChangeSummary, ReleaseOutline};
 use governance::comparison::{BaseDoubt, Comparison};
-use governance::danger::Dangers;
 use governance::evidence::ApprovalBasis;
-use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
+use governance::ids::{MemberId, RequestId};
 use governance::pipelines::Origin;
 use governance::request::Review;
-use governance::superseding::Lineage;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, FromQueryResult, Iterable, QueryResult};
 use std::collections::BTreeMap;
@@ -52,12 +48,6 @@ pub struct RelatedRowHints {
     /// Whether the request waits or has waited after its approval, or was let through while it waited. Waiting for its
     /// turn at an executor doesn't count.
     pub(in crate::store) has_waited: bool,
-    /// The break-glass session for which the request opened despite a freeze.
-    pub(crate) awaited_session: Option<BreakGlassSessionId>,
-    /// The request that recorded an outage on this one's target.
-    pub(crate) outage_record: Option<RequestId>,
-    /// The dangers that the request's doubt can't concern.
-    pub(super) ruled_out: Dangers,
     /// The last time that someone let the request run without waiting for its turn.
     pub(crate) skipped_turn_at: Option<Timestamp>,
     /// A recent poll by the token that opened the request.
@@ -77,7 +67,6 @@ pub struct RelatedRowHints {
     pub(crate) has_missed_success: bool,
     /// The job's repository, commit and run, as JSON.
     pub(in crate::store) origin: Option<String>,
-    pub(crate) lineage: Lineage,
     /// Whether the request is open, and a later run of its branch asked before it, has started or has planned.
     pub(super) has_later_run: bool,
     /// The way that the request was approved. Known only until it's written.
@@ -154,13 +143,11 @@ pub(in crate::store) fn select_one() -> SelectStatement {
         .column((change_summaries::Entity, change_summaries::Column::Outline))
         .column((change_summaries::Entity, change_summaries::Column::BaseDoubt))
         .column((request_origins::Entity, request_origins::Column::Origin))
-        .column((narrowed_doubts::Entity, narrowed_doubts::Column::RuledOut))
         .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
         .expr_as(Expr::cust(HAS_LATER_RUN), "has_later_run")
         .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
         .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
         .left_join(request_origins::Entity, joins_request(request_origins::Column::RequestId))
-        .left_join(narrowed_doubts::Entity, joins_request(narrowed_doubts::Column::RequestId))
         .left_join(executions::Entity, joins_request(executions::Column::RequestId))
         .take()
 }
@@ -172,7 +159,6 @@ pub(in crate::store) fn parse_one(
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
     let row = requests::Model::from_query_result(first, "")?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
-    let ruled_out: Option<String> = first.try_get_by("ruled_out")?;
     let base_doubt: Option<String> = first.try_get_by("base_doubt")?;
     let hints = RelatedRowHints {
         media_type: first.try_get_by("media_type")?,
@@ -184,13 +170,9 @@ pub(in crate::store) fn parse_one(
         is_comparison_due: first.try_get_by::<Option<Timestamp>, _>("compare_at")?.is_some(),
         has_missed_success: false,
         origin: first.try_get_by("origin")?,
-        lineage: contenders::lineage_from_row(first)?,
         has_later_run: first.try_get_by("has_later_run")?,
         has_execution: execution.is_some(),
         has_waited: row.waited_until.is_some() || (row.wait_state.is_some() && execution.is_none()),
-        awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
-        outage_record: row.outage_record_id.map(RequestId),
-        ruled_out: ruled_out.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         skipped_turn_at: row.skipped_turn_at,
         polled_at: row.polled_at,
         basis: row.basis.as_deref().and_then(|key| key.parse().ok()),

@@ -7,7 +7,7 @@
 //! in the queue, its stage, its success in staging and whether a newer request supersedes it are computed when needed.
 
 use super::neighbours::{AbsentNeighbours, select_with_probes};
-use super::{self as requests, LoadedRequest, comparisons, executor_turn, queue};
+use super::{self as requests, LoadedRequest, comparisons, executor_turn, queue, superseding};
 use crate::Error;
 use crate::store::database::prepared::PreparedQuery;
 use crate::store::organization::facts;
@@ -16,7 +16,7 @@ use governance::ids::RequestId;
 use governance::request::Outcome;
 use governance::{Facts, StateName, Timestamp};
 
-/// A request with any newer run, and the facts with its place in its queue.
+/// A request with any newer run and its place in its queue, and its organization's facts.
 #[derive(Clone, Debug)]
 pub(crate) struct RequestWithFacts {
     pub loaded: LoadedRequest,
@@ -51,15 +51,13 @@ impl RequestWithFacts {
     }
 
     /// Completes a request that was just inserted or read, or whose facts have changed.
-    pub async fn new(tx: &Tx, loaded: LoadedRequest, facts: Facts, now: Timestamp) -> Result<Self, Error> {
-        let mut facts = loaded.add_own_facts(facts);
+    pub async fn new(tx: &Tx, mut loaded: LoadedRequest, mut facts: Facts, now: Timestamp) -> Result<Self, Error> {
         if loaded.request.state.name().is_open() {
             facts = facts::add_deleted_for(tx, loaded.organization, loaded.request.action, facts).await?;
         }
         let in_queue = queue::position(tx, &loaded, &facts, now).await?;
-        let mut own = facts.for_request(loaded.request.id);
-        own.queue_position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
-        Ok(Self { facts: facts.with_request(loaded.request.id, own), loaded })
+        loaded.request.queue_position = executor_turn::position(tx, &loaded, in_queue, &facts, now).await?;
+        Ok(Self { loaded, facts })
     }
 
     /// Records an outcome, and returns what loading the request again would.
@@ -81,7 +79,7 @@ pub(crate) async fn load_for_gate(
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
     let loaded = requests::load_for_update(tx, reader, id, now).await?;
-    if loaded.hints.outage_record.is_some() { with_newer_run(tx, loaded, now).await } else { Ok(loaded) }
+    if loaded.request.outage_record.is_some() { with_newer_run(tx, loaded, now).await } else { Ok(loaded) }
 }
 
 /// Adds the run that has made an approval outdated. A pending request's row already names the one that overtook it.
@@ -93,8 +91,8 @@ pub(crate) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest, now: Time
     // At an executor, a rollback can go before a release that needed no approval.
     let cutoff = loaded.request.cutoff(hints.has_waited || hints.has_execution);
     loaded.request.ran_since = match cutoff {
-        Some(cutoff) if cutoff.since.is_some() || hints.has_later_run || hints.outage_record.is_some() => {
-            loaded.find_newer_run(tx, cutoff, now).await?
+        Some(cutoff) if cutoff.since.is_some() || hints.has_later_run || loaded.request.outage_record.is_some() => {
+            superseding::find_newer_run(tx, loaded.organization, &loaded.request, cutoff, now).await?
         }
         _ => None,
     };

@@ -31,7 +31,7 @@ pub async fn load_superseded(
     let is_superseded = with_rival(new.request.id, rival_supersedes(Expr::value(now)));
     let waiting = select_pending(new.organization, supersede_key, now).filter(is_superseded);
     let superseded = match mode {
-        Superseding::Mark => newest_of_each_leg(tx, waiting, &new.hints.lineage).await?,
+        Superseding::Mark => newest_of_each_leg(tx, waiting, &new.request.lineage).await?,
         Superseding::Cancel => {
             let oldest_first = waiting.order_by_asc(requests::Column::Number);
             fetch_ids(tx, oldest_first).await?.into_iter().map(|(_, id)| id).collect()
@@ -114,18 +114,16 @@ pub(crate) async fn started_on_other_branch(
 }
 
 /// Returns the id and number of the request that keeps this one from running, and of several the last to do so.
-/// It's one that [holds](Contender::holds) it, any that break-glass let through since its opening, or `outage_record`.
-pub(super) async fn find_newer_run(
+/// It's one that [holds](Contender::holds) it, any that break-glass let through since its opening, or a recorded outage.
+pub(crate) async fn find_newer_run(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
-    lineage: &Lineage,
     cutoff: Cutoff,
-    outage_record: Option<RequestId>,
     now: Timestamp,
 ) -> Result<Option<(RequestId, u64)>, Error> {
     use requests::Column as C;
-    let mut own = request.contender(lineage.clone(), now);
+    let mut own = request.contender(now);
     let select = |is_override: bool| {
         let claim = requests::Entity::belongs_to(claims::Entity).from(C::Id).to(claims::Column::RequestId);
         contenders::select(organization)
@@ -137,12 +135,12 @@ pub(super) async fn find_newer_run(
     // Break-glass and an outage change the target out of order, so they count whichever request is newer.
     let has_run = StateName::ALL.into_iter().filter(|state| state.has_run()).map(StateName::word);
     let overrides = select(true).filter(C::State.is_in(has_run)).filter(contenders::is_not_apart_from(request.id));
-    let mut parts = Vec::from_iter(outage_record.map(|record| overrides.clone().filter(C::Id.eq(record.0))));
+    let mut parts = Vec::from_iter(request.outage_record.map(|record| overrides.clone().filter(C::Id.eq(record.0))));
     if let Some(key) = &own.key {
         // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
-        let first = lineage.late_behind.unwrap_or(own.number + 1).cast_signed();
+        let first = request.lineage.late_behind.unwrap_or(own.number + 1).cast_signed();
         let mut newer = select(false).filter(C::SupersedeKey.eq(key)).filter(C::Number.gte(first));
-        if lineage.plan.is_none() {
+        if request.lineage.plan.is_none() {
             newer = newer.filter(claims::Column::ClaimedAt.is_not_null().or(C::Number.lt(own.number.cast_signed())));
         }
         parts.push(newer);
@@ -169,19 +167,6 @@ pub(super) async fn find_newer_run(
         }
     }
     Ok(last.map(|(_, number, id)| (id, number)))
-}
-
-impl LoadedRequest {
-    /// Calls [`find_newer_run`] for this request.
-    pub(crate) async fn find_newer_run(
-        &self,
-        tx: &Tx,
-        cutoff: Cutoff,
-        now: Timestamp,
-    ) -> Result<Option<(RequestId, u64)>, Error> {
-        let Self { organization, request, hints, .. } = self;
-        find_newer_run(tx, *organization, request, &hints.lineage, cutoff, hints.outage_record, now).await
-    }
 }
 
 /// Returns the newest pending request that supersedes an approved one, unless a request already holds that.
@@ -220,7 +205,7 @@ pub(crate) async fn find_other_part(
     let Some((id, number)) = loaded.request.ran_since.or(loaded.request.superseded_by) else { return Ok(None) };
     // Only an ID token makes a leg count.
     let can_name_leg =
-        |release: &LoadedRequest| release.hints.lineage.run.is_some() && release.hints.lineage.leg.is_none();
+        |release: &LoadedRequest| release.request.lineage.run.is_some() && release.request.lineage.leg.is_none();
     if !can_name_leg(loaded) || !loaded.hints.is_release {
         return Ok(None);
     }

@@ -196,8 +196,7 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
         let id = all.iter().find(|one| one.schedule.name == name).unwrap().id;
         schedules::save(system, di, Some(id), &named(name, hours, bindings)).await.unwrap();
     }
-    let mut selection = Selection::default();
-    selection.cluster = Some("lab".into());
+    let selection = Selection { cluster: Some("lab".into()), ..Selection::default() };
     let report = audit::report(system, di, selection).await.unwrap().report;
     let changes = Vec::from_iter(report.rows().flat_map(|row| row.changes));
     let subjects = Vec::from_iter(changes.iter().map(|change| change.split_once(':').unwrap().0));

@@ -68,7 +68,7 @@ fn render(data: ProjectPageData) -> impl IntoView {
         waiting,
         executor: executing,
     } = data;
-    let project = ProjectView::from(with_environments.clone());
+    let project = with_environments.clone();
     let moment = viewer.moment;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let details = if can_manage {

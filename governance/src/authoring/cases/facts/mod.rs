@@ -18,7 +18,7 @@ pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIs
     let roster = people::build_roster(document);
     let mut directory = resources::build_directory(document, errors);
     let roster = resources::add_access(document, roster, &directory, errors);
-    let schedules = policies::build_schedules(document, &mut directory, errors);
+    let schedules = policies::build_schedules(document, &directory, errors);
     let directory = directory.with_schedules(schedules);
     let policies = policies::build_policies(document, &roster, &directory, errors, &mut warnings);
     let bindings = policies::build_bindings(document, &policies, &directory, errors);

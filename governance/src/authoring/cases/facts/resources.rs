@@ -11,7 +11,7 @@ use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use crate::labels::{self, Labels};
 use crate::names;
 use crate::people::Roster;
-use crate::resources::{Cluster, Directory, Environment, Freeze, Place, Project};
+use crate::resources::{Cluster, Directory, Environment, Freeze, Project};
 use crate::yaml::Path;
 use uuid::Uuid;
 
@@ -22,19 +22,16 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
             slug: name.to_owned(),
             name: name.to_owned(),
             environment: entry.environment.clone(),
+            aliases: Vec::new(),
+            labels: validate_labels(&entry.labels, &Path::from_key("clusters").key(name).key("labels"), errors),
+            gate: None,
         })
         .collect();
-    let mut labelled = Vec::new();
-    for (cluster, (name, entry)) in clusters.iter().zip(document.clusters.iter()) {
-        let path = Path::from_key("clusters").key(name).key("labels");
-        labelled.push((Place::Cluster(cluster.id), validate_labels(&entry.labels, &path, errors)));
-    }
     let mut projects = Vec::new();
-    let mut counting = Vec::new();
     let mut environments: Vec<Environment> = Vec::new();
     for (number, (slug, entry)) in document.projects.iter().enumerate() {
         let project = ProjectId(sequential_id(number));
-        projects.push(Project { id: project, slug: slug.to_owned(), name: slug.to_owned() });
+        projects.push(Project { id: project, slug: slug.to_owned(), name: slug.to_owned(), aliases: Vec::new() });
         for (name, entry) in entry.environments.iter() {
             let path = Path::from_key("projects").key(slug).key("environments").key(name);
             if environments.iter().any(|other| other.project == project && names::same(&other.name, name)) {
@@ -42,8 +39,7 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
                 errors.push(DocumentIssue::new(path.clone(), message));
             }
             let id = EnvironmentId(sequential_id(environments.len()));
-            labelled.push((Place::Environment(id), validate_labels(&entry.labels, &path.key("labels"), errors)));
-            counting.push((id, entry.counts_as.clone()));
+            let labels = validate_labels(&entry.labels, &path.key("labels"), errors);
             let hosting = entry.cluster.as_ref().map(|text| {
                 let found = names::find(clusters.iter(), text, |cluster| [cluster.slug.as_str()]);
                 (text, names::only(&found))
@@ -67,13 +63,13 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
                     by: MemberId(Uuid::nil()),
                     reason,
                 }),
+                aliases: Vec::new(),
+                labels,
+                counts_as: entry.counts_as.clone(),
             });
         }
     }
-    let directory =
-        Directory::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors));
-    let directory = counting.into_iter().fold(directory, |directory, (id, name)| directory.with_counts_as(id, name));
-    labelled.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels))
+    Directory::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors))
 }
 
 pub(super) fn add_access(

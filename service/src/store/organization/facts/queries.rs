@@ -5,16 +5,14 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
 use crate::store::identity::service_accounts;
-use crate::store::organization::resources::records_rename;
+use crate::store::organization::resources::{cluster_from_row, environment_from_row, project_from_row, records_rename};
 use crate::store::organization::{actions, delegations, resource_access};
 use crate::store::policies::{self, schedules};
 use crate::store::requests::co_requesters;
-use governance::Place;
-use governance::ids::{ClusterId, EnvironmentId, MemberId, OrgRoleId, OrganizationId, ProjectId, TeamId};
-use governance::labels::Labels;
+use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};
 use governance::people::{CodeHost, Member, OrgRole, Roster, Team};
 use governance::policy::{Policy, PolicySet};
-use governance::resources::{Cluster, Directory, Environment, Freeze, Project};
+use governance::resources::Directory;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -124,61 +122,10 @@ fn directory_from_rows(
     environments: Vec<environments::Model>,
     clusters: Vec<clusters::Model>,
 ) -> Result<Directory, Error> {
-    let mut aliases = Vec::new();
-    let mut add_aliases = |place: Place, text: &Option<String>| -> Result<(), Error> {
-        if let Some(text) = text {
-            aliases.push((place, json::deserialize(text)?));
-        }
-        Ok(())
-    };
-    projects.iter().try_for_each(|row| add_aliases(Place::Project(ProjectId(row.id)), &row.aliases))?;
-    environments.iter().try_for_each(|row| add_aliases(Place::Environment(EnvironmentId(row.id)), &row.aliases))?;
-    clusters.iter().try_for_each(|row| add_aliases(Place::Cluster(ClusterId(row.id)), &row.aliases))?;
-    let environment_labels = environments.iter().map(|row| (Place::Environment(EnvironmentId(row.id)), &row.labels));
-    let cluster_labels = clusters.iter().map(|row| (Place::Cluster(ClusterId(row.id)), &row.labels));
-    let mut labels: Vec<(Place, Labels)> = Vec::new();
-    for (place, text) in environment_labels.chain(cluster_labels) {
-        if let Some(text) = text {
-            labels.push((place, json::deserialize(text)?));
-        }
-    }
-    let counting = Vec::from_iter(environments.iter().map(|row| (EnvironmentId(row.id), row.counts_as.clone())));
-    let mut gates = Vec::new();
-    for row in &clusters {
-        if let Some(text) = &row.gate {
-            gates.push((ClusterId(row.id), json::deserialize(text)?));
-        }
-    }
-    let directory = Directory::new(
-        projects.into_iter().map(|row| Project { id: ProjectId(row.id), slug: row.slug, name: row.name }),
-        environments.into_iter().map(environment_from_row),
-        clusters.into_iter().map(|row| Cluster {
-            id: ClusterId(row.id),
-            slug: row.slug,
-            name: row.name,
-            environment: row.environment,
-        }),
-    );
-    let directory = counting.into_iter().fold(directory, |directory, (id, name)| directory.with_counts_as(id, name));
-    let directory = gates.into_iter().fold(directory, |directory, (cluster, gate)| directory.with_gate(cluster, gate));
-    let directory =
-        aliases.into_iter().fold(directory, |directory, (place, aliases)| directory.with_aliases(place, aliases));
-    Ok(labels.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels)))
-}
-
-fn environment_from_row(row: environments::Model) -> Environment {
-    let freeze = row.frozen_at.zip(row.frozen_by).map(|(at, by)| Freeze {
-        at,
-        by: MemberId(by),
-        reason: row.freeze_reason.unwrap_or_default(),
-    });
-    Environment {
-        id: EnvironmentId(row.id),
-        project: ProjectId(row.project_id),
-        name: row.name,
-        cluster: row.cluster_id.map(ClusterId),
-        freeze,
-    }
+    let projects: Vec<_> = projects.into_iter().map(project_from_row).collect::<Result<_, _>>()?;
+    let environments: Vec<_> = environments.into_iter().map(environment_from_row).collect::<Result<_, _>>()?;
+    let clusters: Vec<_> = clusters.into_iter().map(cluster_from_row).collect::<Result<_, _>>()?;
+    Ok(Directory::new(projects, environments, clusters))
 }
 
 /// Loads the current version of each unarchived policy, and the bindings.

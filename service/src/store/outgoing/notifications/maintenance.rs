@@ -9,7 +9,7 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::audience::CHANGES_MEMBERSHIP;
 use governance::event::{EventKind, NotificationKind};
-use governance::ids::{BreakGlassSessionId, MemberId, NotificationId, OrganizationId, RequestId};
+use governance::ids::{MemberId, NotificationId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use sea_orm::sea_query::{Expr, LockBehavior, LockType, OnConflict};
 use sea_orm::{
@@ -84,15 +84,14 @@ pub async fn last_membership_change(tx: &Tx, organization: OrganizationId, after
     Ok(last.flatten())
 }
 
-/// Returns pending requests with numbers below `before`, the newest first, and the break-glass sessions that some of
-/// them await.
+/// Returns pending requests with numbers below `before`, the newest first.
 pub async fn pending_requests(
     tx: &Tx,
     organization: OrganizationId,
     before: Option<i64>,
     limit: u64,
     now: Timestamp,
-) -> Result<(Vec<Request>, BTreeMap<RequestId, BreakGlassSessionId>), Error> {
+) -> Result<Vec<Request>, Error> {
     let mut query = requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::State.eq(StateName::Pending.word()));
@@ -100,9 +99,7 @@ pub async fn pending_requests(
         query = query.filter(requests::Column::Number.lt(before));
     }
     let rows = query.order_by_desc(requests::Column::Number).limit(limit).all(&**tx).await?;
-    let awaited = |row: &requests::Model| Some((RequestId(row.id), BreakGlassSessionId(row.awaited_session_id?)));
-    let sessions = rows.iter().filter_map(awaited).collect();
-    Ok((from_rows(tx, Reader::system(organization), rows, now).await?, sessions))
+    from_rows(tx, Reader::system(organization), rows, now).await
 }
 
 /// Returns, for each request, the members who have an unhandled "waiting" notification.

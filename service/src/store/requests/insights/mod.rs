@@ -17,13 +17,12 @@ use crate::store::entities::{
 };
 use chrono::NaiveDate;
 use governance::Timestamp;
-use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
-use governance::insights::{Counts, Span, Waits};
+use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
+use governance::insights::{Counts, Span};
 use sea_orm::sea_query::{Expr, Order, Query};
 use sea_orm::{
     ColumnTrait, Condition, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Select,
 };
-use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -42,17 +41,6 @@ pub async fn load_daily_counts(tx: &Tx, organization: OrganizationId, span: Span
 
 pub fn parse_counts(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Counts)>, Error> {
     stored.iter().map(|(day, counts)| Ok((*day, json::deserialize(counts)?))).collect()
-}
-
-/// Parses only each day's overall wait times, which is all that the most visited page needs.
-pub fn parse_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Waits)>, Error> {
-    /// The only field of [`Counts`] that is parsed here.
-    #[derive(Default, Deserialize)]
-    #[serde(default)]
-    struct OverallWaits {
-        all: Waits,
-    }
-    stored.iter().map(|(day, counts)| Ok((*day, json::deserialize::<OverallWaits>(counts)?.all))).collect()
 }
 
 /// Returns the metric id under which expired requests are listed.
@@ -172,19 +160,6 @@ pub async fn session_periods(
         .all(&**tx)
         .await?;
     Ok(rows.into_iter().map(|(started, ends, ended)| (started, ended.unwrap_or(ends))).collect())
-}
-
-/// Returns the start time of each break-glass session that started at or after `from`.
-pub async fn sessions_since(
-    tx: &Tx,
-    organization: OrganizationId,
-    from: Timestamp,
-) -> Result<BTreeMap<BreakGlassSessionId, Timestamp>, Error> {
-    use break_glass_sessions::{Column as C, Entity};
-    let query = Entity::find().select_only().columns([C::Id, C::StartedAt]);
-    let query = query.filter(C::OrganizationId.eq(organization.0)).filter(C::StartedAt.gte(from));
-    let rows: Vec<(Uuid, Timestamp)> = query.into_tuple().all(&**tx).await?;
-    Ok(rows.into_iter().map(|(id, started)| (BreakGlassSessionId(id), started)).collect())
 }
 
 /// Counts the break-glass sessions whose review is overdue.

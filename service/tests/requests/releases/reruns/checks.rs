@@ -51,9 +51,9 @@ async fn approval_during_the_check_still_reruns_the_job() {
     let scene = Scene::new(CodeHost::GitHub).await;
     let request = scene.open_unchecked(1).await;
     scene.fake.state().end(1, JobStatus::Failed);
-    let check = Reruns::default().lease_due(scene.system(), &[]).await.unwrap().remove(0);
+    let check = Reruns.lease_due(scene.system(), &[]).await.unwrap().remove(0);
     scene.approve(&request).await;
-    Reruns::default().settle(scene.system(), &check, &check.attempt(scene.system()).await).await.unwrap();
+    Reruns.settle(scene.system(), &check, &check.attempt(scene.system()).await).await.unwrap();
     scene.after(15).await;
     assert_eq!(scene.posts(), [1]);
 }

@@ -56,10 +56,11 @@ impl CodeHostApi for FakeHost {
     async fn read_run(&self, _: &HostAccess, _: &Origin) -> Result<HostRun, HostError> {
         let mut state = self.state();
         state.reads += 1;
-        let mut run = HostRun::default();
-        run.is_finished = state.jobs.iter().all(|job| job.status != JobStatus::Unfinished);
-        run.attempt = Some(state.last_attempt());
-        run.jobs.clone_from(&state.jobs);
+        let run = HostRun {
+            is_finished: state.jobs.iter().all(|job| job.status != JobStatus::Unfinished),
+            attempt: Some(state.last_attempt()),
+            jobs: state.jobs.clone(),
+        };
         state.error.clone().map_or(Ok(run), Err)
     }
 

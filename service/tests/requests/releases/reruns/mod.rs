@@ -107,9 +107,9 @@ impl Scene {
     async fn after(&self, seconds: i64) {
         self.releases.world.clock.advance(TimeDelta::seconds(seconds));
         service::requests::upkeep::run(self.system()).await.unwrap();
-        for (_, due) in Reruns::default().due(self.system(), &[]).await.unwrap() {
-            for rerun in Reruns::default().lease(self.system(), due).await.unwrap() {
-                Reruns::default().settle(self.system(), &rerun, &rerun.attempt(self.system()).await).await.unwrap();
+        for (_, due) in Reruns.due(self.system(), &[]).await.unwrap() {
+            for rerun in Reruns.lease(self.system(), due).await.unwrap() {
+                Reruns.settle(self.system(), &rerun, &rerun.attempt(self.system()).await).await.unwrap();
             }
         }
     }

@@ -54,7 +54,7 @@ async fn failed_job_is_rerun_once_and_no_one_is_asked_to_do_that() {
         assert_eq!(again.submit_with_key(release("1.0"), Some("1")).await.unwrap().id, request.id);
         run(scene.system(), &again.caller, request.id, "succeeded").await;
         scene.releases.world.clock.advance(TimeDelta::hours(1));
-        assert!(Reruns::default().due(scene.system(), &[]).await.unwrap().is_empty());
+        assert!(Reruns.due(scene.system(), &[]).await.unwrap().is_empty());
     }
 }
 
@@ -112,8 +112,8 @@ async fn crash_before_or_after_the_post_leads_to_one_post() {
         let scene = Scene::new(CodeHost::GitLab).await;
         scene.approved_after_timeout().await;
         scene.releases.world.clock.advance(TimeDelta::seconds(15));
-        let leased = Reruns::default().lease_due(scene.system(), &[]).await.unwrap().remove(0);
-        assert!(Reruns::default().lease_due(scene.system(), &[]).await.unwrap().is_empty());
+        let leased = Reruns.lease_due(scene.system(), &[]).await.unwrap().remove(0);
+        assert!(Reruns.lease_due(scene.system(), &[]).await.unwrap().is_empty());
         if has_posted {
             leased.attempt(scene.system()).await;
         }
@@ -128,9 +128,9 @@ async fn request_that_is_cancelled_after_the_lease_starts_nothing() {
     let scene = Scene::new(CodeHost::GitHub).await;
     let request = scene.approved_after_timeout().await;
     scene.releases.world.clock.advance(TimeDelta::seconds(15));
-    let leased = Reruns::default().lease_due(scene.system(), &[]).await.unwrap().remove(0);
+    let leased = Reruns.lease_due(scene.system(), &[]).await.unwrap().remove(0);
     requests::cancel(scene.system(), &scene.releases.cast.cy, request.id, "Not today").await.unwrap();
-    Reruns::default().settle(scene.system(), &leased, &leased.attempt(scene.system()).await).await.unwrap();
+    Reruns.settle(scene.system(), &leased, &leased.attempt(scene.system()).await).await.unwrap();
     scene.after(60).await;
     assert!(scene.posts().is_empty());
 }

@@ -1,9 +1,5 @@
 //! A snapshot of one organization's state, which is the input to every decision.
 
-mod request;
-
-pub use request::RequestFacts;
-
 use crate::people::Roster;
 use crate::policy::PolicySet;
 use crate::resources::Directory;

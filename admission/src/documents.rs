@@ -6,9 +6,9 @@ use crate::manifest::Manifest;
 use crate::release::Release;
 use crate::review::Operation;
 use crate::secrets;
-use governance::difference::HELM_COMMENT;
 use governance::visible::one_line;
 use governance::{Action, yaml};
+use reader::HELM_COMMENT;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

@@ -24,7 +24,7 @@ impl Change {
             Operation::Connect => {
                 let command = items(&self.after, &["command"]).iter().filter_map(|word| word.as_str());
                 let bound = BoundInputs { command: command.map(str::to_owned).collect(), files: Vec::new() };
-                bound.with_secrets_hidden().command.join(" ")
+                reader::hide_command_secrets(&bound).command.join(" ")
             }
             // Its objects are listed as they pass.
             _ if self.release().is_some() => return Passed { text: self.title(), dangers: Dangers::NONE },

@@ -9,7 +9,7 @@ const PHONE = { width: 390, height: 844 };
 const WIDE = { width: 1440, height: 900 };
 const APPROVE = { name: /^Approve #/ };
 
-const read = (path: string) => readFileSync(joinPath(test.info().project.testDir, "../../governance/tests/payloads", path), "utf8");
+const read = (path: string) => readFileSync(joinPath(test.info().project.testDir, "../../reader/tests/payloads", path), "utf8");
 
 /** Each sample with its media type, its current version and the number of its dangerous lines. */
 const SAMPLES: [string, string, string | null, number][] = [

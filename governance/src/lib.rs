@@ -2,7 +2,7 @@
 //!
 //! The crate is pure: no clock, no randomness, no I/O. State is passed in as [`Facts`]. A decision returns an
 //! [`Outcome`] (the new state and its events) or a [`Refusal`]. The same code runs in the server, the browser and the
-//! CLI. The `messages` crate builds email, chat and webhook messages.
+//! CLI. The crate `reader` reads payloads, and `messages` builds email, chat and webhook messages.
 //!
 //! # One approval
 //!
@@ -62,7 +62,7 @@
 //! | folder | purpose | modules |
 //! |---|---|---|
 //! | `organization` | people, their targets and their logins | [`action`], [`people`], [`resources`], [`grants`], [`labels`], [`factor`], [`single_sign_on`], [`scim`] |
-//! | `payloads` | what a request would change, and its dangers | [`payload`], [`difference`], [`danger`], [`change_summary`], [`comparison`] |
+//! | `payloads` | what a request would change, and its dangers | [`payload`], [`danger`], [`change_summary`], [`comparison`] |
 //! | `timing` | when and in which order requests can run | [`schedule`], [`options`], [`start`], [`queue`], [`superseding`], [`time`], [`zone`] |
 //! | `delivery` | who runs a request, and who hears of it | [`pipelines`], [`credentials`], [`execution`], [`audience`], [`restore`] |
 //! | `authoring` | writing and trying policies | [`analysis`], [`changes`], [`impact`], [`preview`], [`simulation`], [`replay`], [`cases`], [`policy_file`] |
@@ -114,8 +114,6 @@ pub use authoring::{analysis, changes, impact, policy_file, preview, replay, sim
 pub use delivery::{audience, credentials, execution, pipelines, restore};
 pub use organization::{action, factor, grants, labels, people, resources, scim, single_sign_on};
 use organization::{actor, permission, requesters};
-#[cfg(feature = "difference")]
-pub use payloads::difference;
 pub use payloads::{change_summary, comparison, danger, payload};
 #[cfg(feature = "report")]
 pub use reporting::report;

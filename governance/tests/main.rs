@@ -6,6 +6,4 @@
 mod cases;
 mod imports;
 mod properties;
-#[cfg(feature = "difference")]
-mod reader;
 mod rules;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const CRATES: [&str; 7] = ["admission", "app", "cli", "governance", "messages", "server", "service"];
+const CRATES: [&str; 8] = ["admission", "app", "cli", "governance", "messages", "reader", "server", "service"];
 
 /// Words that the product avoids, each with its replacement.
 const AVOIDED_WORDS: [(&str, &str); 7] = [

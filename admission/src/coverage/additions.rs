@@ -3,7 +3,7 @@
 
 use crate::argocd::TRACKING_ID;
 use governance::Payload;
-use governance::difference::read_changes;
+use reader::read_changes;
 use serde_json::{Value, json};
 
 /// The groups below `k8s.io` that the API server itself defines. Others, such as the Gateway API, are custom.

@@ -5,8 +5,8 @@ use crate::change::Change;
 use crate::json::{listed, text};
 use crate::release::{Release, superseded};
 use crate::review::{Operation, RELEASE_PREFIX};
-use governance::difference::{ChangeAction, can_hold_data, read_changes};
 use governance::{Action, Digest, Payload};
+use reader::{ChangeAction, can_hold_data, read_changes};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

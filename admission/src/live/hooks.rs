@@ -6,7 +6,7 @@ use crate::application::{revisions, sources};
 use crate::argocd::HOOK_ANNOTATIONS;
 use crate::json::{items, listed, remove, set, text};
 use crate::sync_command::revision_flags;
-use governance::difference::without_version;
+use reader::without_version;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,10 +6,10 @@
 use crate::client::CliFailure;
 use crate::encoding::{Encoding, decode};
 use governance::Action;
-use governance::difference::is_empty_payload;
 use governance::payload::{Digest, ExactJson, JsonError, digest};
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
 use governance::wire::requests::PayloadBody;
+use reader::is_empty_payload;
 use std::io::Read;
 use std::time::Duration;
 

@@ -1,8 +1,8 @@
 //! `--skip-empty-plan`: tells the server that a plan has no changes, instead of requesting approval for it.
 
 use super::RunContext;
-use governance::difference::is_empty_plan;
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView};
+use reader::is_empty_plan;
 
 impl RunContext<'_> {
     /// Returns whether the run ends here, because its plan is empty.

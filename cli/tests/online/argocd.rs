@@ -3,7 +3,7 @@
 use crate::fake_server::FakeServer;
 use crate::process::{FinishedProcess, RunToCompletion, Sandbox};
 use governance::danger::Danger;
-use governance::difference::read_changes;
+use reader::read_changes;
 use serde_json::{Value, json};
 
 /// `$last` is the last flag. A sync runs the file `on-sync`.

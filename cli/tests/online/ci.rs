@@ -122,7 +122,7 @@ fn server_gets_the_leg_except_from_jenkins() {
 #[test]
 fn empty_plan_is_recorded_and_runs_nothing_but_only_with_its_flag() {
     let sandbox = Sandbox::new();
-    let empty = sandbox.write_file("empty.txt", include_str!("../../../governance/tests/payloads/tofu/no-changes.txt"));
+    let empty = sandbox.write_file("empty.txt", include_str!("../../../reader/tests/payloads/tofu/no-changes.txt"));
     let summary = sandbox.write_file("summary", "");
     let server = FakeServer::new(|call, _| {
         let request = |number| json!({ "id": REQUEST_ID, "number": number });
@@ -136,7 +136,7 @@ fn empty_plan_is_recorded_and_runs_nothing_but_only_with_its_flag() {
     assert!(server.stub.calls_to("POST", "/requests").is_empty() && sandbox.read("ran").is_none());
     assert!(sandbox.read("summary").unwrap().starts_with("The plan has no changes"));
 
-    let destroy = sandbox.write_file("plan.txt", include_str!("../../../governance/tests/payloads/tofu/destroy.txt"));
+    let destroy = sandbox.write_file("plan.txt", include_str!("../../../reader/tests/payloads/tofu/destroy.txt"));
     open(&sandbox, &[GITHUB], &["--ci", "--payload", &destroy, "--skip-empty-plan"]);
     open(&sandbox, &[GITHUB], &["--ci", "--payload", &empty]);
 }

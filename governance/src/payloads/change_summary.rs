@@ -1,24 +1,25 @@
 //! The summary of a payload that pages, emails, chat messages, the CLI and the API share. It leaves Countersign, so it
-//! holds only names and values that are known to be harmless. `difference::read_changes` builds it.
+//! holds only names and values that are known to be harmless. The crate `reader` builds it.
 
-pub(crate) mod advice;
+pub mod advice;
 mod heading;
-pub(crate) mod images;
+mod images;
 pub(crate) mod outline;
+pub mod phrases;
 
 pub use advice::without_advice;
 pub use heading::Heading;
-pub use images::ReleaseImages;
+pub use images::{Image, ImageReference, ReleaseImages};
 pub use outline::{LEG_HEADER, MAX_LEG_BYTES, ReleaseOutline};
 
 use crate::danger::{Assessment, Danger, Dangers, Doubt};
 use serde::{Deserialize, Serialize};
 
 /// A line names this many of an object's changes, and counts the rest.
-pub(crate) const MAX_FIELDS_PER_LINE: usize = 3;
+pub const MAX_FIELDS_PER_LINE: usize = 3;
 
 /// Limits the size of the summary that is stored with each request.
-pub(crate) const MAX_LINES: usize = 50;
+pub const MAX_LINES: usize = 50;
 
 /// Whether Kubernetes gives an object of this kind one replica if it names no number. A cluster's gate accepts that
 /// change only because the summary shows it.
@@ -199,8 +200,9 @@ impl SummaryLine {
     }
 
     /// Returns the part that lists changed fields. `None` if the line is about a whole object or a statement.
-    pub(crate) fn fields(&self, format: PayloadFormat) -> Option<&str> {
-        let removals = [t!(reader.destroy, name = ""), t!(reader.remove, name = ""), t!(reader.replace, name = "")];
+    pub fn fields(&self, format: PayloadFormat) -> Option<&str> {
+        let removals =
+            [t!(summaries.destroy, name = ""), t!(summaries.remove, name = ""), t!(summaries.replace, name = "")];
         match format {
             PayloadFormat::Values => Some(&self.text),
             PayloadFormat::Sql => None,

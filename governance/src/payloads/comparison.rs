@@ -1,8 +1,6 @@
 //! A release, compared with its target's last deployment (docs/guides/changes.md). The release's policies and digests never
 //! use the comparison, because the live state can differ from what was deployed.
 
-#[cfg(feature = "difference")]
-mod build;
 mod choice;
 mod legs;
 
@@ -180,7 +178,8 @@ impl Comparison {
             (Some(ImageChange { from, to, .. }), _) => (t!(comparison.image, from, to), self.further_changes()),
             (None, Some(line)) => {
                 // The line of a new object counts its dangerous fields, but the object is one change.
-                let is_new_object = self.change_count.is_some() && line.text.starts_with(&t!(reader.create, name = ""));
+                let is_new_object =
+                    self.change_count.is_some() && line.text.starts_with(&t!(summaries.create, name = ""));
                 let in_line = if is_new_object { 1 } else { line.count };
                 (line.text.clone(), self.further_changes().saturating_sub(in_line))
             }

@@ -6,7 +6,7 @@ use super::acme::{acme, deployment, deployment_of, merged, one_approval};
 use super::steps::{OpenedRequest, open_request};
 
 fn sample(path: &str) -> String {
-    std::fs::read_to_string(format!("{}/../governance/tests/payloads/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+    std::fs::read_to_string(format!("{}/../reader/tests/payloads/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
 /// Returns a deployment that replaces one sample manifest with another.

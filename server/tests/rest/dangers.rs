@@ -6,8 +6,8 @@ use crate::rest::api::{Api, TestAuth, api, id};
 use crate::rest::command::{countersign, listen};
 use crate::rest::examples::{deployment, simple_policy};
 
-const PLAN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../governance/tests/payloads/tofu/aws.txt");
-const ROUTINE: &str = include_str!("../../../governance/tests/payloads/tofu/routine.txt");
+const PLAN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../reader/tests/payloads/tofu/aws.txt");
+const ROUTINE: &str = include_str!("../../../reader/tests/payloads/tofu/routine.txt");
 
 fn policy_for_dangers() -> Value {
     let mut policy = simple_policy("Dangerous");

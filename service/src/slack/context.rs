@@ -42,7 +42,7 @@ pub(crate) async fn load_for_chat(
     if !bound.command.is_empty() && message_settings::read(tx, organization).await?.show_changes {
         let target = facts.directory.name(&request.target);
         let shown = Vec::from_iter(target.split(' ').chain(request.options.artifact_for_chat()));
-        job.command = bound.command_for_chat(&shown);
+        job.command = reader::command_for_chat(&bound, &shown);
     }
     let context = ChatContext {
         requires_second_factor: organizations::requires_second_factor(tx, organization).await?,

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use governance::difference::{Rows, Section};
+use reader::{Rows, Section};
 
 /// The number of unchanged lines shown before and after a change.
 const CONTEXT_LINES: usize = 3;
@@ -74,7 +74,7 @@ pub fn row_headings<'a>(rows: &Rows<'_>, entries: &[DiffEntry], sections: &'a [S
 #[cfg(test)]
 mod tests {
     use super::*;
-    use governance::difference::{Language, compare};
+    use reader::{Language, compare};
 
     #[test]
     fn unchanged_lines_far_from_a_change_are_folded_or_left_out() {

@@ -6,7 +6,7 @@
 //!
 //! | step | module |
 //! |---|---|
-//! | format JSON, compute the diff, and find objects and secrets | [`governance::difference`] |
+//! | format JSON, compute the diff, and find objects and secrets | [`reader`] |
 //! | fold or omit unchanged rows | `entries` |
 //! | split into parts of limited rows and bytes, and split long lines | `parts` |
 //! | highlight syntax and changes, reveal invisible characters, mask secrets | `syntax`, `segments`, `row_renderer` |

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use governance::difference::Row;
+use reader::Row;
 
 /// Longer lines are split into pieces of this size, one per row.
 pub const MAX_PIECE_BYTES: usize = 2_048;

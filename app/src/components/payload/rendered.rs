@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use governance::Payload;
 use governance::change_summary::{ChangeSummary, PayloadFormat};
-use governance::difference::{
+use governance::terminal::{TerminalStyle, strip_colours};
+use reader::{
     Language, PageSummary, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch,
     pretty_print_json, read_changes, read_changes_since_base, secrets_in_line,
 };
-use governance::terminal::{TerminalStyle, strip_colours};
 
 use super::entries::{DiffEntry, diff_entries, row_headings};
 use super::folds::{fold_ends, line_depths};

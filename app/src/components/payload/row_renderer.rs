@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use governance::difference::{DiffLine, Row, Rows, changed_ranges};
+use reader::{DiffLine, Row, Rows, changed_ranges};
 
 use super::options::{LineRef, ViewerOptions};
 use super::parts::{piece_count, piece_range};

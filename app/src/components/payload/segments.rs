@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use governance::difference::SECRET_MASK;
 use governance::terminal::TerminalStyle;
 use governance::visible::is_hidden;
+use reader::SECRET_MASK;
 
 use super::syntax::{MAX_HIGHLIGHTED_LINE_BYTES, SyntaxToken};
 use crate::components::plain_text;

@@ -23,7 +23,7 @@ pub fn BoundInputsCard(
     let differs =
         |is_same: &dyn Fn(&BoundInputs) -> bool| changed(earlier.as_ref().is_some_and(|earlier| !is_same(earlier)));
     let command = (!bound.command.is_empty()).then(|| {
-        let hidden = bound.with_secrets_hidden();
+        let hidden = reader::hide_command_secrets(&bound);
         let is_revealed = options.as_ref().is_some_and(|options| options.reveal_secrets);
         let line = reveal_hidden(&if is_revealed { bound.command_line() } else { hidden.command_line() }).0;
         let secrets = (hidden != bound).then(|| secrets_note(options));

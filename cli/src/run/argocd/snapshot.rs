@@ -4,7 +4,7 @@ use super::command::SyncArgs;
 use admission::live::{current_version, earlier_hooks, find_hook, hook_flags, last_sync_flags};
 use governance::Payload;
 use governance::danger::Dangers;
-use governance::difference::{SYNC_COMMENT, read_changes};
+use reader::{SYNC_COMMENT, read_changes};
 use serde_json::Value;
 use std::collections::BTreeMap;
 

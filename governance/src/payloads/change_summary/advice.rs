@@ -2,25 +2,39 @@
 
 use crate::change_summary::ChangeSummary;
 
-/// A note of a released summary is one text, so the advice is recognized at its end.
+pub const WHOLE_FILES: &str = t!(advice.whole_files);
+pub const MORE_CONTEXT: &str = t!(advice.more_context);
+pub const TOOL_OUTPUT: &str = t!(advice.tool_output);
+pub const CHART_VALUES: &str = t!(advice.chart_values);
+pub const HELM: &str = t!(advice.helm);
+pub const KUSTOMIZE: &str = t!(advice.kustomize);
+pub const ARGOCD: &str = t!(advice.argocd);
+pub const CLOUDFORMATION: &str = t!(advice.cloudformation);
+pub const LIQUIBASE: &str = t!(advice.liquibase);
+pub const OWN_SQL: &str = t!(advice.own_sql);
+pub const OPERATOR: &str = t!(advice.operator);
+pub const PLAN_FILE: &str = t!(advice.plan_file);
+pub const PLAN: &str = t!(advice.plan);
+
+/// A stored note is one text, so the advice is recognized at its end.
 const ALL: &[&str] = &[
-    t!(advice.whole_files),
-    t!(advice.more_context),
-    t!(advice.tool_output),
-    t!(advice.chart_values),
-    t!(advice.helm),
-    t!(advice.kustomize),
-    t!(advice.argocd),
-    t!(advice.cloudformation),
-    t!(advice.liquibase),
-    t!(advice.own_sql),
-    t!(advice.operator),
-    t!(advice.plan_file),
-    t!(advice.plan),
+    WHOLE_FILES,
+    MORE_CONTEXT,
+    TOOL_OUTPUT,
+    CHART_VALUES,
+    HELM,
+    KUSTOMIZE,
+    ARGOCD,
+    CLOUDFORMATION,
+    LIQUIBASE,
+    OWN_SQL,
+    OPERATOR,
+    PLAN_FILE,
+    PLAN,
 ];
 
-#[cfg(feature = "difference")]
-pub(crate) fn with_advice(note: &str, advice: &'static str) -> String {
+/// Ends a note with one of this module's texts.
+pub fn with_advice(note: &str, advice: &'static str) -> String {
     debug_assert!(ALL.contains(&advice), "{advice}");
     format!("{note} {advice}")
 }
@@ -33,7 +47,7 @@ pub fn without_advice(note: &str) -> Option<&str> {
 impl ChangeSummary {
     /// Removes the note that the current version is missing, for a page that says why it is.
     pub fn remove_no_before_note(&mut self) {
-        self.notes.retain(|note| note != t!(reader.no_before));
+        self.notes.retain(|note| note != t!(summaries.no_before));
     }
 
     /// Removes the advice from the notes, for a reader who isn't the requester.

@@ -47,7 +47,7 @@ impl ChangeSummary {
     /// labels, and if a part of the payload wasn't read.
     pub fn heading(&self) -> Heading {
         let counts = Heading { text: self.headline.clone(), ..Heading::default() };
-        let is_partly_read = self.headline.ends_with(&t!(reader.partly_read, counts = ""));
+        let is_partly_read = self.headline.ends_with(&t!(summaries.partly_read, counts = ""));
         if !self.dangers.is_empty() || self.counts.destroy > 0 || is_partly_read {
             return counts;
         }
@@ -74,8 +74,10 @@ impl ChangeSummary {
         if is_first && let Some(text) = self.version_text() {
             return Some(Part::Version(text.to_owned()));
         }
-        let verbs =
-            [(t!(reader.create, name = ""), t!(heading.adds)), (t!(reader.apply, name = ""), t!(heading.applies))];
+        let verbs = [
+            (t!(summaries.create, name = ""), t!(heading.adds)),
+            (t!(summaries.apply, name = ""), t!(heading.applies)),
+        ];
         let is_short = |text: &str| text.chars().count() <= MAX_CHANGE_CHARS;
         let Some(change) = line.fields(self.format) else {
             let (verb, name) = verbs.iter().find_map(|(start, verb)| Some((*verb, line.text.strip_prefix(start)?)))?;
@@ -83,7 +85,7 @@ impl ChangeSummary {
         };
         // Between two states, a line with a higher count has one change in several places.
         let is_one_change = line.count == 1 || self.format.describes_state();
-        let is_only_counted = change == t!(reader.unnamed_changes, count = line.count);
+        let is_only_counted = change == t!(summaries.unnamed_changes, count = line.count);
         let object = line.text.split_once(": ").map(|(object, _)| object);
         let object = if self.format == PayloadFormat::Values { None } else { object };
         (is_one_change && !is_only_counted && is_short(change)).then_some(Part::Field { object, change })
@@ -101,7 +103,7 @@ fn join<'a>(parts: &[Part<'a>]) -> (String, Option<&'a str>) {
         texts.push(match (part, &parts[0]) {
             (Part::Version(text), _) => text.clone(),
             (Part::Field { object: Some(names), change }, _) if shared.is_none() => {
-                t!(reader.several_objects, names, changes = change)
+                t!(summaries.several_objects, names, changes = change)
             }
             (Part::Field { change, .. }, _) => (*change).to_owned(),
             (Part::Object { verb, name }, _) if texts.is_empty() => format!("{} {name}", capital(verb)),

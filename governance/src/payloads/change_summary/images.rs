@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 const SHORT_HASH_DIGITS: usize = 7;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReleaseImages(pub(crate) BTreeSet<Image>);
+pub struct ReleaseImages(pub BTreeSet<Image>);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Image {
+pub struct Image {
     /// The last part of the repository. Empty if Helm's values set only a tag.
     pub name: String,
     /// The tag, or else the digest. `latest` counts as no tag.
@@ -59,7 +59,7 @@ fn shorten_hash(version: &str) -> &str {
     if is_hash && version.parse::<u64>().is_err() { &version[..SHORT_HASH_DIGITS] } else { version }
 }
 
-pub(crate) struct ImageReference<'t> {
+pub struct ImageReference<'t> {
     pub repository: &'t str,
     pub tag: Option<&'t str>,
     pub digest: Option<&'t str>,

@@ -12,15 +12,15 @@ pub const MAX_LEG_BYTES: usize = 200;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReleaseOutline {
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) leg: Option<String>,
+    pub leg: Option<String>,
     /// Kubernetes workloads, Compose services, or the family of a task definition.
-    pub(crate) workloads: BTreeSet<u32>,
+    pub workloads: BTreeSet<u32>,
     /// Kubernetes Services, which stay when their workload gets another name or kind. They're among `others`, too.
-    pub(crate) services: BTreeSet<u32>,
+    pub services: BTreeSet<u32>,
     /// Other objects, or top-level keys.
-    pub(crate) others: BTreeSet<u32>,
+    pub others: BTreeSet<u32>,
     /// A hash of the payload's text.
-    pub(crate) content: u64,
+    pub content: u64,
 }
 
 /// How sure it is that two releases deploy the same part of an environment.
@@ -33,15 +33,6 @@ pub(crate) enum Overlap {
 }
 
 impl ReleaseOutline {
-    #[must_use]
-    pub fn with_leg(self, leg: Option<String>) -> Self {
-        Self { leg, ..self }
-    }
-
-    pub fn leg(&self) -> Option<&str> {
-        self.leg.as_deref()
-    }
-
     /// Whether both have the same payload.
     pub const fn has_same_content(&self, other: &Self) -> bool {
         self.content == other.content

@@ -53,7 +53,7 @@ impl LegsInReasons {
         if outline.leg.is_some() {
             return outline;
         }
-        outline.with_leg(self.find(reason).map(str::to_owned))
+        ReleaseOutline { leg: self.find(reason).map(str::to_owned), ..outline }
     }
 }
 

@@ -119,7 +119,7 @@ async fn bound(
     Query(params): Query<BoundParams>,
 ) -> Result<Json<BoundInputs>, Problem> {
     let bound = requests::bound_inputs(&system, &caller, id).await?;
-    Ok(Json(if params.hide_secrets == Some(true) { bound.with_secrets_hidden() } else { bound }))
+    Ok(Json(if params.hide_secrets == Some(true) { reader::hide_command_secrets(&bound) } else { bound }))
 }
 
 #[derive(Deserialize, IntoParams)]

@@ -80,7 +80,7 @@ pub async fn open(
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
     let (mut reading, mut memory) = summarize(system, body.payload.as_ref(), authorize).await?;
     if let Some(reading) = &mut reading {
-        reading.outline = std::mem::take(&mut reading.outline).with_leg(leg.clone());
+        reading.outline.leg.clone_from(leg);
     }
     let mut job = load_job(system, caller, secret_hash.as_deref()).await?;
     if let Some(job) = &mut job {

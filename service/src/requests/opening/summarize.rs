@@ -4,9 +4,9 @@ use crate::memory::Reservation;
 use crate::{Error, System};
 use governance::change_summary::{ChangeSummary, ReleaseImages, ReleaseOutline};
 use governance::danger::Dangers;
-use governance::difference::read_changes;
 use governance::payload::ExactJson;
 use governance::wire::requests::PayloadBody;
+use reader::read_changes;
 
 /// Up to this size, reading a payload inline is about as fast as waking another thread.
 const MAX_INLINE_BYTES: usize = 2 * 1024;

@@ -31,8 +31,8 @@ use crate::store::requests::{self, payloads};
 use crate::{Error, System};
 use governance::change_summary::ReleaseOutline;
 use governance::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease};
-use governance::difference::{PayloadChanges, read_changes};
 use governance::ids::{EnvironmentId, RequestId};
+use reader::{PayloadChanges, read_changes};
 
 /// Most releases find their base among this many successes.
 pub(super) const RECENT_SUCCESSES: u16 = 20;

@@ -17,5 +17,5 @@ pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Re
     let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
     let can_reveal = request.can_reveal_secrets(caller.member, &facts::roster(&tx, caller.organization).await?);
     let bound = store::read(&tx, id).await?;
-    Ok(if can_reveal { bound } else { bound.with_secrets_hidden() })
+    Ok(if can_reveal { bound } else { reader::hide_command_secrets(&bound) })
 }

@@ -16,13 +16,13 @@ use crate::store::requests::{self, LoadedRequest, payloads, request_history};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
 use governance::change_summary::ReleaseOutline;
-use governance::comparison::{Base, BaseDoubt, ChosenBase, Comparison, Recipient};
-use governance::difference::has_secrets;
+use governance::comparison::{BaseDoubt, ChosenBase, Comparison, Recipient};
 use governance::ids::{OrganizationId, RequestId};
 use governance::payload::Payload;
 use governance::pipelines::{CommitHistory, Origin};
 use governance::request::{RELEASE_ACTIONS, Request};
 use governance::{Action, Facts, Permission, Timestamp};
+use reader::has_secrets;
 use std::collections::BTreeMap;
 
 /// Few, because deadlines wait for the same worker.
@@ -292,7 +292,7 @@ async fn compare(
     let LoadedRequest { request, hints, .. } = requests::read_loaded(&tx, reader, base.id, now).await?;
     let origin = hints.origin()?;
     let stored_outline = hints.outline()?;
-    let leg = stored_outline.as_ref().and_then(ReleaseOutline::leg).map(str::to_owned);
+    let leg = stored_outline.as_ref().and_then(|outline| outline.leg.clone());
     let outline = stored_outline.unwrap_or(release.outline);
     if !store::siblings(&tx, &request, &outline, origin.as_ref()).await?.is_empty() {
         return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
@@ -306,8 +306,9 @@ async fn compare(
     drop(tx);
     let work = move || {
         let same_as = same_as.map(|number| (number, has_secrets(&release.payload)));
-        let base = Base::new(&request, history.and_then(|history| history.basis), &base_payload, now);
-        let mut comparison = Comparison::new(release.payload, base, base_payload).ok_or(BaseDoubt::OtherFormat)?;
+        let base = reader::describe_base(&request, history.and_then(|history| history.basis), &base_payload, now);
+        let mut comparison =
+            reader::compare_with_base(release.payload, base, base_payload).ok_or(BaseDoubt::OtherFormat)?;
         comparison.leg = leg;
         if let Some((number, has_secrets)) = same_as {
             comparison = comparison.with_same_as(number, has_secrets);

@@ -3,9 +3,9 @@
 use super::large_payload::reserve_for_payload;
 use super::overview::overview;
 use crate::{Caller, Error, System};
-use governance::difference::{redacted_diff, redacted_text};
 use governance::ids::RequestId;
 use governance::wire::requests::PayloadText;
+use reader::{redacted_diff, redacted_text};
 use std::time::{Duration, Instant};
 
 /// The time to search for a minimal diff before accepting a larger one.

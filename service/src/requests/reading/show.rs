@@ -13,7 +13,6 @@ use crate::store::requests::{self, bound_inputs};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::danger::Assessment;
-use governance::difference::has_secrets;
 use governance::evaluation::{ApproverPool, Finding, suggest_approvers};
 use governance::event::Actor;
 use governance::gate::{self, Gate};
@@ -33,6 +32,7 @@ use governance::wire::requests::{
     EarlierRejection, FinishView, RequestContext, RequestRef, RequestView, RequestWithContext, TargetBody,
 };
 use governance::{Action, Facts, Policy, StateName, Target, Timestamp, Violation};
+use reader::has_secrets;
 use std::collections::BTreeSet;
 
 /// A request with its payload and its timeline.

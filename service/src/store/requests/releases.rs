@@ -211,7 +211,7 @@ fn parse_label(row: LabelRow) -> Result<Label, Error> {
         None if row.has_payload => None,
         None => Some(ReleaseImages::default()),
     };
-    let named_leg = parse_outline(row.outline)?.and_then(|outline| outline.leg().map(str::to_owned));
+    let named_leg = parse_outline(row.outline)?.and_then(|outline| outline.leg);
     Ok(Label {
         number: row.number.unsigned_abs(),
         is_rollback: [Action::RollbackExecute, Action::ClusterRollback].iter().any(|action| action.key() == row.action),

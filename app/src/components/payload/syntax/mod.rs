@@ -5,7 +5,7 @@ mod yaml;
 
 use std::ops::Range;
 
-use governance::difference::{Language, quoted_string_end};
+use reader::{Language, quoted_string_end};
 
 pub use yaml::BlockScalarTracker;
 

@@ -3,8 +3,8 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use governance::difference::PlanSign;
 use leptos::prelude::*;
+use reader::PlanSign;
 
 use super::super::options::ViewerOptions;
 use super::super::rendered::RenderedLine;

@@ -3,10 +3,10 @@
 use governance::change_summary::{ChangeSummary, Heading, PayloadFormat, SummaryLine, without_advice};
 use governance::comparison::Comparison;
 use governance::danger::{Danger, Doubt};
-use governance::difference::LineKind;
 use governance::ids::RequestId;
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
+use reader::LineKind;
 use words::view;
 
 use super::super::rendered::RenderedPayload;

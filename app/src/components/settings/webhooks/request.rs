@@ -1,8 +1,8 @@
 //! The card that shows a delivery's HTTP request.
 
-use governance::difference::pretty_print_json;
 use leptos::prelude::*;
 use messages::webhooks::DeliveryDetail;
+use reader::pretty_print_json;
 use words::view;
 
 use crate::kit::{Card, Code, CodeBlock, Fact, Facts};

@@ -1,11 +1,11 @@
 //! Loads the data of the request page, and renders its payloads off the async executor.
 
 use governance::change_summary::PayloadFormat;
-use governance::difference::has_secrets;
 use governance::ids::{MemberId, RequestId};
 use governance::request::Access;
 use governance::wire::cluster_gates::PassedChanges;
 use governance::{Action, Permission};
+use reader::has_secrets;
 use service::notifications;
 use service::requests::{self, RequestOverview};
 

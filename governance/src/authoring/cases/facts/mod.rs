@@ -16,7 +16,7 @@ use uuid::Uuid;
 pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> (Facts, Vec<DocumentIssue>) {
     let mut warnings = Vec::new();
     let roster = people::build_roster(document);
-    let mut directory = resources::build_directory(document, errors);
+    let directory = resources::build_directory(document, errors);
     let roster = resources::add_access(document, roster, &directory, errors);
     let schedules = policies::build_schedules(document, &directory, errors);
     let directory = directory.with_schedules(schedules);

@@ -1,0 +1,104 @@
+//! A release's version comes from the images that it contains.
+
+use governance::change_summary::ReleaseImages;
+use governance::payload::Payload;
+use reader::{PayloadChanges, read_changes};
+
+fn deployment(images: &[&str]) -> String {
+    let containers =
+        images.iter().enumerate().map(|(index, image)| format!("  - {{ name: c{index}, image: '{image}' }}\n"));
+    format!(
+        "apiVersion: v1\nkind: Pod\nmetadata: {{ name: shop }}\nspec:\n  containers:\n{}",
+        String::from_iter(containers)
+    )
+}
+
+fn read(text: &str, before: Option<&str>) -> PayloadChanges {
+    let body = serde_json::json!({ "mediaType": "application/yaml", "text": text, "before": before });
+    let payload: Payload =
+        serde_json::from_value::<governance::wire::requests::PayloadBody>(body).unwrap().check().unwrap();
+    read_changes(&payload)
+}
+
+#[test]
+fn version_is_the_tag_of_the_only_image_or_of_the_named_one() {
+    let commit = "4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e";
+    let with_sidecar = ["registry.example:5000/acme/shop:3.2.0", "redis:7.4.1"];
+    for (images, artifact, project, expected) in [
+        (&["search:1.1.0"][..], None, "api", Some("1.1.0")),
+        (&["search:1.1.0"], Some(commit), "api", Some("1.1.0")),
+        (&["web:2.0", "worker:2.0"], Some(commit), "api", Some("2.0")),
+        (&with_sidecar, Some("shop:3.2.0"), "api", Some("3.2.0")),
+        (&with_sidecar, Some("3.2.0"), "api", Some("3.2.0")),
+        (&with_sidecar, Some(commit), "shop", Some("3.2.0")),
+        (&with_sidecar, Some(commit), "api", Some("4f2a91c")),
+        (&with_sidecar, None, "api", None),
+        (&["shop:3.2.0", "shop:3.3.0"], None, "shop", None),
+        (&["shop:latest"], Some(commit), "shop", Some("4f2a91c")),
+        (&["shop:3.2.0", "busybox"], None, "shop", Some("3.2.0")),
+    ] {
+        let version = read(&deployment(images), None).images().version(artifact, Some(project));
+        assert_eq!(version.as_deref(), expected, "{images:?}, {artifact:?}, {project}");
+    }
+}
+
+#[test]
+fn values_of_a_chart_have_images_and_secrets_have_none() {
+    let version = |text| read(text, None).images().version(None, Some("shop"));
+    assert_eq!(version("image: { tag: 1.4.2 }\npullImage: true\n").unwrap(), "1.4.2");
+    let both = "image: { repository: acme/shop, tag: 1.4.2 }\nredis: { image: { repository: redis, tag: 7.4.1 } }\n";
+    assert_eq!(version(both).unwrap(), "1.4.2");
+    assert_eq!(
+        version("apiVersion: v1\nkind: Secret\nmetadata: { name: a }\nstringData: { image: 'user:hunter2' }\n"),
+        None
+    );
+}
+
+#[test]
+fn sidecar_does_not_stand_in_for_an_image_without_a_tag() {
+    for image in ["{ repository: acme/shop }", "{ repository: acme/shop, tag: '' }", "'${IMAGE}'"] {
+        let values = read(&format!("image: {image}\nredis: {{ image: {{ tag: 7.4.1 }} }}\n"), None);
+        assert_eq!(values.images().version(Some("shop:3.2.0"), Some("shop")).unwrap(), "3.2.0", "{image}");
+        assert_eq!(values.images().version(None, Some("shop")), None, "{image}");
+    }
+}
+
+#[test]
+fn a_tag_can_have_a_key_of_its_own() {
+    for text in ["imageTag: 1.4.2\n", "images: [{ name: shop, newTag: 1.4.2 }, { name: redis, newTag: 7.4.1 }]\n"] {
+        assert_eq!(read(text, None).images().version(None, Some("shop")).unwrap(), "1.4.2", "{text}");
+    }
+}
+
+#[test]
+fn an_artifact_is_shortened_to_its_tag_or_the_start_of_its_hash() {
+    let digest = format!("sha256:{}", "ab12".repeat(16));
+    for (artifact, expected) in [
+        ("1.4.1", "1.4.1"),
+        ("202701041200", "202701041200"),
+        ("registry.example:5000/api:1.4.1", "1.4.1"),
+        ("registry.example:5000/api", "registry.example:5000/api"),
+        ("4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e", "4f2a91c"),
+        (&digest, "ab12ab1"),
+        (&format!("api@{digest}"), "ab12ab1"),
+        (&format!("api:2.0@{digest}"), "2.0"),
+    ] {
+        assert_eq!(ReleaseImages::default().version(Some(artifact), None).unwrap(), expected);
+    }
+}
+
+#[test]
+fn heading_names_the_image_that_changes_if_there_are_others() {
+    let before = deployment(&["web:1.0", "worker:1.0", "redis:7.2.4"]);
+    for (images, expected, version) in [
+        (["web:1.0", "worker:1.0", "redis:7.4.1"], "redis 7.2.4 → 7.4.1", ("7.2.4", "7.4.1")),
+        (["web:1.1", "worker:1.1", "redis:7.2.4"], "web and worker 1.0 → 1.1", ("1.0", "1.1")),
+    ] {
+        let summary = read(&deployment(&images), Some(&before)).summary();
+        assert_eq!(summary.version_text(), Some(expected));
+        assert_eq!(summary.version(), Some(version));
+    }
+
+    let all = read(&deployment(&["web:1.1", "worker:1.1"]), Some(&deployment(&["web:1.0", "worker:1.0"])));
+    assert_eq!(all.summary().version_text(), Some("1.0 → 1.1"));
+}

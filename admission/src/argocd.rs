@@ -10,7 +10,7 @@ use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::sync_history::SyncHistory;
 use crate::update;
-use governance::resources::GateSettings;
+use governance::organization::resources::GateSettings;
 use governance::{Action, Digest, Timestamp};
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use governance::gate::is_guarded;
 use governance::ids::ClusterId;
-use governance::resources::{GateMode, GateSettings};
+use governance::organization::resources::{GateMode, GateSettings};
 use governance::{Digest, Facts, FieldErrors};
 use serde_json::{Value, json};
 use url::Url;
@@ -181,7 +181,7 @@ impl<'a> Configuration<'a> {
             "webhooks": webhooks,
         });
         configuration.sort_all_objects();
-        governance::yaml::write(&configuration)
+        governance::support::yaml::write(&configuration)
     }
 }
 

@@ -4,7 +4,7 @@ use crate::clean::clean;
 use crate::json::{differing_paths, items, text};
 use crate::memory::{parsed_bytes, yaml_bytes};
 use crate::secrets::SecretKey;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -64,7 +64,7 @@ impl Manifest {
         }
         let (mut objects, budget) = (Vec::new(), Cell::new(max_bytes / 6));
         let documents =
-            governance::yaml::parse_as_json_within(yaml, &budget).map_err(|problem| match budget.get() {
+            governance::support::yaml::parse_as_json_within(yaml, &budget).map_err(|problem| match budget.get() {
                 0 => ManifestError::TooManyValues,
                 _ => ManifestError::Syntax(problem.line),
             })?;

@@ -3,10 +3,10 @@
 use crate::change::Change;
 use crate::json::items;
 use crate::review::Operation;
-use governance::change_summary::ChangeSummary;
-use governance::danger::Dangers;
-use governance::payload::BoundInputs;
-use governance::visible::one_line;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::danger::Dangers;
+use governance::payloads::payload::BoundInputs;
+use governance::support::visible::one_line;
 
 const MAX_DETAIL_CHARS: usize = 500;
 

@@ -2,7 +2,7 @@
 
 use crate::json::{MASK, digest, mask, text};
 use crate::manifest::{Difference, Manifest};
-use governance::danger::Assessment;
+use governance::payloads::danger::Assessment;
 use governance::{Action, Digest};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

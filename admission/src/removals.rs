@@ -3,7 +3,7 @@
 use crate::json::{set, text};
 use crate::manifest::{Manifest, identity, label};
 use crate::release::{Release, ReleaseHistory};
-use governance::change_summary::defaults_to_one_replica;
+use governance::payloads::change_summary::defaults_to_one_replica;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

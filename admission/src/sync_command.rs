@@ -5,7 +5,7 @@ use crate::argocd::is_hash;
 use crate::change::Change;
 use crate::json::{items, remove, text};
 use governance::Action;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 

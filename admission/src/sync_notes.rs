@@ -5,7 +5,7 @@ use crate::argocd::{Uncompared, extraneous_objects, is_hash, last_hooks, pruned_
 use crate::change::{Change, Sync};
 use crate::json::{items, text};
 use crate::sync_history::SyncHistory;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use serde_json::Value;
 use url::Url;
 

@@ -1,7 +1,7 @@
 //! Names, groups and select options for the actions of the current organization.
 
-use governance::action::{Actions, Category, Definition};
-use governance::letters::capital;
+use governance::organization::action::{Actions, Category, Definition};
+use governance::support::letters::capital;
 use governance::{Action, Scope};
 use leptos::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use governance::impact::Impact;
-use governance::letters::capital;
+use governance::authoring::impact::Impact;
+use governance::support::letters::capital;
 use leptos::server_fn::codec::JsonEncoding;
 use leptos::server_fn::error::{FromServerFnError, ServerFnErrorErr};
 use serde::{Deserialize, Serialize};

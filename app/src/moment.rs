@@ -5,7 +5,7 @@
 
 use chrono::{DateTime, NaiveDate};
 use governance::Timestamp;
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use leptos::prelude::*;
 use service::{Caller, Error, System};
 

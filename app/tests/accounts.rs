@@ -16,7 +16,7 @@ fn render_sessions_card(other_sessions: usize) -> String {
         last_used_at: noon(),
     };
     let sessions: Vec<_> = (0..=other_sessions).map(session).collect();
-    let moment = Moment { now: noon(), zone: governance::zone::Tz::UTC };
+    let moment = Moment { now: noon(), zone: governance::timing::zone::Tz::UTC };
     html(|| view! { <SessionsCard sessions moment /> })
 }
 

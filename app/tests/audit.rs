@@ -44,7 +44,7 @@ fn in_session(event: EventView) -> EventView {
 }
 
 fn render_events(events: Vec<EventView>) -> String {
-    let moment = Moment { now: noon() + TimeDelta::hours(2), zone: governance::zone::Tz::UTC };
+    let moment = Moment { now: noon() + TimeDelta::hours(2), zone: governance::timing::zone::Tz::UTC };
     html(|| view! { <EventDays events moment /> })
 }
 
@@ -133,7 +133,7 @@ fn unsigned_log_shows_the_reason_for_every_verification_status() {
             found_at: None,
             advice: None,
         };
-        let moment = Moment { now: noon(), zone: governance::zone::Tz::UTC };
+        let moment = Moment { now: noon(), zone: governance::timing::zone::Tz::UTC };
         let without_key = known(Some("its key file can't be used"));
         let render = |known: VerificationView| html(|| view! { <AuditStatus verification=known moment /> });
         let rendered = render(without_key);
@@ -223,7 +223,7 @@ fn broken_log_shows_a_warning_a_link_to_the_fault_and_advice() {
         found_at: Some(noon()),
     };
     let html = html(
-        || view! { <AuditStatus verification=known moment=Moment { now: noon(), zone: governance::zone::Tz::UTC } /> },
+        || view! { <AuditStatus verification=known moment=Moment { now: noon(), zone: governance::timing::zone::Tz::UTC } /> },
     );
     for words in [
         "Not intact: the audit log was changed from #7 on",

@@ -28,7 +28,7 @@ use uuid::Uuid;
 const SESSION_ID: BreakGlassSessionId = BreakGlassSessionId(Uuid::from_u128(7));
 
 fn moment() -> Moment {
-    Moment { now: noon(), zone: governance::zone::Tz::UTC }
+    Moment { now: noon(), zone: governance::timing::zone::Tz::UTC }
 }
 
 fn session(state: SessionState, debt: Debt) -> SessionView {
@@ -217,7 +217,7 @@ fn sessions_table_lists_each_skipped_policy_once_and_marks_only_bypasses() {
 
 #[test]
 fn start_refusal_is_explained_in_full_sentences_and_local_time() {
-    let zurich = Moment { now: noon(), zone: governance::zone::Tz::Europe__Zurich };
+    let zurich = Moment { now: noon(), zone: governance::timing::zone::Tz::Europe__Zurich };
     let render = |refusal, active| html(|| view! { <StartRefusalNotice refusal active moment=zurich /> });
     let pause = render(Refusal::SessionPause(TimeDelta::minutes(30)), None);
     assert!(pause.contains("You can start another one in 30 minutes, at 13:30 UTC+1 on 7 January 2026."), "{pause}");

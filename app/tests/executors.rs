@@ -8,8 +8,8 @@ use app::components::requests::outcome::OutcomeCard;
 use app::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use app::moment::Moment;
 use chrono::TimeDelta;
+use governance::delivery::execution::{ExecutionState as S, GiveUpReason};
 use governance::event::Happening;
-use governance::execution::{ExecutionState as S, GiveUpReason};
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, MemberId};
 use governance::request::Request;
 use governance::samples::{API, EL, facts, noon, request_input};
@@ -22,7 +22,7 @@ use leptos::prelude::*;
 use uuid::Uuid;
 
 fn moment() -> Moment {
-    Moment { now: noon() + TimeDelta::minutes(5), zone: governance::zone::Tz::UTC }
+    Moment { now: noon() + TimeDelta::minutes(5), zone: governance::timing::zone::Tz::UTC }
 }
 
 fn execution(state: S) -> ExecutionView {

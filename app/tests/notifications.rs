@@ -13,7 +13,7 @@ use leptos::prelude::*;
 use uuid::Uuid;
 
 fn moment() -> Moment {
-    Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::UTC }
+    Moment { now: noon() + TimeDelta::minutes(12), zone: governance::timing::zone::Tz::UTC }
 }
 
 fn notification_view(kind: NotificationKind, sentence: &str) -> NotificationView {

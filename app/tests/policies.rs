@@ -11,9 +11,9 @@ use app::components::policies::{
 use app::components::studio::{EDITOR_FIELD_LABELS, EditorPreview, PolicyPreviewCards};
 use app::form::FormState;
 use app::kit::Choice;
-use governance::action::Actions;
-use governance::analysis::{Change, PolicyFinding, PolicyFlaw, compare};
+use governance::authoring::analysis::{Change, PolicyFinding, PolicyFlaw, compare};
 use governance::ids::{BindingId, OrganizationId, RequestId, TemplateId};
+use governance::organization::action::Actions;
 use governance::policy::describe::changes;
 use governance::policy::draft::ConditionsBody;
 use governance::policy::reminders::RemindersBody;

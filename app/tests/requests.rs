@@ -36,7 +36,7 @@ use serde_json::json;
 use uuid::Uuid;
 
 fn moment() -> Moment {
-    Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::UTC }
+    Moment { now: noon() + TimeDelta::minutes(12), zone: governance::timing::zone::Tz::UTC }
 }
 
 /// Returns the sample member El's request for production, as `member` sees it after `approvals`.

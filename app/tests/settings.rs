@@ -10,9 +10,9 @@ use app::form::{self, FormHandle, FormState, RefusedForm, SessionFlash};
 use app::moment::Moment;
 use app::server_functions::environments::CreateEnvironment;
 use chrono::TimeDelta;
-use governance::action::{ActionBody, Actions};
-use governance::labels::Labels;
-use governance::resources::Freeze;
+use governance::organization::action::{ActionBody, Actions};
+use governance::organization::labels::Labels;
+use governance::organization::resources::Freeze;
 use governance::samples::{ANA, BO, noon};
 use governance::wire::Ref;
 use governance::wire::directory::ProjectView;
@@ -21,7 +21,7 @@ use leptos::prelude::*;
 use uuid::Uuid;
 
 fn moment() -> Moment {
-    Moment { now: noon() + TimeDelta::hours(3), zone: governance::zone::Tz::UTC }
+    Moment { now: noon() + TimeDelta::hours(3), zone: governance::timing::zone::Tz::UTC }
 }
 
 fn production_environment(freeze: Option<Freeze>) -> EnvironmentView {

@@ -6,12 +6,12 @@ use app::components::simulations::SimulationResult;
 use app::moment::Moment;
 use chrono::TimeDelta;
 use governance::Action;
+use governance::authoring::replay::Difference;
+use governance::authoring::simulation::dry_run;
 use governance::ids::RequestId;
 use governance::policy::{Mode, Place};
-use governance::replay::Difference;
 use governance::request::Verdict;
 use governance::samples::{CY, DI, EL, STAGING, binding, facts, noon, policy};
-use governance::simulation::dry_run;
 use governance::wire::Ref;
 use governance::wire::replays::{ReplayGroup, ReplayView, ReplayedRequest, WaitingView};
 use governance::wire::requests::TargetBody;
@@ -21,7 +21,7 @@ use leptos::prelude::*;
 use uuid::Uuid;
 
 fn moment() -> Moment {
-    Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::Europe__Istanbul }
+    Moment { now: noon() + TimeDelta::minutes(12), zone: governance::timing::zone::Tz::Europe__Istanbul }
 }
 
 /// Simulates a deployment to production by the sample member El, with the given reviews.

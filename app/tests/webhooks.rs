@@ -20,7 +20,7 @@ use messages::webhooks::{
 use uuid::Uuid;
 
 fn moment() -> Moment {
-    Moment { now: noon() + TimeDelta::hours(3), zone: governance::zone::Tz::UTC }
+    Moment { now: noon() + TimeDelta::hours(3), zone: governance::timing::zone::Tz::UTC }
 }
 
 fn webhook() -> WebhookView {

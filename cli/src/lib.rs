@@ -182,7 +182,7 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
 
 /// Returns the text for `--version`. `-V` prints only the version number.
 fn long_version() -> String {
-    t!(common.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
+    t!(common.version, version = env!("CARGO_PKG_VERSION"), edition = governance::timing::zone::edition())
 }
 
 /// Builds the clap command that is used for parsing, help and completions.

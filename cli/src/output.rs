@@ -2,7 +2,7 @@
 
 use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
-use governance::visible::find_deceptive;
+use governance::support::visible::find_deceptive;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::io::{self, Write};

@@ -3,8 +3,8 @@
 use crate::client::CliFailure;
 use chrono::{Days, NaiveDate, SecondsFormat};
 use governance::Timestamp;
-use governance::time::start_of_day;
-use governance::zone::Tz;
+use governance::timing::time::start_of_day;
+use governance::timing::zone::Tz;
 
 #[derive(clap::Args)]
 pub struct PeriodArgs {

@@ -9,13 +9,13 @@
 
 mod organization;
 
-use governance::action::{ActionBody, Actions};
-use governance::analysis::{Change, compare, findings};
+use governance::authoring::analysis::{Change, compare, findings};
+use governance::authoring::preview::DraftPreview;
 use governance::evaluation::evaluate;
 use governance::ids::{BindingId, ClusterId, EnvironmentId, ProjectId};
+use governance::organization::action::{ActionBody, Actions};
+use governance::organization::resources::{Cluster, Environment, Project};
 use governance::policy::{Approvers, Hours, PolicyBody, Quorum, Weekday};
-use governance::preview::DraftPreview;
-use governance::resources::{Cluster, Environment, Project};
 use governance::samples::noon;
 use governance::{Binding, Directory, Facts, Mode, Place, Policy, PolicySet};
 use organization::{ROLES, TEAMS, fastest_run, id, policy, pseudo_random, role, roster, team};
@@ -79,7 +79,7 @@ fn typical_policy(number: u64) -> Policy {
     }
     if seed.is_multiple_of(5) {
         conditions.weekdays = [Weekday::ALL[5], Weekday::ALL[6]].into();
-        conditions.timezone = Some(governance::zone::Tz::Europe__Istanbul);
+        conditions.timezone = Some(governance::timing::zone::Tz::Europe__Istanbul);
     }
     policy.template.requester_can_approve = seed.is_multiple_of(7);
     policy

@@ -12,9 +12,9 @@ use governance::audit::{
     Writer, link,
 };
 use governance::event::{Actor, Event};
-use governance::evidence::Evidence;
 use governance::ids::{ClaimId, EventId, OrganizationId, RequestId};
-use governance::report::{CheckResult, ReportFormat, ReportStream, Selection};
+use governance::reporting::evidence::Evidence;
+use governance::reporting::report::{CheckResult, ReportFormat, ReportStream, Selection};
 use governance::request::{RequestInput, ReviewInput, Verdict};
 use governance::samples::{self, ANA, CY, EL, noon};
 use governance::{Facts, Refusal, Request, Timestamp};

@@ -9,10 +9,10 @@
 
 mod organization;
 
+use governance::authoring::impact::impact;
 use governance::evaluation::{blocked_requesters, evaluate, feasibility, possible_contributors, suggest_approvers};
 use governance::ids::{BindingId, MemberId};
-use governance::impact::impact;
-use governance::people::Member;
+use governance::organization::people::Member;
 use governance::policy::{Approval, Approvers, Quorum};
 use governance::{Binding, Mode, Place, Policy, PolicySet, Roster};
 use organization::{TEAMS, fastest_run, policy, role, roster, team};

@@ -1,11 +1,11 @@
 //! A snapshot of one organization's state, which is the input to every decision.
 
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::organization::resources::Directory;
 use crate::policy::PolicySet;
-use crate::resources::Directory;
-use crate::sessions::{Limits, Sessions};
-use crate::shared::Shared;
-use crate::zone::Tz;
+use crate::support::sessions::{Limits, Sessions};
+use crate::support::shared::Shared;
+use crate::timing::zone::Tz;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;

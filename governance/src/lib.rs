@@ -54,20 +54,21 @@
 //! | [`event`] | events as data and as sentences |
 //! | [`audit`] | the hash chain that proves the integrity of the audit log |
 //! | [`facts`], [`refusal`] | what every rule reads, and all reasons for refusing, with their messages |
+//! | [`ids`] | a type for each kind of ID |
 //! | [`wire`] | JSON types shared by the web app, the REST API and the CLI |
 //! | [`samples`] | a small company, for tests and examples |
 //!
 //! # The other modules
 //!
-//! | folder | purpose | modules |
-//! |---|---|---|
-//! | `organization` | people, their targets and their logins | [`action`], [`people`], [`resources`], [`grants`], [`labels`], [`factor`], [`single_sign_on`], [`scim`] |
-//! | `payloads` | what a request would change, and its dangers | [`payload`], [`danger`], [`change_summary`], [`comparison`] |
-//! | `timing` | when and in which order requests can run | [`schedule`], [`options`], [`start`], [`queue`], [`superseding`], [`time`], [`zone`] |
-//! | `delivery` | who runs a request, and who hears of it | [`pipelines`], [`credentials`], [`execution`], [`audience`], [`restore`] |
-//! | `authoring` | writing and trying policies | [`analysis`], [`changes`], [`impact`], [`preview`], [`simulation`], [`replay`], [`cases`], [`policy_file`] |
-//! | `reporting` | reading the audit log | [`evidence`], [`report`], [`insights`], [`erasure`] |
-//! | `support` | IDs, names and text | [`ids`], [`fields`], [`names`], [`letters`], [`nearest`](mod@nearest), [`visible`], [`terminal`], [`machine_text`], [`markdown`], [`yaml`], [`shared`] |
+//! | folder | purpose |
+//! |---|---|
+//! | [`organization`] | people, their targets and their logins |
+//! | [`payloads`] | what a request would change, and its dangers |
+//! | [`timing`] | when and in which order requests can run |
+//! | [`delivery`] | who runs a request, and who hears of it |
+//! | [`authoring`] | writing and trying policies |
+//! | [`reporting`] | reading the audit log |
+//! | [`support`] | names and text |
 //!
 //! Modules have no import cycles, so each can be read after its dependencies. `tests/imports.rs` checks this.
 //!
@@ -86,56 +87,48 @@ extern crate words;
 words::track!();
 
 pub mod audit;
+pub mod authoring;
 pub mod break_glass;
+pub mod delivery;
 #[allow(clippy::disallowed_methods, reason = "implements `ApproverPool`")]
 pub mod evaluation;
 pub mod event;
 pub mod facts;
 pub mod gate;
+pub mod ids;
+pub mod organization;
+pub mod payloads;
 pub mod policy;
 pub mod refusal;
+pub mod reporting;
 pub mod request;
 pub mod samples;
+pub mod support;
+pub mod timing;
 pub mod wire;
 
-// These folders only group modules. A module's path is that of its re-export, such as `governance::schedule`.
-mod authoring;
-mod delivery;
-mod organization;
-mod payloads;
-mod reporting;
-mod support;
-mod timing;
+// Released migrations, which never change, import these two paths.
+#[doc(hidden)]
+pub mod evidence {
+    pub use crate::reporting::evidence::environment_name_id;
+}
+#[doc(hidden)]
+pub mod resources {
+    pub use crate::Target;
+}
 
-#[cfg(feature = "cases")]
-pub use authoring::cases;
-use authoring::finding;
-pub use authoring::{analysis, changes, impact, policy_file, preview, replay, simulation};
-pub use delivery::{audience, credentials, execution, pipelines, restore};
-pub use organization::{action, factor, grants, labels, people, resources, scim, single_sign_on};
-use organization::{actor, permission, requesters};
-pub use payloads::{change_summary, comparison, danger, payload};
-#[cfg(feature = "report")]
-pub use reporting::report;
-pub use reporting::{erasure, evidence, insights};
-#[cfg(feature = "cases")]
-pub use support::yaml;
-pub use support::{fields, ids, letters, machine_text, markdown, names, nearest, shared, terminal, visible};
-use support::{glob, list, memo, mode, scope, sessions, state};
-pub use timing::{options, queue, schedule, start, superseding, time, zone};
-
-pub use action::{Action, ActionType, Category, Executor, Risk};
-pub use factor::{Confirmation, Factor};
 pub use facts::{Facts, Settings, Superseding};
-pub use fields::{FieldError, FieldErrors};
 pub use gate::{Gate, GateDecision};
-pub use payload::{Digest, Payload};
-pub use people::{CodeHost, Member, OrgRole, Permission, Requesters, Roster, ServiceAccount, Team};
+pub use organization::action::{Action, ActionType, Category, Executor, Risk};
+pub use organization::factor::{Confirmation, Factor};
+pub use organization::people::{CodeHost, Member, OrgRole, Permission, Requesters, Roster, ServiceAccount, Team};
+pub use organization::resources::{Cluster, Directory, Environment, Project, Target};
+pub use payloads::payload::{Digest, Payload};
 pub use policy::{Binding, Mode, Place, Policy, PolicySet, Scope, Template};
 pub use refusal::{Refusal, Violation};
 pub use request::{Outcome, Request, State, StateName};
-pub use resources::{Cluster, Directory, Environment, Project, Target};
-pub use shared::Shared;
+pub use support::fields::{FieldError, FieldErrors};
+pub use support::shared::Shared;
 
 /// A UTC timestamp. Callers always pass the time in, because this crate never reads the clock.
 pub type Timestamp = chrono::DateTime<chrono::Utc>;

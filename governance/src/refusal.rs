@@ -3,15 +3,15 @@
 
 use crate::Timestamp;
 use crate::ids::RequestId;
-use crate::people::Permission;
+use crate::organization::people::Permission;
+use crate::organization::resources::{Environment, Freeze};
 use crate::policy::{Policy, TicketRule};
-use crate::queue::Predecessor;
-use crate::resources::{Environment, Freeze};
-use crate::schedule::Schedule;
-use crate::sessions::OwedReview;
-use crate::state::StateName;
-use crate::time::{instant_in_words, length_in_words};
-use crate::zone::Tz;
+use crate::support::sessions::OwedReview;
+use crate::support::state::StateName;
+use crate::timing::queue::Predecessor;
+use crate::timing::schedule::Schedule;
+use crate::timing::time::{instant_in_words, length_in_words};
+use crate::timing::zone::Tz;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;

@@ -3,11 +3,11 @@
 
 use crate::break_glass::Sessions;
 use crate::ids::{BindingId, ClusterId, EnvironmentId, MemberId, OrgRoleId, ProjectId, RequestId, TeamId, TemplateId};
-use crate::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::organization::resources::{Cluster, Directory, Environment, Project, Target};
 use crate::policy::draft::QuorumBody;
 use crate::policy::{Binding, Conditions, Mode, Place, Policy, PolicyBody, PolicySet, Quorum, Scope, Template};
 use crate::request::RequestInput;
-use crate::resources::{Cluster, Directory, Environment, Project, Target};
 use crate::{Action, Facts, Settings, Timestamp};
 use std::collections::BTreeSet;
 use uuid::Uuid;

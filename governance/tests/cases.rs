@@ -1,6 +1,6 @@
 //! Runs policy test files: our own examples, and the cases collected from other projects' tests.
 
-use governance::cases;
+use governance::authoring::cases;
 use std::path::{Path, PathBuf};
 
 /// Returns the YAML and JSON files in a folder, sorted by path.

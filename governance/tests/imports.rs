@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 /// Maps each top-level module to the modules that it imports.
 type ImportGraph = BTreeMap<String, BTreeSet<String>>;
 
-/// These folders only group modules, which the crate's root re-exports.
+/// These folders only group modules, so each module in them is judged alone.
 const GROUPS: [&str; 7] = ["authoring", "delivery", "organization", "payloads", "reporting", "support", "timing"];
 
 #[test]
@@ -16,6 +16,7 @@ fn governance_has_no_import_cycles() {
     let graph = build_import_graph("governance");
     assert!(graph["request"].contains("policy"), "imports are found");
     assert!(graph["superseding"].contains("action"), "modules in folders are found");
+    assert!(graph["wire"].contains("people"), "paths through folders are found");
     assert_no_cycle(graph);
 }
 
@@ -57,7 +58,7 @@ fn find_cycle(graph: &ImportGraph) -> Vec<&str> {
 
 fn build_import_graph(package: &str) -> ImportGraph {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(package).join("src");
-    let passed_on = parse_reexports(&fs::read_to_string(src.join("lib.rs")).unwrap());
+    let passed_on = parse_reexports(&read_source(&src.join("lib.rs")));
     let mut imports = ImportGraph::new();
     for path in list_modules(&src) {
         let module = path.file_stem().unwrap().to_str().unwrap().to_owned();
@@ -94,10 +95,10 @@ fn parse_reexports(root: &str) -> BTreeMap<String, String> {
         let names = names.trim_matches(['{', '}']).split(", ").map(str::to_owned);
         names.map(|name| (name, module.to_owned())).collect::<Vec<_>>()
     };
-    lines.filter(|(module, _)| !GROUPS.contains(module)).flat_map(names).collect()
+    lines.flat_map(names).collect()
 }
 
-/// Reads the source of a file or folder, without comments and tests.
+/// Reads the source of a file or folder, without comments and tests, and without the [`GROUPS`] in its paths.
 fn read_source(path: &Path) -> String {
     if path.file_name().is_some_and(|name| name == "tests") {
         return String::new();
@@ -107,7 +108,11 @@ fn read_source(path: &Path) -> String {
     }
     let text = fs::read_to_string(path).unwrap();
     let without_tests = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
-    without_tests.lines().map(|line| format!("{}\n", line.split("//").next().unwrap_or_default())).collect()
+    let code = without_tests.lines().map(|line| format!("{}\n", line.split("//").next().unwrap_or_default())).collect();
+    let without_group = |code: String, group: &&str| {
+        code.replace(&format!("crate::{group}::"), "crate::").replace(&format!("pub use {group}::"), "pub use ")
+    };
+    GROUPS.iter().fold(code, without_group)
 }
 
 /// Returns the first path segment after each `crate::`, such as `a` and `c` for `crate::{a::b, c}`.

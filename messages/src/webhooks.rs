@@ -5,8 +5,8 @@ use crate::outgoing::{
 };
 use governance::Timestamp;
 use governance::event::EventKind;
-use governance::fields::{FieldErrors, check_hours, required_line};
 use governance::ids::{DeliveryId, EventId, WebhookId};
+use governance::support::fields::{FieldErrors, check_hours, required_line};
 use governance::wire::Ref;
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,9 @@
 
 use crate::changes::{compare_states, has_secrets};
 use governance::Timestamp;
-use governance::comparison::{Base, Comparison};
-use governance::evidence::ApprovalBasis;
-use governance::payload::Payload;
+use governance::payloads::comparison::{Base, Comparison};
+use governance::payloads::payload::Payload;
+use governance::reporting::evidence::ApprovalBasis;
 use governance::request::Request;
 
 /// `request` must have succeeded.

@@ -56,7 +56,7 @@ fn parse_unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
 /// then old lines after `<` and new lines after `>`).
 fn parse_without_hunks(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     // Don't parse Terraform plans: their signs are indented, and `-/+` isn't a removed line.
-    if super::changes::is_text_plan(&governance::terminal::strip_colours(text)) {
+    if super::changes::is_text_plan(&governance::support::terminal::strip_colours(text)) {
         return None;
     }
     let is_helm_heading = |line: &str| {

@@ -3,9 +3,9 @@
 use super::{
     DiffLine, Language, Row, Rows, SECRET_MASK, compare, find_secrets_as, normalize_json_pair, patch, read_changes,
 };
-use governance::change_summary::PayloadFormat;
-use governance::payload::Payload;
-use governance::terminal::strip_colours;
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::payload::Payload;
+use governance::support::terminal::strip_colours;
 use std::ops::Range;
 use std::time::Instant;
 

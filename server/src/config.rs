@@ -25,7 +25,7 @@ pub struct Cli {
 
 /// Returns the text for `--version`, which adds the edition of the time zone data to the output of `-V`.
 fn long_version_text() -> String {
-    t!(help.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
+    t!(help.version, version = env!("CARGO_PKG_VERSION"), edition = governance::timing::zone::edition())
 }
 
 /// The subcommands of `server`.

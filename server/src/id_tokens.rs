@@ -2,7 +2,7 @@
 
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::pipelines::{JobClaims, RunClaims};
+use governance::delivery::pipelines::{JobClaims, RunClaims};
 use openidconnect::core::CoreJwsSigningAlgorithm;
 use serde::Deserialize;
 use service::service_accounts::job;

@@ -1,7 +1,7 @@
 //! Reads the environment's variables as operators mean them: an empty one is unset, and a mistyped one gets a warning.
 
 use clap::{Arg, Command, CommandFactory, FromArgMatches};
-use governance::nearest::nearest;
+use governance::support::nearest::nearest;
 
 use crate::command_help::hide_unused_settings;
 use crate::config::Cli;

@@ -13,7 +13,7 @@ use axum::response::{IntoResponse, Response};
 use axum_test::{TestResponse, TestServer};
 use chrono::TimeDelta;
 use governance::StateName;
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
 use governance::wire::directory::{EnvironmentBody, ProjectBody};
 use governance::wire::executors::{ExecutorBody, ExecutorCreated};
 use governance::wire::requests::{OpenBody, PayloadBody, RequestView, TargetBody};

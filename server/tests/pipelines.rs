@@ -12,7 +12,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chrono::TimeDelta;
 use governance::CodeHost;
-use governance::pipelines::TrustedPipelineBody;
+use governance::delivery::pipelines::TrustedPipelineBody;
 use governance::wire::directory::ClusterBody;
 use governance::wire::service_accounts::{CodeHostNames, ServiceAccountBody};
 use openidconnect::core::{CoreJsonWebKeySet, CoreJwsSigningAlgorithm, CoreRsaPrivateSigningKey};

@@ -14,7 +14,7 @@ mod timeline;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, MemberId};
-use governance::resources::Target;
+use governance::organization::resources::Target;
 use governance::samples::noon;
 use service::audit::{self, AuditFilter};
 use service::page::PageRequest;

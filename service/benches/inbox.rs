@@ -12,8 +12,8 @@ mod history;
 mod support;
 
 use governance::ids::MemberId;
+use governance::organization::resources::Target;
 use governance::policy::{Mode, PolicyBody, PolicyMatch};
-use governance::resources::Target;
 use governance::samples::{noon, production_gate_body};
 use history::History;
 use sea_orm::sea_query::Expr;

@@ -6,7 +6,7 @@
 
 use crate::LogThrottle;
 use crate::store::Outage;
-use governance::impact::Impact;
+use governance::authoring::impact::Impact;
 use governance::{FieldErrors, Permission, Refusal};
 use std::panic::Location;
 use std::sync::{Mutex, PoisonError};

@@ -1,10 +1,10 @@
 //! Input validators that several operations share. Each adds its findings to `errors` and returns the normalized value.
 
 use email_address::{EmailAddress, Options};
-use governance::fields::{self, required_line};
-use governance::labels::{self, Labels};
-use governance::resources::Directory;
-use governance::zone::Tz;
+use governance::organization::labels::{self, Labels};
+use governance::organization::resources::Directory;
+use governance::support::fields::{self, required_line};
+use governance::timing::zone::Tz;
 use governance::{FieldErrors, Place};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -78,7 +78,7 @@ pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &s
     for text in texts.iter().filter(|text| !text.trim().is_empty()) {
         let alias = required_line(errors, field, text, 255);
         reject_uuid(errors, field, &alias);
-        let same = |other: &str| governance::names::same(other, &alias);
+        let same = |other: &str| governance::support::names::same(other, &alias);
         if !same(name) && !aliases.iter().any(|other| same(other)) {
             aliases.push(alias);
         }

@@ -1,6 +1,6 @@
 //! Replays a policy against recent requests to show how it would have treated them. Writes nothing.
 //!
-//! The replay uses the current members and resources. See [`governance::replay`].
+//! The replay uses the current members and resources. See [`governance::authoring::replay`].
 
 use crate::bindings::resolve_place;
 use crate::store::Tx;
@@ -8,9 +8,9 @@ use crate::store::organization::facts;
 use crate::store::policies::{self, replay};
 use crate::{Caller, Error, OrInternal, System};
 use chrono::TimeDelta;
+use governance::authoring::replay::{Replay, ReplayTally};
 use governance::ids::{MemberId, TemplateId};
 use governance::policy::{Binding, Mode, Policy, Template};
-use governance::replay::{Replay, ReplayTally};
 use governance::wire::Ref;
 use governance::wire::policies::PlaceBody;
 use governance::wire::replays::{
@@ -201,29 +201,31 @@ async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) ->
     let ids = tally.groups.values().flat_map(|group| &group.listed).map(|listed| listed.id);
     let details = replay::load_summaries(tx, ids).await?;
     let member_ref = |id: &MemberId| Ref::new(id.0, facts.roster.member_name(*id));
-    let group =
-        |(difference, group): (&governance::replay::Difference, &governance::replay::DifferenceGroup)| ReplayGroup {
-            difference: *difference,
-            says: group.describe(*difference),
-            extra_approvals: group.extra_approvals,
-            count: group.count,
-            requests: (group.listed.iter())
-                .filter_map(|listed| {
-                    let details = details.get(&listed.id)?;
-                    Some(ReplayedRequest {
-                        id: listed.id,
-                        number: details.number,
-                        action: details.action,
-                        verb: details.verb.clone(),
-                        target: details.target_name.clone(),
-                        requester: member_ref(&details.requester),
-                        created_at: details.opened_at,
-                        gained: listed.gained.iter().map(member_ref).collect(),
-                        lost: listed.lost.iter().map(member_ref).collect(),
-                        quorum: listed.quorum,
-                    })
+    let group = |(difference, group): (
+        &governance::authoring::replay::Difference,
+        &governance::authoring::replay::DifferenceGroup,
+    )| ReplayGroup {
+        difference: *difference,
+        says: group.describe(*difference),
+        extra_approvals: group.extra_approvals,
+        count: group.count,
+        requests: (group.listed.iter())
+            .filter_map(|listed| {
+                let details = details.get(&listed.id)?;
+                Some(ReplayedRequest {
+                    id: listed.id,
+                    number: details.number,
+                    action: details.action,
+                    verb: details.verb.clone(),
+                    target: details.target_name.clone(),
+                    requester: member_ref(&details.requester),
+                    created_at: details.opened_at,
+                    gained: listed.gained.iter().map(member_ref).collect(),
+                    lost: listed.lost.iter().map(member_ref).collect(),
+                    quorum: listed.quorum,
                 })
-                .collect(),
-        };
+            })
+            .collect(),
+    };
     Ok(tally.groups.iter().map(group).collect())
 }

@@ -14,7 +14,7 @@ mod secrets;
 mod tolerances;
 
 use admission::{Allowance, ArgoCdAccounts, Change, Classified, Context, Review, SecretKey};
-use governance::resources::GateSettings;
+use governance::organization::resources::GateSettings;
 use serde_json::Value;
 use std::fs;
 use std::path::PathBuf;

@@ -1,6 +1,6 @@
 use crate::{capture, change, classify, edited, names};
 use admission::{Change, Classified, Proposal, ReleaseHistory};
-use governance::danger::{Danger, Doubt};
+use governance::payloads::danger::{Danger, Doubt};
 use serde_json::json;
 
 fn propose(change: &Change) -> Proposal {

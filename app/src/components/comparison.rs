@@ -1,6 +1,6 @@
 //! Shows how two versions of a policy differ, and whether the new one is weaker or stronger.
 
-use governance::analysis::{Change, PolicyFinding};
+use governance::authoring::analysis::{Change, PolicyFinding};
 use governance::policy::describe::FieldChange;
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;

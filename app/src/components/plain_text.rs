@@ -1,7 +1,7 @@
 //! Renders reasons and results. They aren't treated as Markdown, because pipelines write them as often as people do.
 
-use governance::markdown;
-use governance::terminal::{Colour, TerminalStyle, collapse_progress};
+use governance::support::markdown;
+use governance::support::terminal::{Colour, TerminalStyle, collapse_progress};
 use leptos::prelude::*;
 use words::view;
 

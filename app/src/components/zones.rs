@@ -1,6 +1,6 @@
 //! Time zone suggestions for text fields.
 
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use leptos::prelude::*;
 
 use super::datalist::{Suggestion, datalist};

@@ -1,6 +1,6 @@
 //! The state of a form: stored values at first, and the submitted values and errors after a refusal.
 
-use governance::impact::Impact;
+use governance::authoring::impact::Impact;
 
 use crate::AppError;
 

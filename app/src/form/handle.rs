@@ -1,6 +1,6 @@
 //! A copyable handle to a form's state, shared by all of its fields.
 
-use governance::impact::Impact;
+use governance::authoring::impact::Impact;
 use leptos::prelude::*;
 
 use super::FormState;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 use governance::wire::studio::{EditorData, StudioFacts};
 use governance::{Roster, Timestamp};
 use leptos::prelude::*;

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use chrono::{DateTime, Offset, SecondsFormat, TimeDelta, TimeZone, Utc};
-use governance::zone::offset_in_words;
+use governance::timing::zone::offset_in_words;
 use leptos::prelude::*;
 
 /// Formats a time relative to `now` in its largest unit, such as "just now", "3 hours ago" or "in 2 days".

@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Datelike, Days, NaiveDate};
 use governance::Timestamp;
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use leptos::prelude::*;
 
 use crate::moment::Moment;

@@ -8,7 +8,7 @@ pub(crate) use trust::variable_for;
 pub(crate) use trust::{Trust, Verifier};
 
 use governance::CodeHost;
-use governance::pipelines::TrustedPipeline;
+use governance::delivery::pipelines::TrustedPipeline;
 
 use crate::components::settings::shell_quote;
 use crate::manual::FILES;

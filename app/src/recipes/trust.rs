@@ -1,6 +1,6 @@
 //! Writes the commands that make another system trust Countersign's tokens, and those that use a token there.
 
-use governance::resources::MEMBER_USER_PREFIX;
+use governance::organization::resources::MEMBER_USER_PREFIX;
 use serde_json::{Value, json};
 
 use crate::components::settings::shell_quote;

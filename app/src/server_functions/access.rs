@@ -1,8 +1,8 @@
 //! The server function that sets the access to a project or a cluster.
 
-use governance::grants::AccessMode;
 use governance::ids::{ClusterId, ProjectId};
-use governance::payload::Digest;
+use governance::organization::grants::AccessMode;
+use governance::payloads::payload::Digest;
 use governance::wire::grants::AccessBody;
 use leptos::prelude::*;
 use service::resource_access;

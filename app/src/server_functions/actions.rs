@@ -1,6 +1,6 @@
 //! Server functions for custom actions.
 
-use governance::action::{Action, ActionBody, CustomKey, ready_made};
+use governance::organization::action::{Action, ActionBody, CustomKey, ready_made};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use service::actions;

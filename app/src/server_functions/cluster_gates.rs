@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use governance::FieldErrors;
 use governance::ids::{ClusterId, RequestId};
-use governance::resources::GateMode;
-use governance::visible::one_line;
+use governance::organization::resources::GateMode;
+use governance::support::visible::one_line;
 use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateInput};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};

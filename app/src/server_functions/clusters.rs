@@ -1,7 +1,7 @@
 //! Server functions that create, update and delete clusters.
 
 use governance::ids::ClusterId;
-use governance::labels::parse_labels;
+use governance::organization::labels::parse_labels;
 use governance::policy::production::preset_cluster_environment;
 use governance::wire::directory::ClusterBody;
 use leptos::prelude::*;

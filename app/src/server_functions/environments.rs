@@ -2,7 +2,7 @@
 
 use governance::Action;
 use governance::ids::{ClusterId, EnvironmentId};
-use governance::labels::parse_labels;
+use governance::organization::labels::parse_labels;
 use governance::policy::production::preset_counts_as;
 use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;

@@ -1,7 +1,7 @@
 //! Server functions that manage members, including duplicates: two members who turn out to be the same person.
 
 use governance::ids::MemberId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::wire::directory::MemberBody;
 use governance::wire::privacy::ErasureBody;
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! Server functions that create, update and delete org roles.
 
 use governance::ids::OrgRoleId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::wire::directory::OrgRoleBody;
 use leptos::prelude::*;
 use service::Idempotency;

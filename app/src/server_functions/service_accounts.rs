@@ -1,9 +1,9 @@
 //! Server functions for service accounts, their API tokens and their trusted pipelines.
 
 use governance::CodeHost;
+use governance::delivery::pipelines::TrustedPipelineBody;
 use governance::ids::MemberId;
-use governance::payload::Digest;
-use governance::pipelines::TrustedPipelineBody;
+use governance::payloads::payload::Digest;
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
 use leptos::prelude::*;

@@ -1,6 +1,6 @@
 //! Server functions for single sign-on: join rules, group mappings and SCIM tokens.
 
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::wire::single_sign_on::{GroupBody, JoiningBody, ScimBody, SignOnBody};
 use leptos::prelude::*;
 use service::Idempotency;

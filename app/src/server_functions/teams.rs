@@ -1,7 +1,7 @@
 //! Server functions that create, update and delete teams.
 
 use governance::ids::TeamId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::wire::directory::TeamBody;
 use leptos::prelude::*;
 use service::Idempotency;

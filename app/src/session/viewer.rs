@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use governance::Permission;
-use governance::action::Actions;
 use governance::audit::Fault;
 use governance::ids::EnvironmentId;
+use governance::organization::action::Actions;
+use governance::timing::zone::Tz;
 use governance::wire::accounts::Membership;
 use governance::wire::notifications::{AlertView, NotificationView};
-use governance::zone::Tz;
 use service::audit;
 use service::break_glass::{self, VisibleActiveSessions};
 use service::notifications::{self, NotificationBell};

@@ -1,6 +1,6 @@
 //! The time zone in which a browser's pages show times.
 
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use tower_cookies::cookie::SameSite;
 use tower_cookies::cookie::time::Duration;
 use tower_cookies::{Cookie, Cookies};

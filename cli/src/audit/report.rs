@@ -6,7 +6,7 @@ use crate::period::PeriodArgs;
 use crate::target_filter::TargetFilter;
 use crate::{Streams, exit};
 use governance::audit::ExportStream;
-use governance::report::{Report, ReportFormat, ReportStatus, ReportStream, Section, Selection};
+use governance::reporting::report::{Report, ReportFormat, ReportStatus, ReportStream, Section, Selection};
 use std::fs::{self, File};
 use std::io::{self, Write};
 

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use governance::pipelines::{MAX_COMMIT_BYTES, MAX_COMMITS};
+use governance::delivery::pipelines::{MAX_COMMIT_BYTES, MAX_COMMITS};
 use std::io::{Read, Write};
 use std::process::{Command, Stdio};
 use std::sync::mpsc;

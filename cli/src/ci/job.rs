@@ -3,8 +3,8 @@
 
 use super::non_empty_var;
 use crate::client::CliFailure;
-use governance::change_summary::MAX_LEG_BYTES;
-use governance::pipelines::{MAX_AUTHOR_BYTES, MERGE_QUEUE_BOT};
+use governance::delivery::pipelines::{MAX_AUTHOR_BYTES, MERGE_QUEUE_BOT};
+use governance::payloads::change_summary::MAX_LEG_BYTES;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::process::{Command, Stdio};

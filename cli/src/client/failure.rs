@@ -3,8 +3,8 @@
 use super::Flags;
 use crate::exit;
 use crate::output::{BOLD, DIM, RED, reveal_controls};
+use governance::authoring::impact::{Impact, PolicyImpact};
 use governance::ids::RequestId;
-use governance::impact::{Impact, PolicyImpact};
 use governance::wire::requests::RequestRef;
 use governance::{Digest, FieldError, Violation};
 use serde::Deserialize;

@@ -179,8 +179,8 @@ impl Client {
     ) -> Result<T, CliFailure> {
         let headers = [
             (KEY_HEADER, Some(key)),
-            (governance::change_summary::LEG_HEADER, leg),
-            (governance::pipelines::COMMIT_AUTHOR_HEADER, commit_author),
+            (governance::payloads::change_summary::LEG_HEADER, leg),
+            (governance::delivery::pipelines::COMMIT_AUTHOR_HEADER, commit_author),
         ];
         if body.commits.is_some() {
             let opened = self.retrier.run_idempotent(|| {

@@ -6,7 +6,7 @@ use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{BOLD, DIM, GREEN, OutputFormat, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::Digest;
-use governance::policy_file::Plan;
+use governance::authoring::policy_file::Plan;
 use governance::wire::policies::Gated;
 use serde::Serialize;
 use std::io;

@@ -3,9 +3,9 @@
 use crate::client::{Client, ServerArgs, present_params};
 use crate::output::{BOLD, GREEN, OutputFormat, RED, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
-use governance::analysis::ApprovalNeed;
-use governance::resources::GateMode;
-use governance::visible::sanitize;
+use governance::authoring::analysis::ApprovalNeed;
+use governance::organization::resources::GateMode;
+use governance::support::visible::sanitize;
 use governance::wire::coverage::{CoverageItem, CoverageView};
 use std::io::{self, Write};
 

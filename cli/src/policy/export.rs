@@ -3,7 +3,7 @@
 use crate::client::{Client, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
-use governance::policy_file::PolicyFile;
+use governance::authoring::policy_file::PolicyFile;
 use std::io;
 
 /// The arguments of `policy export`.

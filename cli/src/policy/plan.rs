@@ -8,7 +8,7 @@ use super::sources::PolicySources;
 use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit};
-use governance::policy_file::Plan;
+use governance::authoring::policy_file::Plan;
 use std::io;
 
 /// The arguments of `policy plan`.

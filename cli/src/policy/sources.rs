@@ -5,8 +5,9 @@ use crate::client::CliFailure;
 use crate::output::{BOLD, RED, YELLOW};
 use crate::{Streams, exit, value_or_status};
 use anstyle::Style;
-use governance::policy_file::PolicyFile;
-use governance::{FieldError, yaml};
+use governance::FieldError;
+use governance::authoring::policy_file::PolicyFile;
+use governance::support::yaml;
 use std::io::{self, Write};
 
 /// The policy files from the command line, and their merged contents.

@@ -1,10 +1,10 @@
 //! Short descriptions of a request's state, for progress output.
 
 use crate::output::{RED, YELLOW, format_detail, format_duration, join_names, sanitize};
-use governance::comparison::Comparison;
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
+use governance::delivery::pipelines::CommitRange;
 use governance::gate::Gate;
-use governance::pipelines::CommitRange;
+use governance::payloads::comparison::Comparison;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutionView;
 use governance::wire::requests::{CancellationView, PolicyProgress, RequestView, RequestWithContext, ReviewView};

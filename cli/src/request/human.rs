@@ -6,9 +6,9 @@ use crate::progress::{
     token_not_covered_notice, whole_payload_note,
 };
 use anstyle::Style;
-use governance::change_summary::ChangeSummary;
-use governance::markdown::strip_markdown;
+use governance::payloads::change_summary::ChangeSummary;
 use governance::request::Verdict;
+use governance::support::markdown::strip_markdown;
 use governance::wire::executors::ExecutorRef;
 use governance::wire::requests::{PolicyProgress, RequestProgress, RequestView, RequestWithContext, ReviewView};
 use governance::{StateName, Timestamp};

@@ -6,11 +6,11 @@ use crate::output::{DIM, GREEN, RED, YELLOW, reveal_controls, sanitize};
 use crate::progress::change_lines;
 use anstyle::Style;
 use governance::StateName;
-use governance::change_summary::PayloadFormat;
-use governance::comparison::Comparison;
-use governance::payload::{BoundFile, BoundInputs};
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::comparison::Comparison;
+use governance::payloads::payload::{BoundFile, BoundInputs};
 use governance::request::ACCESS_MEDIA_TYPE;
-use governance::visible::cut;
+use governance::support::visible::cut;
 use governance::wire::requests::{DiscussionView, PayloadText, RequestView, RequestWithContext};
 use std::io::{self, Write};
 

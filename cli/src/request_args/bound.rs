@@ -1,7 +1,7 @@
 //! Computes digests of the files and folders that `--bind` ties to an approval (docs/reference/payload-digest.md).
 
 use crate::client::CliFailure;
-use governance::payload::{BoundFile, Digest};
+use governance::payloads::payload::{BoundFile, Digest};
 use sha2::{Digest as _, Sha256};
 use std::fmt::Display;
 use std::fs::{self, File};

@@ -3,7 +3,7 @@
 
 use super::{PayloadInput, bound};
 use crate::client::CliFailure;
-use governance::payload::{BoundInputs, Digest};
+use governance::payloads::payload::{BoundInputs, Digest};
 
 pub struct RequestInputs {
     pub payload: PayloadInput,

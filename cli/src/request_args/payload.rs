@@ -6,7 +6,7 @@
 use crate::client::CliFailure;
 use crate::encoding::{Encoding, decode};
 use governance::Action;
-use governance::payload::{Digest, ExactJson, JsonError, digest};
+use governance::payloads::payload::{Digest, ExactJson, JsonError, digest};
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
 use governance::wire::requests::PayloadBody;
 use reader::is_empty_payload;

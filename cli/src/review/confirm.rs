@@ -3,7 +3,7 @@
 use crate::output::{YELLOW, is_yes, sanitize};
 use crate::progress::superseded_notice;
 use crate::request::Reading;
-use governance::action::Risk;
+use governance::organization::action::Risk;
 use governance::request::Verdict;
 use std::io::{self, Write};
 

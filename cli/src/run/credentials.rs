@@ -3,7 +3,7 @@
 use super::RunContext;
 use crate::client::CliFailure;
 use crate::output::{YELLOW, sanitize};
-use governance::credentials::{ReviewLevel, check_audiences};
+use governance::delivery::credentials::{ReviewLevel, check_audiences};
 use governance::wire::credentials::{Credential, IssuerView};
 use serde::Deserialize;
 use std::fs::Permissions;

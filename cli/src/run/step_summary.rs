@@ -4,7 +4,7 @@ use crate::exit;
 use crate::output::sanitize;
 use crate::progress::describe_outcome;
 use governance::request::Verdict;
-use governance::terminal::strip_colours;
+use governance::support::terminal::strip_colours;
 use governance::wire::requests::{RequestWithContext, ReviewView};
 use std::fs::OpenOptions;
 use std::io::Write;

@@ -5,7 +5,7 @@ use crate::client::{Client, ServerArgs, present_params};
 use crate::output::{BOLD, OutputFormat, sanitize, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::Mode;
-use governance::time::instant_in_words;
+use governance::timing::time::instant_in_words;
 use governance::wire::schedules::CalendarView;
 use std::io::{self, Write};
 

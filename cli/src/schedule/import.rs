@@ -3,7 +3,7 @@
 use crate::client::{CliFailure, Client, ServerArgs};
 use crate::policy::read_text;
 use crate::{Streams, exit, value_or_status};
-use governance::policy_file::{PolicyFile, ScheduleEntry};
+use governance::authoring::policy_file::{PolicyFile, ScheduleEntry};
 use governance::wire::schedules::{CalendarFileBody, ImportedWindows};
 use std::io;
 

@@ -30,7 +30,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 fn print_schedule(view: &ScheduleView, out: &mut dyn Write) -> io::Result<()> {
-    let zone = view.schedule.zone(governance::zone::Tz::UTC).unwrap_or_default();
+    let zone = view.schedule.zone(governance::timing::zone::Tz::UTC).unwrap_or_default();
     let state = if view.closed { t!(schedules.closed_now) } else { t!(schedules.open_now) };
     let name = sanitize(&view.schedule.name);
     writeln!(out, "{}", t!(schedules.heading, BOLD, name, state, DIM, zone, version = view.version))?;

@@ -5,9 +5,9 @@ mod import;
 mod list;
 
 use crate::Streams;
-use governance::time::instant_in_words;
+use governance::timing::time::instant_in_words;
+use governance::timing::zone::Tz;
 use governance::wire::schedules::ClosedPeriod;
-use governance::zone::Tz;
 use std::io;
 
 /// The arguments of `schedule`.

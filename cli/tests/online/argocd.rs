@@ -2,7 +2,7 @@
 
 use crate::fake_server::FakeServer;
 use crate::process::{FinishedProcess, RunToCompletion, Sandbox};
-use governance::danger::Danger;
+use governance::payloads::danger::Danger;
 use reader::read_changes;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! An organization of 2,000 members and 200 teams, for benchmarks.
 
 use governance::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
-use governance::people::{Member, OrgRole, Team};
+use governance::organization::people::{Member, OrgRole, Team};
 use governance::policy::{Approvers, Conditions, Quorum};
 use governance::{Permission, Policy, Roster, Scope, Template};
 use std::collections::BTreeSet;

@@ -7,7 +7,7 @@ use super::timestamp_format;
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId};
 use crate::ids::{RequestId, TokenId};
-use crate::resources::Target;
+use crate::organization::resources::Target;
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
 

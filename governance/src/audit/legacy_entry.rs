@@ -6,7 +6,7 @@ use super::hash::Hash;
 use super::seal::Seal;
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId, RequestId, TokenId};
-use crate::resources::Target;
+use crate::organization::resources::Target;
 use serde_json::Value;
 
 /// A version 1 event, for migrations only. Other code uses [`SealedEntry`], which documents the fields.

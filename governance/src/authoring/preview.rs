@@ -1,19 +1,19 @@
 //! Previews what an unsaved policy would do. The server and the browser compute the same result.
 
-use crate::action::Actions;
 use crate::evaluation::{FeasibilityOutlook, blocked_requesters, suggest_approvers};
-use crate::fields::FieldErrors;
 use crate::gate::BindingPools;
 use crate::ids::TemplateId;
-use crate::list::{abridge, join_with_conjunction};
-use crate::names::sort_key;
-use crate::people::{Member, Permission, Roster};
+use crate::organization::action::Actions;
+use crate::organization::people::{Member, Permission, Roster};
 use crate::policy::approvers::EligibilityReason;
 use crate::policy::clocks::{Clocks, ZoneDatabase};
 use crate::policy::next_days::{LocalTime, clock_changes, next_days};
 use crate::policy::week::{Week, WeekLine};
 use crate::policy::{Policy, PolicyBody, Template, TimeMatch};
-use crate::zone::Tz;
+use crate::support::fields::FieldErrors;
+use crate::support::list::{abridge, join_with_conjunction};
+use crate::support::names::sort_key;
+use crate::timing::zone::Tz;
 use crate::{Scope, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,11 +3,11 @@
 
 use crate::Timestamp;
 use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict};
-use crate::factor::{Confirmation, Factor};
 use crate::facts::Facts;
 use crate::gate::{Gate, GateDecision, Proposed};
 use crate::ids::{MemberId, OrgRoleId};
-use crate::people::{OrgRole, Permission, Roster};
+use crate::organization::factor::{Confirmation, Factor};
+use crate::organization::people::{OrgRole, Permission, Roster};
 use crate::policy::Approval;
 use crate::policy::approvers::EligibilityReason;
 use crate::policy::{Binding, Mode, Policy};

@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::{Permission, Roster};
+use crate::organization::people::{Permission, Roster};
 use crate::refusal::Refusal;
 
 impl SessionEnd {

@@ -2,8 +2,8 @@
 
 use super::{Limits, OwedReview, SessionHistory, Sessions};
 use crate::Timestamp;
-use crate::factor::Confirmation;
 use crate::ids::MemberId;
+use crate::organization::factor::Confirmation;
 use crate::refusal::Refusal;
 use chrono::TimeDelta;
 

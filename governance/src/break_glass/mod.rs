@@ -15,7 +15,7 @@ mod recorded;
 mod review;
 mod start;
 
-pub use crate::sessions::{
+pub use crate::support::sessions::{
     Grant, Limits, OwedReview, ReviewUrgency, Session, SessionEnd, SessionHistory, Sessions, is_holder_authorized,
 };
 pub use review::{FollowUp, SessionReviewReport};

@@ -4,11 +4,11 @@ use super::{Grant, Session, SessionEnd, SessionTransition};
 use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
-use crate::options::parse_instant;
-use crate::sessions::StatedPeriod;
-use crate::zone::Tz;
+use crate::support::fields::FieldErrors;
+use crate::support::sessions::StatedPeriod;
+use crate::timing::options::parse_instant;
+use crate::timing::zone::Tz;
 use chrono::Days;
 
 impl StatedPeriod {

@@ -4,9 +4,9 @@ use super::{Session, SessionTransition};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
 use crate::ids::{FollowUpId, MemberId};
-use crate::people::{Permission, Roster};
+use crate::organization::people::{Permission, Roster};
 use crate::refusal::Refusal;
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use chrono::NaiveDate;
 
 /// A reviewer's report on a session.

@@ -2,11 +2,11 @@
 
 use super::{Grant, Limits, Session, SessionHistory, SessionTransition};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::event::{Actor, Happening};
-use crate::fields::FieldErrors;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
-use crate::resources::Directory;
+use crate::organization::action::Action;
+use crate::organization::resources::Directory;
+use crate::support::fields::FieldErrors;
 use chrono::TimeDelta;
 
 /// A requested session that hasn't started yet.

@@ -22,7 +22,7 @@ use crate::Timestamp;
 use crate::event::{EventKind, Happening, NotificationKind};
 use crate::facts::Settings;
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::request::{Outcome, Request, StateName};
 use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};

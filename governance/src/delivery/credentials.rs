@@ -2,11 +2,11 @@
 //! (docs/guides/credentials.md). `request/credentials.rs` decides who gets one.
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::fields::FieldErrors;
 use crate::ids::{MemberId, OrganizationId};
-use crate::resources::Target;
-use crate::visible::one_line;
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
+use crate::support::fields::FieldErrors;
+use crate::support::visible::one_line;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

@@ -24,9 +24,9 @@ pub use origin::{Origin, RunClaims};
 pub use rerun::{JobLink, Rerun, RerunFailure, RerunPost};
 pub use trust_body::TrustedPipelineBody;
 
-use crate::glob::matches_glob;
-use crate::letters::lower;
-use crate::people::CodeHost;
+use crate::organization::people::CodeHost;
+use crate::support::glob::matches_glob;
+use crate::support::letters::lower;
 use serde::{Deserialize, Serialize};
 
 /// The jobs that a service account trusts. In each pattern, `*` matches any text.

@@ -3,9 +3,9 @@
 use super::contributors::{can_contribute, can_contribute_alone};
 use super::open_stage;
 use crate::ids::MemberId;
-use crate::memo::{ApprovalNeedKey, MemberProfile};
-use crate::people::{Permission, Requesters, Roster};
+use crate::organization::people::{Permission, Requesters, Roster};
 use crate::policy::{Approval, Approvers, Policy, Quorum};
+use crate::support::memo::{ApprovalNeedKey, MemberProfile};
 use std::collections::BTreeSet;
 
 /// Checks whether requests need one member's approval, given directly or by a delegate. An approval is needed if it can

@@ -2,7 +2,7 @@
 
 use super::smallest::{CoverProblem, SearchState};
 use crate::ids::MemberId;
-use crate::people::{Requesters, Roster};
+use crate::organization::people::{Requesters, Roster};
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 use std::iter::repeat_n;

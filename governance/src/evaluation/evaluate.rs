@@ -3,7 +3,7 @@
 use super::matching::distinct_teams;
 use super::{Finding, Rule};
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
-use crate::people::{Member, Requesters, Roster};
+use crate::organization::people::{Member, Requesters, Roster};
 use crate::policy::approvals::NeededApprovals;
 use crate::policy::quorum::with_article;
 use crate::policy::{Approval, Policy};

@@ -6,11 +6,11 @@
 
 use super::supply::ApproverSupply;
 use crate::ids::MemberId;
-use crate::memo::OutlookQuery;
-use crate::names::sort_key;
-use crate::people::{Permission, Requesters, Roster};
+use crate::organization::people::{Permission, Requesters, Roster};
 use crate::policy::Policy;
 use crate::policy::approvers::eligibility;
+use crate::support::memo::OutlookQuery;
+use crate::support::names::sort_key;
 use std::collections::BTreeMap;
 
 /// Whether a policy can be satisfied, with the minimal reasons if it can't.

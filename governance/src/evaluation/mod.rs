@@ -12,7 +12,7 @@ mod stages;
 pub mod suggestion;
 mod supply;
 
-pub use crate::finding::{Finding, Rule};
+pub use crate::authoring::finding::{Finding, Rule};
 pub use approval_need::ApprovalNeedCheck;
 pub use contributors::{can_contribute, possible_contributors};
 pub use evaluate::{MissingRequirement, PolicyVerdict, evaluate};

@@ -4,8 +4,8 @@
 //! they don't know who has access to a restricted project.
 
 use super::{Feasibility, PolicyVerdict, evaluate, feasibility};
-use crate::grants::{AccessScope, Insiders};
-use crate::people::{Member, Requesters, Roster};
+use crate::organization::grants::{AccessScope, Insiders};
+use crate::organization::people::{Member, Requesters, Roster};
 use crate::policy::approvers::{Eligibility, EligibilityReason, eligible};
 use crate::policy::{Approval, Policy};
 

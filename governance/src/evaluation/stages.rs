@@ -1,7 +1,7 @@
 //! Stages, which change who is asked when, and never what satisfies a quorum (docs/reference/timing.md, "Stages").
 
 use super::evaluate;
-use crate::people::{Requesters, Roster};
+use crate::organization::people::{Requesters, Roster};
 use crate::policy::{Approval, Policy};
 
 /// Returns the lowest stage with an unsatisfied policy, if a later stage waits for it.

@@ -2,9 +2,9 @@
 
 use super::smallest::{CoverProblem, NeedKind, SearchState, solve};
 use crate::ids::MemberId;
-use crate::names::sort_key;
-use crate::people::{Requesters, Roster};
+use crate::organization::people::{Requesters, Roster};
 use crate::policy::{Approval, Policy};
+use crate::support::names::sort_key;
 use std::collections::BTreeSet;
 
 /// A smallest set of members whose approvals would satisfy all policies, with their possible substitutes.

@@ -3,7 +3,7 @@
 use super::MissingRequirement;
 use super::matching::Matching;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::people::{Member, Requesters, Roster};
+use crate::organization::people::{Member, Requesters, Roster};
 use crate::policy::Policy;
 use crate::policy::approvers::eligible;
 use std::collections::BTreeMap;

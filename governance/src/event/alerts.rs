@@ -8,7 +8,7 @@
 
 use super::{Event, EventKind};
 use crate::ids::MemberId;
-use crate::people::{OWNER, Permission, Roster};
+use crate::organization::people::{OWNER, Permission, Roster};
 use chrono::TimeDelta;
 use std::collections::BTreeSet;
 

@@ -1,16 +1,16 @@
 //! All event kinds and their details.
 
 use crate::Timestamp;
-use crate::action::Action;
 use crate::audit::FaultKind;
-use crate::execution::GiveUpReason;
-use crate::factor::Factor;
+use crate::delivery::execution::GiveUpReason;
 use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClaimId, MemberId, TeamId, TemplateId};
-use crate::options::RequestOptions;
+use crate::organization::action::Action;
+use crate::organization::factor::Factor;
 use crate::policy::{Mode, Policy};
 use crate::refusal::Violation;
-use crate::state::{Basis, StateName, Verdict};
+use crate::support::state::{Basis, StateName, Verdict};
+use crate::timing::options::RequestOptions;
 use chrono::NaiveDate;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -160,7 +160,7 @@ happenings! {
         confirmed: Option<Factor>,
         /// The chat app in which the review was submitted, if any.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        via: Option<crate::state::ReviewChannel>,
+        via: Option<crate::support::state::ReviewChannel>,
     };
     ReviewRetracted = "request.review_retracted", t!(event_titles.review_retracted);
     RequestCommented = "request.commented", t!(event_titles.request_commented), {

@@ -9,7 +9,7 @@ mod quoting;
 mod report_use;
 mod sentence;
 
-pub use crate::actor::Actor;
+pub use crate::organization::actor::Actor;
 pub use alerts::{Alert, BYPASS_BURST, affected_members, alert_recipients};
 pub use kinds::{DelegationRef, EventKind, Happening, MemberRef, PolicyRef, TeamRef, TriggerRef};
 pub use notice::{AttributedEvent, Notice};
@@ -22,8 +22,8 @@ pub use sentence::frozen_environment;
 
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
-use crate::mode::Mode;
-use crate::resources::Target;
+use crate::organization::resources::Target;
+use crate::support::mode::Mode;
 use serde::{Deserialize, Serialize};
 
 /// An event before the audit log assigns its sequence number.
@@ -46,7 +46,7 @@ pub struct Event {
 impl Event {
     /// Whether the event must be highlighted wherever it's shown: break-glass events, refused claims, bindings that
     /// end or enter test mode, disabled webhooks and a broken audit log. So must events whose evidence
-    /// [weakens protection](crate::evidence::Evidence::weakens).
+    /// [weakens protection](crate::reporting::evidence::Evidence::weakens).
     pub const fn prominent(&self) -> bool {
         self.session.is_some()
             || matches!(

@@ -3,7 +3,7 @@
 use super::quoting::to_plain_text;
 use super::sentence::{join_violations, triggered_by_suffix};
 use super::{Happening, NotificationKind};
-use crate::state::{Basis, StateName, Verdict};
+use crate::support::state::{Basis, StateName, Verdict};
 
 /// An event's details together with the actor's display name.
 #[derive(Clone, Copy, Debug)]

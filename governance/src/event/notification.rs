@@ -1,7 +1,7 @@
 //! The kinds of notifications that members get about a request.
 
 use super::{Actor, Event, EventKind};
-use crate::state::StateName;
+use crate::support::state::StateName;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 

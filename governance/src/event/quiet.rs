@@ -1,8 +1,8 @@
 //! Quiet hours, during which a member gets no email or Slack message.
 
 use crate::Timestamp;
-use crate::fields::FieldErrors;
-use crate::zone::Tz;
+use crate::support::fields::FieldErrors;
+use crate::timing::zone::Tz;
 use chrono::{DurationRound, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
 

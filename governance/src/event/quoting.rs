@@ -1,7 +1,7 @@
 //! Converts an event's free text to plain text for quoting in email and chat.
 
 use super::EventKind;
-use crate::markdown::{plain, strip_markdown};
+use crate::support::markdown::{plain, strip_markdown};
 
 /// Whether the event's text is a Markdown comment by a person. Other events carry a request's reason or result, which
 /// is rendered with [`plain`].

@@ -2,13 +2,13 @@
 
 use super::ReportUse;
 use super::{DelegationRef, Happening, MemberRef, PolicyRef, TriggerRef};
-use crate::factor::Factor;
 use crate::gate::Gate;
-use crate::people::summarize_names;
+use crate::organization::factor::Factor;
+use crate::organization::people::summarize_names;
 use crate::policy::Mode;
 use crate::refusal::Violation;
-use crate::state::{ACCESS_ENDED, Basis, Verdict, says_access_stopped};
-use crate::time::{day_in_words, duration_in_words, length_in_words};
+use crate::support::state::{ACCESS_ENDED, Basis, Verdict, says_access_stopped};
+use crate::timing::time::{day_in_words, duration_in_words, length_in_words};
 use chrono::TimeDelta;
 
 impl Happening {

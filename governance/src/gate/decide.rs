@@ -2,17 +2,17 @@
 
 use super::{Bypass, Gate, GateDecision, MissingGrant, Origin, freezing, statements_required};
 use crate::Timestamp;
-use crate::action::Action;
-use crate::actor::Actor;
-use crate::danger::Assessment;
 use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
-use crate::options::RequestOptions;
+use crate::organization::action::Action;
+use crate::organization::actor::Actor;
+use crate::organization::resources::Target;
+use crate::payloads::danger::Assessment;
 use crate::policy::{Mode, PolicyMatch, Resolution, ResolveInput};
 use crate::refusal::Violation;
-use crate::resources::Target;
-use crate::sessions::Session;
-use crate::start::{Coverage, longest_cool_off};
+use crate::support::sessions::Session;
+use crate::timing::options::RequestOptions;
+use crate::timing::start::{Coverage, longest_cool_off};
 
 /// The short form of [`Proposed::decide`], for one action on one target, without a payload or options.
 pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {

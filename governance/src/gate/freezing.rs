@@ -1,12 +1,12 @@
 //! Lets the person on call stop releases (docs/reference/rules.md, section 9).
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::actor::Actor;
 use crate::facts::Facts;
-use crate::people::Permission;
+use crate::organization::action::Action;
+use crate::organization::actor::Actor;
+use crate::organization::people::Permission;
+use crate::organization::resources::Target;
 use crate::refusal::Violation;
-use crate::resources::Target;
 
 impl Action {
     /// Returns the permission that a break-glass session for this action supplies. Stopping releases is safe in an

@@ -1,14 +1,14 @@
 //! Finds the resources whose access a request must pass, and words the refusal (docs/reference/rules.md, section 20).
 
-use crate::action::{Action, Definition, Executor};
-use crate::actor::Actor;
 use crate::facts::Facts;
-use crate::grants::{AccessScope, Resource};
 use crate::ids::ClusterId;
-use crate::list::join_with_conjunction;
-use crate::names::sort_key;
+use crate::organization::action::{Action, Definition, Executor};
+use crate::organization::actor::Actor;
+use crate::organization::grants::{AccessScope, Resource};
+use crate::organization::resources::{Directory, Place, Scope, Target};
 use crate::refusal::Violation;
-use crate::resources::{Directory, Place, Scope, Target};
+use crate::support::list::join_with_conjunction;
+use crate::support::names::sort_key;
 
 /// Returns the targets' projects, and their clusters if the action is one for clusters. `host` is the cluster of a target
 /// that names none. Changes of policies and starts of break-glass belong to the whole organization.

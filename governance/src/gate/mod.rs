@@ -14,15 +14,15 @@ pub use grants::{access_scope, current_access_scope};
 pub use pools::BindingPools;
 pub use requestable::Requestable;
 
-use crate::action::Action;
+use crate::authoring::finding::Finding;
 use crate::facts::Facts;
-use crate::finding::Finding;
 use crate::ids::MemberId;
-use crate::options::RequestOptions;
+use crate::organization::action::Action;
+use crate::organization::resources::{BoundSchedule, Target};
 use crate::policy::{Mode, PolicyMatch, UnknownTrigger, can_ever_apply};
 use crate::refusal::Violation;
-use crate::resources::{BoundSchedule, Target};
-use crate::sessions::Session;
+use crate::support::sessions::Session;
+use crate::timing::options::RequestOptions;
 use serde::{Deserialize, Serialize};
 
 /// The decision for a new request.

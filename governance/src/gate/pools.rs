@@ -4,16 +4,16 @@
 //! exists.
 
 use super::{access_scope, current_access_scope};
-use crate::action::Action;
 use crate::evaluation::{ApproverPool, FeasibilityOutlook, outlook};
 use crate::facts::Facts;
-use crate::grants::Insiders;
 use crate::ids::MemberId;
-use crate::letters::capital;
-use crate::list::abridge;
-use crate::people::Roster;
+use crate::organization::action::Action;
+use crate::organization::grants::Insiders;
+use crate::organization::people::Roster;
+use crate::organization::resources::{Directory, Place, Scope, Target};
 use crate::policy::{Policy, Template};
-use crate::resources::{Directory, Place, Scope, Target};
+use crate::support::letters::capital;
+use crate::support::list::abridge;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Further sentences about missing approvers are left out.

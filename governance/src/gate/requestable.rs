@@ -2,12 +2,12 @@
 
 use super::{MissingGrant, Origin};
 use crate::Timestamp;
-use crate::action::Action;
-use crate::actor::Actor;
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::Permission;
-use crate::resources::{Place, Scope};
+use crate::organization::action::Action;
+use crate::organization::actor::Actor;
+use crate::organization::people::Permission;
+use crate::organization::resources::{Place, Scope};
 use std::collections::BTreeSet;
 
 /// The actions and targets that a member can request in person.

@@ -2,8 +2,8 @@
 //!
 //! Labels are stored as entered. Keys and values are compared like names, ignoring case.
 
-use crate::fields::FieldErrors;
-use crate::names;
+use crate::support::fields::FieldErrors;
+use crate::support::names;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Label values by key.

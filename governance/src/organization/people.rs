@@ -7,20 +7,20 @@ mod duplicates;
 mod grants;
 mod list_parser;
 
-pub use crate::permission::Permission;
-pub use crate::requesters::Requesters;
+pub use crate::organization::permission::Permission;
+pub use crate::organization::requesters::Requesters;
 pub(crate) use accounts::starter_name;
 pub use accounts::{CodeHost, ServiceAccount, account_name};
 pub use delegation::Delegation;
 pub use duplicates::Identifiers;
 pub use list_parser::{parse_addresses, parse_people_list};
 
-use crate::action::Action;
-use crate::grants::AccessByResource;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::memo::{Narrowing, RosterCaches};
-use crate::names;
-use crate::shared::Shared;
+use crate::organization::action::Action;
+use crate::organization::grants::AccessByResource;
+use crate::support::memo::{Narrowing, RosterCaches};
+use crate::support::names;
+use crate::support::shared::Shared;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

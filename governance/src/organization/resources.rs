@@ -9,7 +9,7 @@ mod lookup;
 mod place;
 mod schedules;
 
-pub use crate::scope::Scope;
+pub use crate::support::scope::Scope;
 pub use cluster_gate::{
     GATE_TOLERANCES, GateMode, GateSettings, MEMBER_USER_PREFIX, RELEASE_TOLERANCES, SYNC_TOLERANCES,
 };
@@ -19,12 +19,12 @@ pub use place::Place;
 pub use schedules::{BoundSchedule, ScheduleBinding};
 
 use crate::Timestamp;
-use crate::action::{Action, Actions, Definition};
-use crate::fields::FieldErrors;
+use crate::delivery::restore::Restore;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
-use crate::labels::Labels;
-use crate::restore::Restore;
-use crate::shared::Shared;
+use crate::organization::action::{Action, Actions, Definition};
+use crate::organization::labels::Labels;
+use crate::support::fields::FieldErrors;
+use crate::support::shared::Shared;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! Users and groups that an identity provider sends over SCIM, and how they map to members.
 
-use crate::fields::{FieldErrors, required_line};
+use crate::support::fields::{FieldErrors, required_line};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;

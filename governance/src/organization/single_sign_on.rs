@@ -5,7 +5,7 @@
 //! Other teams and org roles stay unchanged.
 
 use crate::ids::{OrgRoleId, TeamId};
-use crate::people::{Member, Roster};
+use crate::organization::people::{Member, Roster};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

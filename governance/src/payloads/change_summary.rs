@@ -12,7 +12,7 @@ pub use heading::Heading;
 pub use images::{Image, ImageReference, ReleaseImages};
 pub use outline::{LEG_HEADER, MAX_LEG_BYTES, ReleaseOutline};
 
-use crate::danger::{Assessment, Danger, Dangers, Doubt};
+use crate::payloads::danger::{Assessment, Danger, Dangers, Doubt};
 use serde::{Deserialize, Serialize};
 
 /// A line names this many of an object's changes, and counts the rest.

@@ -8,12 +8,12 @@ pub use choice::{BaseDoubt, ChosenBase, PastRelease, choose_base};
 pub use legs::LegsInReasons;
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
-use crate::danger::{Assessment, Doubt};
+use crate::delivery::pipelines::Origin;
 use crate::ids::{MemberId, RequestId};
-use crate::people::Roster;
-use crate::pipelines::Origin;
+use crate::organization::action::Action;
+use crate::organization::people::Roster;
+use crate::payloads::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
+use crate::payloads::danger::{Assessment, Doubt};
 use crate::request::Request;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! The kinds of danger in a change, and the `changes` condition of policies (docs/guides/changes.md).
 
-use crate::action::{Action, Executor};
-use crate::finding::{Finding, Rule};
-use crate::list::join_with_conjunction;
+use crate::authoring::finding::{Finding, Rule};
+use crate::organization::action::{Action, Executor};
+use crate::support::list::join_with_conjunction;
 use serde::{Deserialize, Serialize};
 use std::ops::{BitAnd, BitOr, BitOrAssign};
 use std::str::FromStr;
@@ -71,7 +71,7 @@ impl FromStr for Danger {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
         let found = Self::ALL.into_iter().find(|danger| danger.word().eq_ignore_ascii_case(text.trim()));
-        found.ok_or_else(|| t!(dangers.unknown, text = crate::visible::one_line(text, 40)))
+        found.ok_or_else(|| t!(dangers.unknown, text = crate::support::visible::one_line(text, 40)))
     }
 }
 

@@ -6,7 +6,7 @@
 use super::Policy;
 use super::approvers::{Eligibility, IneligibilityReason, eligibility};
 use crate::ids::MemberId;
-use crate::people::{Requesters, Roster};
+use crate::organization::people::{Requesters, Roster};
 use std::iter::once;
 
 /// An approval, identified by who it counts for and who gave it. Sorts by `of` first.

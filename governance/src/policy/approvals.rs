@@ -1,6 +1,6 @@
 //! Describes how many approvals are needed and from whom, without counting anyone twice.
 
-use crate::list::join_with_conjunction;
+use crate::support::list::join_with_conjunction;
 
 /// The approvals that are needed. One approval can meet several of these requirements (docs/reference/rules.md, section 5).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -6,7 +6,7 @@
 
 use super::{Approval, Policy, Template};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::people::{Member, Permission, Requesters, Roster};
+use crate::organization::people::{Member, Permission, Requesters, Roster};
 use crate::policy::quorum::with_article;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -2,11 +2,11 @@
 
 use super::Policy;
 use crate::ids::{BindingId, TemplateId};
-use crate::names;
+use crate::support::names;
 use serde::{Deserialize, Serialize};
 
-pub use crate::mode::Mode;
-pub use crate::resources::{Place, Scope};
+pub use crate::organization::resources::{Place, Scope};
+pub use crate::support::mode::Mode;
 
 /// A template attached to one resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,10 +10,10 @@
 //! changing one affects no environment.
 
 use super::{Mode, Place, Template};
-use crate::action::{Action, CustomAction};
 use crate::ids::{BindingId, ClusterId, ScheduleId, TemplateId};
-use crate::payload::Digest;
-use crate::resources::{BoundSchedule, GateSettings};
+use crate::organization::action::{Action, CustomAction};
+use crate::organization::resources::{BoundSchedule, GateSettings};
+use crate::payloads::payload::Digest;
 use serde::{Deserialize, Serialize};
 
 /// One change to a policy, a binding, a schedule, an action or a gate.

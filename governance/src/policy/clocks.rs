@@ -4,8 +4,8 @@
 //! so the server sends it a table of offsets for a few weeks instead. The same rules run on both.
 
 use crate::Timestamp;
-use crate::schedule::first_second;
-use crate::zone::Tz;
+use crate::timing::schedule::first_second;
+use crate::timing::zone::Tz;
 use chrono::{Offset, TimeDelta, TimeZone};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -5,12 +5,12 @@ use super::labels::RequiredLabels;
 use super::next_days::LocalTime;
 use super::ticket::TicketRule;
 use crate::Timestamp;
-use crate::danger::Dangers;
-use crate::finding::{Finding, Rule};
-use crate::labels::EffectiveLabels;
-use crate::letters::lower;
-use crate::resources::{Directory, EnvironmentNames, Target};
-use crate::zone::Tz;
+use crate::authoring::finding::{Finding, Rule};
+use crate::organization::labels::EffectiveLabels;
+use crate::organization::resources::{Directory, EnvironmentNames, Target};
+use crate::payloads::danger::Dangers;
+use crate::support::letters::lower;
+use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
@@ -165,7 +165,7 @@ pub enum TimeMatch {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Conditions {
-    /// Names of environments, compared by [`crate::names::same`].
+    /// Names of environments, compared by [`crate::support::names::same`].
     pub environments: BTreeSet<String>,
     /// The labels that the target's environment or cluster must have.
     #[serde(default, skip_serializing_if = "RequiredLabels::is_empty")]
@@ -175,7 +175,7 @@ pub struct Conditions {
     /// The time zone for weekdays and hours. Defaults to the organization's.
     pub timezone: Option<Tz>,
     pub time_match: TimeMatch,
-    /// The dangers of which the payload must have one. See [`crate::danger::Assessment::meets`].
+    /// The dangers of which the payload must have one. See [`crate::payloads::danger::Assessment::meets`].
     #[serde(default, skip_serializing_if = "Dangers::is_empty")]
     pub changes: Dangers,
     /// Whether requests under the policy must give a reason. Doesn't affect whether the policy applies.
@@ -296,7 +296,7 @@ impl Conditions {
     pub(crate) fn schedule_beyond(&self, other: &Self) -> Option<&str> {
         self.during
             .as_deref()
-            .filter(|own| !other.during.as_deref().is_some_and(|other| crate::names::same(own, other)))
+            .filter(|own| !other.during.as_deref().is_some_and(|other| crate::support::names::same(own, other)))
     }
 
     /// Describes the `during` condition, if there is one: "while Year end is closed".
@@ -354,13 +354,13 @@ impl Conditions {
         self.environments.is_empty() || names.find_in(&self.environments).is_some()
     }
 
-    /// Returns the environments' [`crate::names::key`]s, for checking many names without [`Self::matches_names`].
+    /// Returns the environments' [`crate::support::names::key`]s, for checking many names without [`Self::matches_names`].
     pub fn environment_keys(&self) -> BTreeSet<String> {
-        self.environments.iter().map(|name| crate::names::key(name)).collect()
+        self.environments.iter().map(|name| crate::support::names::key(name)).collect()
     }
 
     /// Returns findings that explain the results of [`Self::matches_names`] and [`Self::matches_time`]. Labels
-    /// and changes have their own checks: [`RequiredLabels::check`], [`crate::danger::Assessment::check`].
+    /// and changes have their own checks: [`RequiredLabels::check`], [`crate::payloads::danger::Assessment::check`].
     pub fn check(&self, at: Timestamp, environment: Option<&str>, organization_zone: Tz) -> Vec<Finding> {
         self.check_with_names(at, EnvironmentNames { own: environment, counts_as: None }, organization_zone)
     }

@@ -6,11 +6,11 @@
 use super::protects::every_action;
 use super::reminders::format_hours as in_hours;
 use super::{Approvers, Conditions, Escalation, Hours, Quorum, Template, TicketRule, TimeMatch, UnknownTrigger};
-use crate::action::Actions;
-use crate::danger::Danger;
-use crate::letters::capital;
-use crate::names::sort_key;
-use crate::people::Roster;
+use crate::organization::action::Actions;
+use crate::organization::people::Roster;
+use crate::payloads::danger::Danger;
+use crate::support::letters::capital;
+use crate::support::names::sort_key;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 

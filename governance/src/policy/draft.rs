@@ -4,11 +4,11 @@ use super::labels::{LabelValues, RequiredLabels};
 use super::reminders::RemindersBody;
 use super::requirements::{check_minutes, check_stage};
 use super::{Approvers, Conditions, Hours, PromotionRule, Quorum, Template, TicketRule, TimeMatch, UnknownTrigger};
-use crate::action::{Action, Actions};
-use crate::fields::{FieldErrors, optional_text, required_line};
-use crate::letters::lower;
-use crate::people::Roster;
-use crate::zone::Tz;
+use crate::organization::action::{Action, Actions};
+use crate::organization::people::Roster;
+use crate::support::fields::{FieldErrors, optional_text, required_line};
+use crate::support::letters::lower;
+use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

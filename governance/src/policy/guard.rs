@@ -7,11 +7,11 @@
 //! someone can add it again afterwards.
 
 use super::{Binding, Mode, Policy, PolicySet};
-use crate::action::{Action, Definition};
 use crate::ids::{ProjectId, TemplateId};
-use crate::labels::EffectiveLabels;
-use crate::resources::{Directory, Environment, EnvironmentNames, Place, Scope, Target};
-use crate::schedule::Schedule;
+use crate::organization::action::{Action, Definition};
+use crate::organization::labels::EffectiveLabels;
+use crate::organization::resources::{Directory, Environment, EnvironmentNames, Place, Scope, Target};
+use crate::timing::schedule::Schedule;
 use std::collections::BTreeSet;
 
 /// A target, and a policy that would no longer apply to it.

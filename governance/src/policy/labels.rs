@@ -1,9 +1,9 @@
 //! The labels that a target must have for a policy to apply (docs/reference/rules.md, section 4).
 
-use crate::fields::FieldErrors;
-use crate::finding::{Finding, Rule};
-use crate::labels::{self, EffectiveLabels};
-use crate::names;
+use crate::authoring::finding::{Finding, Rule};
+use crate::organization::labels::{self, EffectiveLabels};
+use crate::support::fields::FieldErrors;
+use crate::support::names;
 use serde::de::{SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};

@@ -27,7 +27,7 @@ pub mod template;
 pub mod ticket;
 pub mod week;
 
-pub use crate::resources::{Place, Scope};
+pub use crate::organization::resources::{Place, Scope};
 pub use approval::Approval;
 pub use approvers::{Approvers, Eligibility};
 pub use binding::{Binding, Mode, PolicySet};

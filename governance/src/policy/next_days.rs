@@ -7,7 +7,7 @@
 use super::clocks::{Clocks, find_transition};
 use super::{Conditions, Weekday};
 use crate::Timestamp;
-use crate::zone::{Tz, offset_in_words};
+use crate::timing::zone::{Tz, offset_in_words};
 use chrono::{Datelike, Days, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! Says where a policy applies. The editor, the policy's page and its history all use these words.
 
-use crate::list::{abridge, join_with_conjunction};
-use crate::resources::{Directory, Place};
+use crate::organization::resources::{Directory, Place};
+use crate::support::list::{abridge, join_with_conjunction};
 
 /// Returns "production of api", "production of all projects", "api" or "the organization". `environments` is the
 /// policy's condition. `resources` names what it's bound to, and is empty for the organization.
@@ -27,7 +27,7 @@ impl super::Template {
     pub fn describe_place(&self, places: impl IntoIterator<Item = Place>, directory: &Directory) -> String {
         let resources = places.into_iter().filter(|place| *place != Place::Organization);
         let mut resources = Vec::from_iter(resources.map(|place| place.name(directory)));
-        resources.sort_by_cached_key(|name| crate::names::sort_key(name));
+        resources.sort_by_cached_key(|name| crate::support::names::sort_key(name));
         describe_place(&Vec::from_iter(self.conditions.environments.iter().cloned()), &resources)
     }
 }

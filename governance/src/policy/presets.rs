@@ -2,7 +2,7 @@
 
 use super::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use super::{PolicyBody, RECOVERY_ACTIONS};
-use crate::action::{Action, Actions, Category};
+use crate::organization::action::{Action, Actions, Category};
 
 /// A ready-made policy that users can start from.
 #[derive(Clone, Debug)]

@@ -5,8 +5,8 @@
 
 use super::{Mode, Place, PolicySet};
 use crate::ids::Ref;
-use crate::names;
-use crate::resources::{Cluster, Directory, Scope, Target};
+use crate::organization::resources::{Cluster, Directory, Scope, Target};
+use crate::support::names;
 use std::collections::BTreeSet;
 
 /// The default name if no production environment exists yet.

@@ -4,8 +4,8 @@
 //! break-glass sessions see nothing else.
 
 use super::{Mode, Place, PolicySet};
-use crate::action::Action;
-use crate::resources::{Directory, Target};
+use crate::organization::action::Action;
+use crate::organization::resources::{Directory, Target};
 use std::collections::BTreeSet;
 
 impl PolicySet {

@@ -1,8 +1,8 @@
 //! Determines which actions a template protects, and describes "every action" with its exceptions.
 
 use super::Template;
-use crate::action::{Action, Actions, Definition};
-use crate::scope::Scope;
+use crate::organization::action::{Action, Actions, Definition};
+use crate::support::scope::Scope;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 

@@ -2,8 +2,8 @@
 
 use super::approvals::NeededApprovals;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::letters::lower;
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::support::letters::lower;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

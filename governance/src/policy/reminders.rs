@@ -2,9 +2,9 @@
 //!
 //! They only affect who is notified. An escalation never makes anyone eligible to approve.
 
-use crate::fields::FieldErrors;
 use crate::ids::TeamId;
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::support::fields::FieldErrors;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

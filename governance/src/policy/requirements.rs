@@ -2,10 +2,10 @@
 //! (docs/reference/timing.md).
 
 use super::Template;
-use crate::fields::FieldErrors;
-use crate::list::join_with_conjunction;
-use crate::names;
-use crate::time::length_in_words;
+use crate::support::fields::FieldErrors;
+use crate::support::list::join_with_conjunction;
+use crate::support::names;
+use crate::timing::time::length_in_words;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

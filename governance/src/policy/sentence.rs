@@ -3,11 +3,11 @@
 use super::approvals::NeededApprovals;
 use super::protects::exceptions_suffix;
 use super::{Conditions, Template, TimeMatch, UnknownTrigger, Weekday, describe_environments};
-use crate::action::{Action, Actions, Category, Definition};
-use crate::letters::capital;
-use crate::list::join_with_conjunction;
-use crate::people::Roster;
-use crate::zone::Tz;
+use crate::organization::action::{Action, Actions, Category, Definition};
+use crate::organization::people::Roster;
+use crate::support::letters::capital;
+use crate::support::list::join_with_conjunction;
+use crate::timing::zone::Tz;
 use std::collections::BTreeSet;
 
 impl Template {

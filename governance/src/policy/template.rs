@@ -1,8 +1,8 @@
 //! Policy templates: reusable definitions that get a new immutable version on every save.
 
 use super::{Approvers, Conditions, PromotionRule, Quorum, Reminders, Scope};
-use crate::action::Action;
 use crate::ids::TemplateId;
+use crate::organization::action::Action;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

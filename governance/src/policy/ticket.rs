@@ -1,7 +1,7 @@
 //! The condition `requireTicket`: a reference such as `CHG-1234` (docs/reference/timing.md, "Tickets").
 
-use crate::fields::FieldErrors;
-use crate::list::join_with_conjunction;
+use crate::support::fields::FieldErrors;
+use crate::support::list::join_with_conjunction;
 use serde::{Deserialize, Serialize};
 
 const MAX_PREFIXES: usize = 20;

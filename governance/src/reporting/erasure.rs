@@ -5,11 +5,11 @@
 //!
 //! The strings in this module must match those in stored events, so they stay hard-coded.
 
-use crate::evidence;
 use crate::ids::MemberId;
-use crate::letters::unaccented;
-use crate::names::{key, same};
-use crate::people::{CodeHost, starter_name};
+use crate::organization::people::{CodeHost, starter_name};
+use crate::reporting::evidence;
+use crate::support::letters::unaccented;
+use crate::support::names::{key, same};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::cmp::Reverse;

@@ -4,22 +4,22 @@
 
 use super::{Admission, Outcome, Request, RequestInput, State};
 use crate::Timestamp;
-use crate::action::{Action, Definition, Risk};
-use crate::change_summary::{ChangeCounts, ChangeSummary, PayloadFormat};
-use crate::credentials::check_audiences;
-use crate::danger::{Dangers, Doubt};
+use crate::delivery::credentials::check_audiences;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::gate::{CLUSTER_ACTIONS, Origin};
 use crate::ids::{ClusterId, MemberId};
-use crate::list::join_with_conjunction;
-use crate::payload::Payload;
-use crate::people::Permission;
+use crate::organization::action::{Action, Definition, Risk};
+use crate::organization::people::Permission;
+use crate::organization::resources::{Directory, GateMode, GateSettings, Place, Target};
+use crate::payloads::change_summary::{ChangeCounts, ChangeSummary, PayloadFormat};
+use crate::payloads::danger::{Dangers, Doubt};
+use crate::payloads::payload::Payload;
 use crate::refusal::{Refusal, Violation};
-use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
-use crate::state::{ACCESS_ENDED, ACCESS_LOST, ACCESS_STOPPED, says_access_stopped};
-use crate::visible::one_line;
+use crate::support::fields::FieldErrors;
+use crate::support::list::join_with_conjunction;
+use crate::support::state::{ACCESS_ENDED, ACCESS_LOST, ACCESS_STOPPED, says_access_stopped};
+use crate::support::visible::one_line;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

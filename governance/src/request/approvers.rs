@@ -5,7 +5,7 @@ use super::{Request, Review, Verdict};
 use crate::Timestamp;
 use crate::evaluation::{ApprovalNeedCheck, can_contribute, open_stage, possible_contributors};
 use crate::ids::MemberId;
-use crate::people::{Requesters, Roster};
+use crate::organization::people::{Requesters, Roster};
 use crate::policy::approvers::{Eligibility, IneligibilityReason};
 use crate::policy::{Approval, Policy};
 use crate::refusal::Refusal;

@@ -4,7 +4,7 @@ use super::Request;
 use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::{Approval, PolicyMatch};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -1,9 +1,9 @@
 //! Checks which requests can be approved or rejected together in one bulk review.
 
 use super::Request;
-use crate::action::Action;
-use crate::fields::FieldErrors;
-use crate::payload::Digest;
+use crate::organization::action::Action;
+use crate::payloads::payload::Digest;
+use crate::support::fields::FieldErrors;
 use std::fmt;
 
 /// The maximum number of requests in a bulk review, small enough to read them all before deciding.

@@ -7,16 +7,16 @@
 
 use super::{Basis, ClaimDecision, Outcome, Request, State};
 use crate::Timestamp;
-use crate::action::Executor;
 use crate::break_glass::Session;
 use crate::event::{Actor, Happening, PolicyRef};
 use crate::facts::Facts;
 use crate::gate::{Bypass, statements_required};
 use crate::ids::ClaimId;
-use crate::options::RequestOptions;
-use crate::payload::Digest;
+use crate::organization::action::Executor;
+use crate::payloads::payload::Digest;
 use crate::policy::{Mode, PolicyMatch};
 use crate::refusal::{Refusal, Violation};
+use crate::timing::options::RequestOptions;
 
 /// The policies and freezes that a break-glass session bypassed when a request was opened or claimed.
 #[derive(Clone, Debug, PartialEq, Eq)]

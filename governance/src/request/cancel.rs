@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::{Approval, Policy};
 use crate::refusal::Refusal;
 use std::collections::BTreeSet;

@@ -39,9 +39,9 @@ use super::{Outcome, Request, ReviewChannel, Verdict};
 use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::options::RequestOptions;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::refusal::Refusal;
+use crate::timing::options::RequestOptions;
 
 /// The facts about a decision in chat that the request doesn't hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

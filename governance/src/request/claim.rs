@@ -3,12 +3,12 @@
 use super::open::pending_state;
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::action::Action;
+use crate::delivery::execution::GiveUpReason;
 use crate::event::{Actor, Happening};
-use crate::execution::GiveUpReason;
 use crate::facts::Facts;
 use crate::ids::{ClaimId, MemberId};
-use crate::payload::Digest;
+use crate::organization::action::Action;
+use crate::payloads::payload::Digest;
 use crate::policy::{Conditions, PolicyMatch};
 use crate::refusal::{Refusal, Violation};
 

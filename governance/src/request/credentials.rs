@@ -8,15 +8,15 @@
 
 use super::{ClaimDecision, Request, State};
 use crate::Timestamp;
-use crate::action::Executor;
-use crate::credentials::{IssuedCredentials, ReviewLevel, TokenClaims, target_id};
+use crate::delivery::credentials::{IssuedCredentials, ReviewLevel, TokenClaims, target_id};
+use crate::delivery::pipelines::{Origin, VerifiedJob};
 use crate::evaluation::evaluate::approvals_by_others;
 use crate::event::Actor;
 use crate::facts::Facts;
 use crate::ids::{ClaimId, OrganizationId};
-use crate::payload::Digest;
-use crate::people::Roster;
-use crate::pipelines::{Origin, VerifiedJob};
+use crate::organization::action::Executor;
+use crate::organization::people::Roster;
+use crate::payloads::payload::Digest;
 use crate::refusal::{Refusal, Violation};
 use chrono::{SubsecRound, TimeDelta};
 use std::collections::BTreeSet;
@@ -29,7 +29,7 @@ pub(super) const CLOCK_TOLERANCE: TimeDelta = TimeDelta::minutes(1);
 pub struct CredentialDemand {
     pub organization: OrganizationId,
     pub by: Actor,
-    /// The result of [`check_audiences`](crate::credentials::check_audiences).
+    /// The result of [`check_audiences`](crate::delivery::credentials::check_audiences).
     pub audiences: Vec<String>,
     /// The caller's job, if it logged in with an ID token.
     pub job: Option<VerifiedJob>,

@@ -2,10 +2,10 @@
 
 use super::{Outcome, Request, State};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
-use crate::payload::Payload;
+use crate::organization::action::Action;
+use crate::payloads::payload::Payload;
 use crate::policy::{Change, Place};
 
 impl Request {

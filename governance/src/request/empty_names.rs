@@ -1,11 +1,11 @@
 //! Validates target names that were sent empty (docs/reference/rules.md, section 2). An unset variable must not widen a
 //! target so that it escapes a policy or a freeze, but some clients send empty fields for names that they don't have.
 
-use crate::action::Action;
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
+use crate::organization::action::Action;
+use crate::organization::resources::{Directory, Target};
 use crate::policy::Mode;
-use crate::resources::{Directory, Target};
+use crate::support::fields::FieldErrors;
 use std::iter::once;
 
 /// The names of a target that the caller sent as empty strings.

@@ -4,9 +4,9 @@ use super::Request;
 use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
 use crate::gate::{MissingGrant, Origin, access_scope};
-use crate::grants::AccessScope;
 use crate::ids::{MemberId, TemplateId};
-use crate::people::{Permission, Roster};
+use crate::organization::grants::AccessScope;
+use crate::organization::people::{Permission, Roster};
 use crate::policy::{Approval, PolicyMatch};
 use crate::refusal::Violation;
 

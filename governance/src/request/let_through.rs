@@ -12,16 +12,16 @@
 use super::bypass::approved_state;
 use super::{Basis, BypassRecord, Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::break_glass::{Grant, Session};
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::gate::Bypass;
 use crate::ids::MemberId;
-use crate::people::Permission;
+use crate::organization::action::Action;
+use crate::organization::people::Permission;
+use crate::organization::resources::Target;
 use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
-use crate::resources::Target;
 
 impl Request {
     /// Whether the request waits for something that break-glass skips.

@@ -5,9 +5,9 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::names::sort_key;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::refusal::Refusal;
+use crate::support::names::sort_key;
 use chrono::TimeDelta;
 
 /// The minimum time between two nudges of a request.

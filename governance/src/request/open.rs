@@ -15,20 +15,20 @@
 
 use super::{Admission, Basis, Outcome, Request, State, all_actions, bypass, targets};
 use crate::Timestamp;
-use crate::action::Action;
-use crate::danger::Assessment;
 use crate::evaluation::ApproverPool;
 use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
-use crate::options::RequestOptions;
-use crate::payload::{self, Digest};
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
+use crate::payloads::danger::Assessment;
+use crate::payloads::payload::{self, Digest};
 use crate::policy::PolicyMatch;
-use crate::queue::QueuePosition;
 use crate::refusal::{Refusal, Violation};
-use crate::resources::Target;
-use crate::superseding::Lineage;
+use crate::timing::options::RequestOptions;
+use crate::timing::queue::QueuePosition;
+use crate::timing::superseding::Lineage;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Request {

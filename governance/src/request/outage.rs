@@ -5,8 +5,8 @@ use super::{Outcome, Request, StateName, Wait};
 use crate::Timestamp;
 use crate::break_glass::Grant;
 use crate::event::{Actor, Happening};
+use crate::organization::resources::Directory;
 use crate::refusal::Violation;
-use crate::resources::Directory;
 
 impl Request {
     /// Whether the request changes what a recorded outage did. A recorded rollback thus covers a release.

@@ -2,14 +2,14 @@
 
 use super::{Request, ReviewChannel, State};
 use crate::Timestamp;
-use crate::action::Definition;
-use crate::credentials::IssuedCredentials;
+use crate::delivery::credentials::IssuedCredentials;
+use crate::delivery::execution::GiveUpReason;
+use crate::delivery::pipelines::{JobLink, Origin};
 use crate::event::{Actor, Event, Happening};
-use crate::execution::GiveUpReason;
 use crate::ids::{ClaimId, MemberId};
-use crate::payload::Digest;
-use crate::pipelines::{JobLink, Origin};
-use crate::resources::Target;
+use crate::organization::action::Definition;
+use crate::organization::resources::Target;
+use crate::payloads::payload::Digest;
 
 /// A request in its new state, with the events that record the change.
 ///

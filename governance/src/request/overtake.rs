@@ -8,9 +8,9 @@
 //! expiry warning either, and no one can nudge or ask an approver about it.
 
 use super::{Request, StateName};
-use crate::action::Action;
 use crate::ids::RequestId;
-use crate::superseding;
+use crate::organization::action::Action;
+use crate::timing::superseding;
 
 impl Request {
     /// The built-in actions that overtake one another.

@@ -3,15 +3,15 @@
 
 use super::Request;
 use crate::Timestamp;
-use crate::action::{Action, Executor};
 use crate::facts::Facts;
 use crate::ids::{EnvironmentId, RequestId};
-use crate::names;
-use crate::payload;
+use crate::organization::action::{Action, Executor};
+use crate::organization::resources::Directory;
+use crate::payloads::payload;
 use crate::policy::{Policy, PromotionRule};
 use crate::refusal::Violation;
-use crate::resources::Directory;
-use crate::time::{instant_in_words, length_in_words};
+use crate::support::names;
+use crate::timing::time::{instant_in_words, length_in_words};
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -3,11 +3,11 @@
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::action::Executor;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
-use crate::queue::{Predecessor, QueuePosition, QueueRun};
+use crate::organization::action::Executor;
 use crate::refusal::{Refusal, Violation};
+use crate::timing::queue::{Predecessor, QueuePosition, QueueRun};
 use chrono::TimeDelta;
 
 /// After this time without progress, the requesters in a queue are notified, because a job may have stopped.

@@ -1,13 +1,13 @@
 //! The readers of requests in private projects and clusters (docs/reference/rules.md, section 20).
 
 use super::{ReminderStage, Request, Review};
-use crate::grants::{AccessScope, Insiders, Resource};
 use crate::ids::MemberId;
-use crate::people::{Permission, Requesters, Roster};
+use crate::organization::grants::{AccessScope, Insiders, Resource};
+use crate::organization::people::{Permission, Requesters, Roster};
+use crate::organization::resources::Directory;
 use crate::policy::reminders::Stage;
 use crate::policy::{Approval, Policy};
-use crate::resources::Directory;
-use crate::sessions::Session;
+use crate::support::sessions::Session;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

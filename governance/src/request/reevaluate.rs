@@ -8,7 +8,7 @@ use crate::event::{Actor, Happening, MemberRef, PolicyRef};
 use crate::facts::Facts;
 use crate::gate::{known_triggers_required, statements_required};
 use crate::ids::TemplateId;
-use crate::people::Permission;
+use crate::organization::people::Permission;
 use crate::refusal::{Refusal, Violation};
 
 impl Request {

@@ -8,7 +8,7 @@ use super::{Outcome, Request, StateName};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, PolicyRef, TeamRef};
 use crate::ids::{MemberId, TeamId, TemplateId};
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::PolicyMatch;
 use crate::policy::reminders::{Reminders, Stage};
 use chrono::TimeDelta;

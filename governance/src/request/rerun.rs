@@ -2,8 +2,8 @@
 
 use super::{Outcome, Request};
 use crate::Timestamp;
+use crate::delivery::pipelines::JobLink;
 use crate::event::{Actor, Happening};
-use crate::pipelines::JobLink;
 use crate::refusal::Violation;
 
 impl Request {

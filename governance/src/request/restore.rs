@@ -1,11 +1,11 @@
-//! Holds the approvals from before a [restore](crate::restore) until a person confirms them.
+//! Holds the approvals from before a [restore](crate::delivery::restore) until a person confirms them.
 
 use super::{Outcome, Request, State};
 use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::Permission;
+use crate::organization::people::Permission;
 use crate::refusal::Refusal;
 
 impl Request {

@@ -2,8 +2,8 @@
 
 use super::Request;
 use crate::ids::TemplateId;
+use crate::organization::resources::Target;
 use crate::policy::{Mode, PolicyMatch};
-use crate::resources::Target;
 
 /// The differences between a resubmitted request and the original. Each flag is `true` if that part changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

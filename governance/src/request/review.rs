@@ -21,10 +21,10 @@ use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
-use crate::factor::{Confirmation, Factor};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::factor::{Confirmation, Factor};
+use crate::organization::people::Roster;
 use crate::policy::Approval;
 use crate::refusal::Refusal;
 

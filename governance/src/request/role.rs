@@ -7,13 +7,13 @@
 use super::credentials::CLOCK_TOLERANCE;
 use super::{Access, ClaimDecision, CredentialDemand, Outcome, Request, State};
 use crate::Timestamp;
-use crate::credentials::{IssuedCredentials, ReviewLevel, TokenClaims, target_id};
+use crate::delivery::credentials::{IssuedCredentials, ReviewLevel, TokenClaims, target_id};
 use crate::event::Actor;
 use crate::facts::Facts;
 use crate::ids::ClaimId;
-use crate::mode::Mode;
-use crate::payload::Digest;
+use crate::payloads::payload::Digest;
 use crate::refusal::{Refusal, Violation};
+use crate::support::mode::Mode;
 use chrono::{SubsecRound, TimeDelta};
 
 /// No verifier asks Countersign, so a token outlives the end of its access by up to this long.

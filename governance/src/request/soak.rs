@@ -2,8 +2,8 @@
 
 use super::{ArtifactHistory, ArtifactRun, State};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::ids::{EnvironmentId, RequestId};
+use crate::organization::action::Action;
 use chrono::TimeDelta;
 
 /// A request that was claimed in an environment.

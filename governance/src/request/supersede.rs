@@ -16,12 +16,12 @@
 
 use super::{Basis, Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::event::{Actor, Happening};
 use crate::facts::{Facts, Superseding};
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
 use crate::refusal::{Refusal, Violation};
-use crate::resources::Target;
-use crate::superseding::{Contender, Cutoff};
+use crate::timing::superseding::{Contender, Cutoff};
 
 impl StateName {
     /// Returns whether a request in this state can supersede older ones.

@@ -7,7 +7,7 @@ use super::Request;
 use super::open::job_starter;
 use crate::event::TriggerRef;
 use crate::gate::{Gate, known_triggers_required, statements_required};
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::refusal::Violation;
 
 impl Request {

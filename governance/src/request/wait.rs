@@ -1,7 +1,7 @@
 //! An approved request that has to wait (docs/reference/timing.md, "When a request can run"). It stays approved, and
 //! the time of its approval stands still.
 //!
-//! INVARIANT: only `Request::earliest_start` says when a request can run. It builds on [`crate::start`]. The claim, the
+//! INVARIANT: only `Request::earliest_start` says when a request can run. It builds on [`crate::timing::start`]. The claim, the
 //! pages, chat messages and the simulator all ask it.
 //!
 //! A wait is also recorded with the request. That record moves the request's deadline, wakes executors, and says which
@@ -11,13 +11,13 @@ use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::facts::Facts;
-use crate::options::RequestOptions;
+use crate::organization::resources::Target;
 use crate::policy::{Conditions, Policy};
-use crate::queue::Predecessor;
 use crate::refusal::Violation;
-use crate::resources::Target;
-use crate::start::{Coverage, EarliestStart, MAX_WAIT, longest_cool_off};
-use crate::time::instant_in_words;
+use crate::timing::options::RequestOptions;
+use crate::timing::queue::Predecessor;
+use crate::timing::start::{Coverage, EarliestStart, MAX_WAIT, longest_cool_off};
+use crate::timing::time::instant_in_words;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! Converts user text to plain text for email and chat. Comments are Markdown, while reasons and results aren't.
 
-use crate::terminal::{collapse_progress, strip_colours};
+use crate::support::terminal::{collapse_progress, strip_colours};
 use pulldown_cmark::{CowStr, Event, LinkType, Options, Parser, Tag, TagEnd};
 
 /// The maximum indentation level of nested lists. Deeper lists are shown at this level.

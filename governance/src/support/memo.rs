@@ -3,9 +3,9 @@
 //! The roster owns these caches, and the policy code depends on the roster. To avoid a cycle, a policy is stored here
 //! as a type-erased value, which is looked up by ID and version and then compared for equality.
 
-use crate::grants::Insiders;
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
-use crate::requesters::Requesters;
+use crate::organization::grants::Insiders;
+use crate::organization::requesters::Requesters;
 use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;

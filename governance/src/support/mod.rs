@@ -1,9 +1,8 @@
-//! Small tools without rules of their own, such as IDs, names and text.
+//! Small tools without rules of their own, such as names and text.
 //! Also the few types that several subjects share, which would otherwise close an import cycle.
 
 pub mod fields;
 pub(crate) mod glob;
-pub mod ids;
 pub mod letters;
 pub(crate) mod list;
 pub mod machine_text;

@@ -3,7 +3,7 @@
 //! A name can be typed in several ways that look alike: `é` as one character or two, with a no-break space, or in
 //! another case. Names are stored as typed and always compared here, so every part of Countersign agrees.
 
-use crate::letters::{capital, composed, decomposed, lower, unaccented, upper};
+use crate::support::letters::{capital, composed, decomposed, lower, unaccented, upper};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 

@@ -1,7 +1,7 @@
 //! "Did you mean" suggestions for unknown names.
 
-use crate::letters::unaccented;
-use crate::names;
+use crate::support::letters::unaccented;
+use crate::support::names;
 use strsim::generic_levenshtein;
 
 /// Returns the known name that's closest to `text`, or `None` if none is close enough.

@@ -1,10 +1,10 @@
 //! Handwritten OpenAPI schemas for types that serialize as specially formatted strings, or whose keys a derive can't
 //! see.
 
-use crate::action::Action;
 use crate::event::EventKind;
-use crate::payload::Digest;
-use crate::people::Permission;
+use crate::organization::action::Action;
+use crate::organization::people::Permission;
+use crate::payloads::payload::Digest;
 use crate::policy::labels::LabelValues;
 use std::borrow::Cow;
 use utoipa::openapi::RefOr;

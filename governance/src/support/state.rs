@@ -1,8 +1,8 @@
 //! The states of a request, review verdicts, and the basis of an approval.
 
 use crate::Timestamp;
-use crate::actor::Actor;
 use crate::ids::{ClaimId, MemberId};
+use crate::organization::actor::Actor;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 

@@ -4,18 +4,18 @@
 //! and `countersign request show`.
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::actor::Actor;
 use crate::facts::Facts;
-use crate::fields::{FieldErrors, required_line};
+use crate::organization::action::Action;
+use crate::organization::actor::Actor;
+use crate::organization::resources::Target;
 use crate::policy::TicketRule;
 use crate::policy::ticket::{MAX_TICKET_CHARS, is_ticket_char};
-use crate::resources::Target;
-use crate::schedule::{Period, parse_local};
-use crate::sessions::{Session, is_holder_authorized};
-use crate::start::{Coverage, MAX_WAIT};
-use crate::time::instant_in_words;
-use crate::zone::Tz;
+use crate::support::fields::{FieldErrors, required_line};
+use crate::support::sessions::{Session, is_holder_authorized};
+use crate::timing::schedule::{Period, parse_local};
+use crate::timing::start::{Coverage, MAX_WAIT};
+use crate::timing::time::instant_in_words;
+use crate::timing::zone::Tz;
 use chrono::{Days, NaiveDate, SubsecRound, TimeDelta, TimeZone};
 use serde::{Deserialize, Serialize};
 
@@ -197,7 +197,7 @@ pub(crate) fn parse_instant(
     invalid: &'static str,
 ) -> Result<Timestamp, &'static str> {
     if let Some(day) = text.parse::<NaiveDate>().ok().filter(|_| text.find('-') == Some(4)) {
-        return Ok(crate::time::start_of_day(day + days_later, zone));
+        return Ok(crate::timing::time::start_of_day(day + days_later, zone));
     }
     if let Some(local) = parse_local(text) {
         return zone.from_local_datetime(&local).earliest().map(|at| at.to_utc()).ok_or(t!(timing.time_skipped));

@@ -2,8 +2,8 @@
 //! [`Request::find_queue_position`](crate::Request::find_queue_position) finds it.
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::state::State;
+use crate::organization::action::Action;
+use crate::support::state::State;
 
 /// The requests that keep an approved request from running. The default is none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,13 +2,13 @@
 //! the pages, the simulator and the gates of clusters all ask `Coverage::earliest_start`.
 
 use crate::Timestamp;
-use crate::action::Action;
 use crate::facts::Facts;
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
 use crate::policy::{Mode, PolicyMatch};
 use crate::refusal::Violation;
-use crate::resources::Target;
-use crate::schedule::{Period, Schedule, next_opening};
-use crate::zone::Tz;
+use crate::timing::schedule::{Period, Schedule, next_opening};
+use crate::timing::zone::Tz;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

@@ -18,11 +18,11 @@
 //! - A request that break-glass let through supersedes open requests even if it's older than they are.
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::change_summary::PayloadFormat;
 use crate::ids::RequestId;
-use crate::payload::{Digest, Payload};
-use crate::state::StateName;
+use crate::organization::action::Action;
+use crate::payloads::change_summary::PayloadFormat;
+use crate::payloads::payload::{Digest, Payload};
+use crate::support::state::StateName;
 use serde_json::value::RawValue;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Helpers for local days and for formatting durations.
 
 use crate::Timestamp;
-use crate::zone::{Tz, offset_in_words};
+use crate::timing::zone::{Tz, offset_in_words};
 use chrono::{NaiveDate, NaiveTime, Offset, TimeDelta, TimeZone};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};

@@ -1,10 +1,10 @@
 //! API types for actions.
 
-use crate::action::{Action, ActionType, Actions, Definition, Risk};
-use crate::resources::Scope;
+use crate::organization::action::{Action, ActionType, Actions, Definition, Risk};
+use crate::organization::resources::Scope;
 use serde::{Deserialize, Serialize};
 
-/// A protected action. [`crate::action::ActionBody`] is the body that defines a custom one.
+/// A protected action. [`crate::organization::action::ActionBody`] is the body that defines a custom one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -56,7 +56,7 @@ impl ActionView {
             kind: *kind,
             blocked_by_freeze: *blocked_by_freeze,
             replaces_older: *replaces_older,
-            warnings: payload_schema.as_ref().map(crate::action::schema::warnings).unwrap_or_default(),
+            warnings: payload_schema.as_ref().map(crate::organization::action::schema::warnings).unwrap_or_default(),
             payload_schema,
             built_in: custom.is_none(),
             archived: custom.is_some_and(|custom| custom.archived),

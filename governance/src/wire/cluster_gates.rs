@@ -1,13 +1,13 @@
 //! The JSON of a cluster's gate: its settings, its state, and the configuration that connects Kubernetes to it.
 
 use crate::Timestamp;
-use crate::danger::Dangers;
 use crate::facts::Facts;
-use crate::fields::{FieldErrors, required_line};
-use crate::glob::matches_glob;
 use crate::ids::{ClusterId, EnvironmentId, MemberId};
-use crate::resources::{GateMode, GateSettings, Place};
-use crate::visible::one_line;
+use crate::organization::resources::{GateMode, GateSettings, Place};
+use crate::payloads::danger::Dangers;
+use crate::support::fields::{FieldErrors, required_line};
+use crate::support::glob::matches_glob;
+use crate::support::visible::one_line;
 use crate::wire::Ref;
 use crate::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
@@ -311,7 +311,7 @@ pub struct PassedChange {
     pub text: String,
     /// The dangers that were found in the change. What a command does is unknown.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::danger::Danger>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::payloads::danger::Danger>))]
     pub dangers: Dangers,
 }
 

@@ -3,12 +3,12 @@
 use super::Ref;
 use super::requests::TargetView;
 use crate::Timestamp;
-use crate::action::Action;
-use crate::analysis::{Change, Comparison, Example, PolicyFinding};
+use crate::authoring::analysis::{Change, Comparison, Example, PolicyFinding};
 use crate::facts::Facts;
 use crate::ids::MemberId;
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
 use crate::policy::describe::FieldChange;
-use crate::resources::Target;
 use serde::{Deserialize, Serialize};
 
 /// The differences between two versions of a policy, and whether the new one is weaker or stronger. Based on current

@@ -2,11 +2,11 @@
 
 use super::requests::{RequestRef, TargetView};
 use crate::Timestamp;
-use crate::action::Action;
-use crate::analysis::{ApprovalNeed, Protection, ProtectionAnalysis, targets_of};
-use crate::names::sort_key;
+use crate::authoring::analysis::{ApprovalNeed, Protection, ProtectionAnalysis, targets_of};
+use crate::organization::action::Action;
+use crate::organization::resources::{Directory, GateMode, Target};
 use crate::policy::production::is_production;
-use crate::resources::{Directory, GateMode, Target};
+use crate::support::names::sort_key;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

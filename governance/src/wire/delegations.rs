@@ -1,10 +1,10 @@
 //! API types for delegations.
 
 use crate::ids::{DelegationId, MemberId};
-use crate::people::{Delegation, Requesters, Roster};
+use crate::organization::people::{Delegation, Requesters, Roster};
 use crate::policy::{Approval, Policy};
 use crate::request::Review;
-use crate::time::day_in_words;
+use crate::timing::time::day_in_words;
 use crate::wire::Ref;
 use chrono::NaiveDate;
 use serde::{Deserialize, Serialize};
@@ -18,11 +18,11 @@ pub struct DelegationBody {
     pub delegate: String,
     /// The first day, in the organization's time zone, such as `2026-06-08`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
-    #[serde(deserialize_with = "crate::time::deserialize_day")]
+    #[serde(deserialize_with = "crate::timing::time::deserialize_day")]
     pub first_day: NaiveDate,
     /// The last day. A delegation can last at most 90 days.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
-    #[serde(deserialize_with = "crate::time::deserialize_day")]
+    #[serde(deserialize_with = "crate::timing::time::deserialize_day")]
     pub last_day: NaiveDate,
     /// A note for the delegate.
     #[serde(default)]

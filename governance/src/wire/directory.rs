@@ -2,10 +2,10 @@
 
 use super::Ref;
 use crate::Timestamp;
+use crate::delivery::pipelines::TrustedPipeline;
 use crate::facts::Superseding;
-use crate::people::Permission;
-use crate::pipelines::TrustedPipeline;
-use crate::resources::Freeze;
+use crate::organization::people::Permission;
+use crate::organization::resources::Freeze;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;

@@ -3,13 +3,13 @@
 use super::Ref;
 use super::requests::RequestRef;
 use crate::Timestamp;
-use crate::action::Action;
-use crate::execution::{DEFAULT_LIMIT_MINUTES, ExecutionState, Report};
-use crate::fields::FieldErrors;
+use crate::delivery::execution::{DEFAULT_LIMIT_MINUTES, ExecutionState, Report};
 use crate::ids::{ExecutionId, ExecutorId};
-use crate::machine_text;
+use crate::organization::action::Action;
+use crate::organization::resources::Directory;
 use crate::policy::Place;
-use crate::resources::Directory;
+use crate::support::fields::FieldErrors;
+use crate::support::machine_text;
 use serde::{Deserialize, Serialize};
 
 /// `POST /executors`. Set either a project or a cluster.
@@ -27,7 +27,7 @@ pub struct ExecutorBody {
     pub url: String,
     /// Keys of the actions that the executor runs. Leave empty for all actions that callers would run.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::organization::action::Action>))]
     pub actions: Vec<String>,
     /// The time limit from the acknowledgement to the result: 1 to 1440 minutes.
     #[serde(default = "default_time_limit_minutes")]
@@ -46,7 +46,7 @@ pub struct ExecutorChange {
     /// The HTTPS URL that approved requests are sent to.
     pub url: String,
     /// Keys of the actions that the executor runs. Leave empty for all actions that callers would run.
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::organization::action::Action>))]
     pub actions: Vec<String>,
     /// The time limit from the acknowledgement to the result: 1 to 1440 minutes.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 1440))]

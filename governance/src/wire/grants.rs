@@ -1,11 +1,11 @@
 //! The access to a project or a cluster, as REST, the settings and policy tests write it.
 
-use crate::fields::FieldErrors;
-use crate::grants::{AccessMode, GrantLevel, Grantee, Resource, ResourceAccess, ResourceGrant};
 use crate::ids::EnvironmentId;
-use crate::names;
-use crate::people::Roster;
-use crate::resources::Directory;
+use crate::organization::grants::{AccessMode, GrantLevel, Grantee, Resource, ResourceAccess, ResourceGrant};
+use crate::organization::people::Roster;
+use crate::organization::resources::Directory;
+use crate::support::fields::FieldErrors;
+use crate::support::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

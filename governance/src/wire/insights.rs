@@ -2,9 +2,9 @@
 
 use super::Ref;
 use crate::Timestamp;
-use crate::action::Action;
 use crate::ids::RequestId;
-use crate::insights::Period;
+use crate::organization::action::Action;
+use crate::reporting::insights::Period;
 use chrono::NaiveDate;
 use serde::{Deserialize, Serialize};
 

@@ -3,9 +3,9 @@
 use super::Ref;
 use super::events::EventView;
 use crate::event::{NotificationKind, QuietHours};
-use crate::fields::FieldErrors;
 use crate::ids::{EventId, NotificationId, RequestId};
-use crate::zone::Tz;
+use crate::support::fields::FieldErrors;
+use crate::timing::zone::Tz;
 use crate::{Action, StateName, Timestamp};
 use serde::{Deserialize, Serialize};
 

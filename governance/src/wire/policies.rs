@@ -3,7 +3,7 @@
 use super::Ref;
 use crate::Timestamp;
 use crate::ids::{BindingId, RequestId, TemplateId};
-use crate::payload::Digest;
+use crate::payloads::payload::Digest;
 use crate::policy::describe::{FieldChange, FieldWords};
 use crate::policy::{Mode, PolicyBody, Scope, describe_place};
 use crate::request::{Request, StateName};
@@ -71,7 +71,11 @@ pub struct VersionBody {
     pub base_version: Option<u32>,
     pub policy: PolicyBody,
     /// The reason for the change. Policies can require one.
-    #[serde(default, skip_serializing_if = "String::is_empty", deserialize_with = "crate::machine_text::reason")]
+    #[serde(
+        default,
+        skip_serializing_if = "String::is_empty",
+        deserialize_with = "crate::support::machine_text::reason"
+    )]
     pub reason: String,
     /// To make a change that would lock people out, send the `confirm` value from the response that warned about it
     /// (409).
@@ -185,7 +189,7 @@ impl PolicyView {
         let environments = &self.body.conditions.environments;
         let resources = self.bindings.iter().filter(|binding| binding.resource.is_some());
         let mut resources = Vec::from_iter(resources.map(|binding| binding.name.clone()));
-        resources.sort_by_cached_key(|name| crate::names::sort_key(name));
+        resources.sort_by_cached_key(|name| crate::support::names::sort_key(name));
         let place = t!(policy.conditions_in, environments = describe_place(environments, &resources));
         let without_resources = t!(policy.conditions_in, environments = environments.join(", "));
         match self.conditions_say.strip_prefix(&without_resources) {

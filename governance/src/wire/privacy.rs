@@ -1,8 +1,8 @@
 //! API types for erasing personal data and for payload retention.
 
 use crate::Timestamp;
-use crate::fields::{FieldErrors, required_line};
-use crate::names::same;
+use crate::support::fields::{FieldErrors, required_line};
+use crate::support::names::same;
 use crate::wire::requests::check_text;
 use serde::{Deserialize, Serialize};
 

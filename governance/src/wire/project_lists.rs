@@ -75,7 +75,7 @@ impl ProjectImport {
             (accounts > 0).then(|| t!(resources.account_count, count = accounts)),
         ];
         let parts = Vec::from_iter(parts.into_iter().flatten());
-        (!parts.is_empty()).then(|| crate::list::join_with_conjunction(&parts, t!(policy.and)))
+        (!parts.is_empty()).then(|| crate::support::list::join_with_conjunction(&parts, t!(policy.and)))
     }
 }
 

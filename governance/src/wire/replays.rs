@@ -3,10 +3,10 @@
 use super::Ref;
 use super::policies::PlaceBody;
 use crate::Timestamp;
-use crate::action::Action;
+use crate::authoring::replay::{DecisionTimes, Difference, ReplayTally};
 use crate::ids::RequestId;
+use crate::organization::action::Action;
 use crate::policy::PolicyBody;
-use crate::replay::{DecisionTimes, Difference, ReplayTally};
 use serde::{Deserialize, Serialize};
 
 pub const DEFAULT_REPLAY_DAYS: u32 = 30;

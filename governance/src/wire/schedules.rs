@@ -2,17 +2,17 @@
 
 use super::Ref;
 use crate::Timestamp;
-use crate::changes::schedules::differences;
+use crate::authoring::changes::schedules::differences;
+use crate::authoring::policy_file::BindingEntry;
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::ids::{RequestId, ScheduleId};
-use crate::list::join_with_conjunction;
+use crate::organization::resources::{BoundSchedule, Directory, Environment, Place, Target};
 use crate::policy::describe::FieldChange;
 use crate::policy::{Mode, Scope};
-use crate::policy_file::BindingEntry;
 use crate::request::{Request, StateName};
-use crate::resources::{BoundSchedule, Directory, Environment, Place, Target};
-use crate::schedule::{HORIZON, Period, Schedule, ScheduleBody, Window, WindowBody};
+use crate::support::fields::FieldErrors;
+use crate::support::list::join_with_conjunction;
+use crate::timing::schedule::{HORIZON, Period, Schedule, ScheduleBody, Window, WindowBody};
 use crate::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 
@@ -37,7 +37,7 @@ pub struct SaveScheduleBody {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub base_version: Option<u32>,
     /// The reason for the change. Policies can require one.
-    #[serde(default, deserialize_with = "crate::machine_text::reason")]
+    #[serde(default, deserialize_with = "crate::support::machine_text::reason")]
     pub reason: String,
 }
 

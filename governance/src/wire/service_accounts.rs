@@ -2,7 +2,7 @@
 
 use super::Ref;
 use super::directory::{TokenScope, TokenView};
-use crate::pipelines::NameKind;
+use crate::delivery::pipelines::NameKind;
 use crate::{CodeHost, Timestamp};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;

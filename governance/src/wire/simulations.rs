@@ -2,22 +2,22 @@
 
 use super::Ref;
 use super::requests::{BindingRef, FinishView, PayloadBody, TargetBody, TargetView, check_text, target_body};
-use crate::action::Action;
+use crate::authoring::simulation::{DryRun, PolicySimulation, SimulatedPolicyStatus, Simulation, explain};
 use crate::evaluation::Finding;
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::gate::Gate;
 use crate::ids::{MemberId, RequestId};
-use crate::names::sort_key;
-use crate::options::OptionsBody;
-use crate::payload::{self, Digest};
-use crate::people::{Permission, Roster};
+use crate::organization::action::Action;
+use crate::organization::people::{Permission, Roster};
+use crate::payloads::payload::{self, Digest};
 use crate::policy::{Mode, Policy};
 use crate::refusal::{Refusal, Violation};
 use crate::request::{RequestInput, StateName, Verdict};
-use crate::schedule::format_local;
-use crate::simulation::{DryRun, PolicySimulation, SimulatedPolicyStatus, Simulation, explain};
-use crate::start::EarliestStart;
+use crate::support::fields::FieldErrors;
+use crate::support::names::sort_key;
+use crate::timing::options::OptionsBody;
+use crate::timing::schedule::format_local;
+use crate::timing::start::EarliestStart;
 use crate::{Request, Timestamp};
 use chrono::Datelike;
 use serde::{Deserialize, Serialize};
@@ -31,11 +31,11 @@ pub struct SimulationBody {
     /// The requester, by id, email address or name. Defaults to you.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<String>,
-    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
+    #[cfg_attr(feature = "openapi", schema(value_type = crate::organization::action::Action))]
     pub action: String,
     #[serde(default)]
     pub target: TargetBody,
-    #[serde(default, deserialize_with = "crate::machine_text::reason")]
+    #[serde(default, deserialize_with = "crate::support::machine_text::reason")]
     pub reason: String,
     /// The time of the request. Defaults to now.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]

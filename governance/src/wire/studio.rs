@@ -6,16 +6,16 @@
 mod restrictions;
 mod summary;
 
-use crate::action::{Action, Actions, CustomAction, Definition};
+use crate::authoring::preview::{DraftPreview, Preview, check_for_preview};
 use crate::gate::BindingPools;
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
-use crate::labels;
-use crate::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::organization::action::{Action, Actions, CustomAction, Definition};
+use crate::organization::labels;
+use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::organization::resources::Directory;
 use crate::policy::clocks::{Clocks, ZoneDatabase, ZoneTable};
 use crate::policy::{Binding, Mode, PolicyBody};
-use crate::preview::{DraftPreview, Preview, check_for_preview};
-use crate::resources::Directory;
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use crate::{Facts, Place, Timestamp};
 use restrictions::Restrictions;
 use serde::{Deserialize, Serialize};

@@ -6,9 +6,9 @@ use crate::properties::config;
 use crate::properties::oracle;
 use crate::properties::world::{MEMBERS, World, any_instant, any_policy, any_world, pick};
 use chrono::TimeDelta;
-use governance::analysis::{Cell, Change, Example, PolicyFlaw, Space, compare, findings};
+use governance::authoring::analysis::{Cell, Change, Example, PolicyFlaw, Space, compare, findings};
 use governance::ids::MemberId;
-use governance::labels::{EffectiveLabels, Labels};
+use governance::organization::labels::{EffectiveLabels, Labels};
 use governance::policy::{Conditions, resolve};
 use governance::{Action, Facts, Mode, Permission, Place, Policy, Scope, Target, Template, Timestamp};
 use proptest::prelude::*;
@@ -125,7 +125,7 @@ fn implied_cells(cell: &Cell, facts: &Facts) -> Vec<Cell> {
 fn conditions_cover(conditions: &Conditions, others: &Conditions) -> bool {
     let holds = |conditions: &Conditions, name: &str, labels: &Labels| {
         (conditions.environments.is_empty()
-            || conditions.environments.iter().any(|listed| governance::names::same(listed, name)))
+            || conditions.environments.iter().any(|listed| governance::support::names::same(listed, name)))
             && conditions.labels.matches(&EffectiveLabels::merged([labels]))
     };
     let mut covers = true;

@@ -4,7 +4,7 @@ use crate::properties::config;
 use crate::properties::histories::{HistoryRun, StepResult, any_history};
 use crate::properties::oracle;
 use crate::properties::world::{MEMBERS, World, pick};
-use governance::audience::{Audience, audience};
+use governance::delivery::audience::{Audience, audience};
 use governance::evaluation::possible_contributors;
 use governance::ids::MemberId;
 use governance::policy::Approval;

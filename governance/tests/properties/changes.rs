@@ -2,9 +2,9 @@
 
 use crate::properties::config;
 use crate::properties::world::{any_binding, any_policy, any_world};
-use governance::danger::Assessment;
 use governance::gate::Proposed;
 use governance::ids::BindingId;
+use governance::payloads::danger::Assessment;
 use governance::policy::{Change, ChangeSet, ResolveInput, resolve};
 use governance::{Action, Facts, Mode, Target};
 use proptest::prelude::*;

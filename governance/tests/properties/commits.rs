@@ -3,7 +3,7 @@
 use super::config;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use governance::pipelines::{Commit, CommitHistory, MAX_COMMIT_BYTES, MAX_COMMITS};
+use governance::delivery::pipelines::{Commit, CommitHistory, MAX_COMMIT_BYTES, MAX_COMMITS};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;

@@ -2,16 +2,16 @@
 //! policy.
 
 use chrono::TimeDelta;
-use governance::analysis::compare;
-use governance::danger::Assessment;
+use governance::authoring::analysis::compare;
 use governance::event::Actor;
 use governance::ids::MemberId;
-use governance::options::RequestOptions;
+use governance::payloads::danger::Assessment;
 use governance::policy::{Approvers, Quorum, TicketRule};
 use governance::request::RequestInput;
 use governance::request::ReviewInput;
 use governance::request::{ChatContext, Verdict};
 use governance::samples::{ANA, BO, CY, DI, PLATFORM, SRE, facts_with, noon, policy, request_input};
+use governance::timing::options::RequestOptions;
 use governance::{Confirmation, Factor, Place, Policy, Request, Scope, StateName};
 use proptest::prelude::*;
 use proptest::sample::select;

@@ -3,7 +3,7 @@
 use crate::properties::config;
 use crate::properties::oracle;
 use crate::properties::world::{any_conditions, any_instant};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use proptest::prelude::*;
 
 proptest! {

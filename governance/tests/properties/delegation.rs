@@ -7,7 +7,7 @@ use crate::properties::world::{MEMBERS, any_gated_world, any_policy, any_roster}
 use chrono::NaiveDate;
 use governance::evaluation::evaluate;
 use governance::ids::{DelegationId, MemberId};
-use governance::people::Delegation;
+use governance::organization::people::Delegation;
 use governance::policy::Approval;
 use governance::request::ReviewInput;
 use governance::request::{Review, Verdict};

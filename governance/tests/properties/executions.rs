@@ -3,7 +3,7 @@
 
 use crate::properties::config;
 use chrono::TimeDelta;
-use governance::execution::{ExecutionProgress, ExecutionState, Report, ReportEffect, SendAttemptResult};
+use governance::delivery::execution::{ExecutionProgress, ExecutionState, Report, ReportEffect, SendAttemptResult};
 use governance::samples::noon;
 use proptest::prelude::*;
 

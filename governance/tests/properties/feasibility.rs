@@ -5,8 +5,8 @@ use crate::properties::oracle;
 use crate::properties::world::{
     MEMBERS, ROLES, TEAMS, any_gated_world, any_policy, any_roster, pick, with_changed_member,
 };
+use governance::authoring::impact::{impact, reduces_access};
 use governance::evaluation::{blocked_requesters, feasibility};
-use governance::impact::{impact, reduces_access};
 use governance::{Permission, Request, Roster, StateName};
 use proptest::prelude::*;
 

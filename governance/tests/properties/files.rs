@@ -3,9 +3,9 @@
 use crate::properties::config;
 use crate::properties::policies::with_all_members;
 use crate::properties::world::any_world;
-use governance::action::{ActionBody, Actions, CustomAction};
+use governance::authoring::policy_file::PolicyFile;
+use governance::organization::action::{ActionBody, Actions, CustomAction};
 use governance::policy::PolicySet;
-use governance::policy_file::PolicyFile;
 use governance::{Action, Facts, Scope, Template};
 use proptest::prelude::*;
 use std::collections::BTreeSet;

@@ -7,7 +7,7 @@ use crate::properties::world::{
 use chrono::TimeDelta;
 use governance::event::Actor;
 use governance::ids::{BindingId, ClaimId, MemberId, RequestId};
-use governance::payload::{self, Digest};
+use governance::payloads::payload::{self, Digest};
 use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
 use governance::{Binding, Confirmation, Factor, Mode, Place, Refusal, Request, Timestamp};

@@ -6,7 +6,7 @@ use chrono::{TimeDelta, Timelike};
 use governance::policy::clocks::ZoneDatabase;
 use governance::policy::next_days::{LocalTime, next_days};
 use governance::policy::{Conditions, Week};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use proptest::prelude::*;
 
 fn any_zone() -> impl Strategy<Value = Tz> {

@@ -1,7 +1,7 @@
 //! Property tests of the canonical form of JSON payloads.
 
 use super::config;
-use governance::payload::ExactJson;
+use governance::payloads::payload::ExactJson;
 use proptest::num::f64::{NEGATIVE, NORMAL, POSITIVE, SUBNORMAL, ZERO};
 use proptest::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use crate::properties::config;
 use crate::properties::world::{MEMBERS, TEAMS, any_policy, any_roster};
-use governance::action::Actions;
+use governance::organization::action::Actions;
 use governance::policy::{Policy, PolicyBody};
 use governance::{OrgRole, Roster, Team};
 use proptest::prelude::*;

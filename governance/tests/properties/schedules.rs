@@ -2,9 +2,11 @@
 
 use chrono::{NaiveDate, NaiveDateTime, TimeDelta, TimeZone};
 use governance::Timestamp;
-use governance::action::Actions;
-use governance::schedule::{Repeat, Schedule, ScheduleBody, WindowBody, WindowKind, format_local, next_opening};
-use governance::zone::Tz;
+use governance::organization::action::Actions;
+use governance::timing::schedule::{
+    Repeat, Schedule, ScheduleBody, WindowBody, WindowKind, format_local, next_opening,
+};
+use governance::timing::zone::Tz;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use rrule::RRuleSet;

@@ -2,13 +2,13 @@
 
 use crate::properties::config;
 use crate::properties::world::{MEMBERS, World, any_gated_world, any_policy, any_world, with_changed_member};
-use governance::danger::Assessment;
-use governance::people::Permission;
+use governance::authoring::replay::{Coverage, PastEnforcement, PastRequest, Replay};
+use governance::authoring::simulation::{missing_permission, simulate};
+use governance::organization::people::Permission;
+use governance::payloads::danger::Assessment;
 use governance::policy::resolve;
-use governance::replay::{Coverage, PastEnforcement, PastRequest, Replay};
 use governance::request::ReviewInput;
 use governance::request::Verdict;
-use governance::simulation::{missing_permission, simulate};
 use governance::{Confirmation, Factor, Mode, Place, Request};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -117,7 +117,7 @@ proptest! {
     #[test]
     fn replay_reports_other_approvers_exactly_if_eligibility_or_quorum_differ(world in any_gated_world(), other in any_policy(0)) {
         use governance::policy::approvers::eligible;
-        use governance::replay::Difference;
+        use governance::authoring::replay::Difference;
         let Ok(outcome) = Request::open(world.request_input(), &world.facts, world.at) else { return Ok(()) };
         let (roster, requester) = (&world.facts.roster, Some(world.requester));
         let old = &world.facts.policies.policies[0];

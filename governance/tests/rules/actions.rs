@@ -1,8 +1,8 @@
 //! Tests of the built-in actions and their targets (docs/reference/rules.md, section 2).
 
-use governance::action::{Actions, Executor};
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
-use governance::resources::{Cluster, Environment, Project};
+use governance::organization::action::{Actions, Executor};
+use governance::organization::resources::{Cluster, Environment, Project};
 use governance::samples::{API, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, directory};
 use governance::{Action, Category, Directory, Risk, Target};
 use uuid::Uuid;

@@ -1,11 +1,11 @@
 //! Tests of policy analysis: the findings about a set of policies, and the comparison of two policy versions.
 
 use crate::rules::fixtures::change_member;
-use governance::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_within};
+use governance::authoring::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_within};
 use governance::evaluation::SearchBudget;
 use governance::ids::{BindingId, ClusterId};
+use governance::organization::resources::Cluster;
 use governance::policy::{Approvers, Conditions, Hours, Quorum, TimeMatch, UnknownTrigger, Weekday};
-use governance::resources::Cluster;
 use governance::samples::{
     ANA, API, BO, CY, DI, EU_1, PRODUCTION, SECURITY, SRE, STAGING, TECH_LEAD, binding, facts_with, noon, policy,
 };
@@ -255,7 +255,7 @@ fn edit_that_narrows_the_conditions_is_weaker() {
     let old = policy(1, "Gate", Scope::Environment, quorum_of(2));
     let weekdays = |t: &mut Template| {
         t.conditions.weekdays = Weekday::ALL[..5].iter().copied().collect();
-        t.conditions.timezone = Some(governance::zone::Tz::Europe__Istanbul);
+        t.conditions.timezone = Some(governance::timing::zone::Tz::Europe__Istanbul);
     };
     assert_eq!(
         compare_versions(&old, &edit_policy(old.clone(), weekdays), Place::Environment(PRODUCTION)),

@@ -5,10 +5,12 @@ use crate::rules::fixtures::{
     open_request, org_facts, policy_needing, timestamp,
 };
 use chrono::TimeDelta;
-use governance::audience::{Audience, audience, expiry_warning_period, expiry_warning_recipients, why_notified};
+use governance::delivery::audience::{
+    Audience, audience, expiry_warning_period, expiry_warning_recipients, why_notified,
+};
 use governance::event::{Actor, AttributedEvent, EventKind, Happening, Notice, NotificationKind};
 use governance::ids::{ClaimId, MemberId};
-use governance::payload;
+use governance::payloads::payload;
 use governance::policy::Quorum;
 use governance::request::ReviewInput;
 use governance::request::{Basis, Outcome, Verdict};

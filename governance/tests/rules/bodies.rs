@@ -1,9 +1,10 @@
 //! Tests of parsing and validating the API body that opens a request.
 
 use governance::FieldErrors;
+use governance::Target;
+use governance::payloads::payload;
 use governance::samples::{API, EU_1, PRODUCTION, TO_PRODUCTION, directory};
 use governance::wire::requests::{OpenBody, PayloadBody, TargetBody};
-use governance::{Target, payload};
 
 fn resolve_target(
     project: Option<&str>,

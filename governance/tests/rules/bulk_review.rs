@@ -1,7 +1,7 @@
 //! Tests of which requests can be reviewed together in one batch.
 
 use crate::rules::fixtures::open_request;
-use governance::payload::digest;
+use governance::payloads::payload::digest;
 use governance::request::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
 use governance::samples::facts;
 use governance::{Action, Digest, FieldErrors, Request};

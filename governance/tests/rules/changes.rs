@@ -2,13 +2,13 @@
 //! 12).
 
 use crate::rules::fixtures::{approvals, bind, custom_policy, open_request, org_facts, policy_needing, timestamp};
-use governance::changes::ChangeError;
+use governance::authoring::changes::ChangeError;
 use governance::event::{Actor, EventKind};
 use governance::ids::{BindingId, TemplateId};
+use governance::organization::resources::Environment;
 use governance::policy::{Change, ChangeSet, Conditions};
 use governance::request::ReviewInput;
 use governance::request::Verdict;
-use governance::resources::Environment;
 use governance::samples::{
     ANA, API, BO, DI, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts, facts_with, noon, policy, production_gate,
     request_input,
@@ -311,7 +311,7 @@ fn protected_policy_with_hours_but_no_zone_depends_on_the_org_time_zone() {
     assert_eq!(facts.policies.using_organization_zone(&facts.directory), ["Gate"]);
     let own = org_facts([custom_policy(1, |gate| {
         hours(gate);
-        gate.template.conditions.timezone = Some(governance::zone::Tz::UTC);
+        gate.template.conditions.timezone = Some(governance::timing::zone::Tz::UTC);
     })]);
     assert!(own.policies.using_organization_zone(&own.directory).is_empty());
 }

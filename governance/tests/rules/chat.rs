@@ -1,14 +1,14 @@
 //! Tests of deciding in Slack (docs/reference/rules.md, section 7).
 
 use crate::rules::fixtures::{custom_policy, open_request, org_facts, state};
-use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
-use governance::danger::{Danger, Dangers, Doubt};
 use governance::event::Actor;
 use governance::ids::{MemberId, TemplateId};
-use governance::options::RequestOptions;
+use governance::payloads::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
+use governance::payloads::danger::{Danger, Dangers, Doubt};
 use governance::request::ReviewInput;
 use governance::request::{Admission, ChatContext, ChatObstacle, ChatRefusal, Outcome, ReviewChannel, Verdict};
 use governance::samples::{ANA, BO, DI, noon};
+use governance::timing::options::RequestOptions;
 use governance::{Facts, Policy, Refusal, Request, StateName};
 use uuid::Uuid;
 

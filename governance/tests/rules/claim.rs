@@ -8,14 +8,15 @@ use crate::rules::fixtures::{
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::ClaimId;
-use governance::payload::Digest;
+use governance::payloads::payload;
+use governance::payloads::payload::Digest;
 use governance::policy::{Hours, Quorum};
 use governance::request::ReviewInput;
 use governance::request::{ClaimDecision, State};
 use governance::samples::{
     ANA, BO, CY, DI, EL, PLATFORM, PRODUCTION, SRE, TECH_LEAD, facts_with, noon, policy, production_gate, request_input,
 };
-use governance::{Facts, Mode, Permission, Place, Policy, Refusal, Request, Scope, StateName, Timestamp, payload};
+use governance::{Facts, Mode, Permission, Place, Policy, Refusal, Request, Scope, StateName, Timestamp};
 use uuid::Uuid;
 
 const CLAIM: ClaimId = ClaimId(Uuid::from_u128(81));
@@ -298,6 +299,6 @@ fn claim_evaluates_conditions_in_the_organization_time_zone() {
     let mut facts = org_facts([evening]);
     let approved = open_request(&facts);
     assert_eq!(state(&approved), StateName::Approved);
-    facts.settings.timezone = governance::zone::Tz::Asia__Tokyo;
+    facts.settings.timezone = governance::timing::zone::Tz::Asia__Tokyo;
     assert_eq!(refusal_codes(&claim(approved, &facts).unwrap()), ["too-early"], "21:00 in Tokyo");
 }

@@ -3,7 +3,7 @@
 use crate::rules::fixtures::{directory_with_cluster_environment, policy_needing, timestamp};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
 use governance::samples::{API, EU_1, STAGING, TO_PRODUCTION, binding};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{Action, Directory, Place, PolicySet, Target};
 use std::collections::BTreeSet;
 

@@ -1,13 +1,13 @@
 //! Tests of an organization's custom actions: changing them, and the checks that stop a change from evading policies.
 
 use crate::rules::fixtures::{IN_PRODUCTION, approvals, custom_policy, open_request, violation_codes};
-use governance::action::{ActionBody, Actions, CustomAction};
-use governance::changes::ChangeError;
+use governance::authoring::changes::ChangeError;
+use governance::authoring::policy_file::{PolicyFile, Verb};
 use governance::event::Happening;
 use governance::ids::TemplateId;
+use governance::organization::action::{ActionBody, Actions, CustomAction};
+use governance::organization::resources::Freeze;
 use governance::policy::{Change, ChangeSet};
-use governance::policy_file::{PolicyFile, Verb};
-use governance::resources::Freeze;
 use governance::samples::{API, BO, PRODUCTION, facts_with, noon, policy, request_input};
 use governance::{Action, Facts, FieldErrors, Place, Policy, Request, Scope};
 use uuid::Uuid;

@@ -1,12 +1,12 @@
 //! Tests of the `changes` condition.
 
-use governance::analysis::{Change, PolicyFlaw, compare, findings};
-use governance::danger::Danger::{Destroy, Exposure, Privilege};
-use governance::danger::{Assessment, Danger, Dangers, Doubt};
+use governance::authoring::analysis::{Change, PolicyFlaw, compare, findings};
+use governance::payloads::danger::Danger::{Destroy, Exposure, Privilege};
+use governance::payloads::danger::{Assessment, Danger, Dangers, Doubt};
 use governance::policy::{PolicyBody, Quorum};
 use governance::request::RequestInput;
 use governance::samples::{PRODUCTION, facts_with, noon, policy, request_input, roster};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{Place, Policy, Request, Scope};
 
 const PLACE: Place = Place::Environment(PRODUCTION);

@@ -1,12 +1,12 @@
 //! Deleted targets in changes of policies, and what deleting a project acts on (docs/reference/rules.md, sections 3 and 12).
 
 use crate::rules::fixtures::{approvals, bind, change_environments, freeze, matched_names, org_facts};
-use governance::analysis::{ApprovalNeed, ProtectionAnalysis};
+use governance::authoring::analysis::{ApprovalNeed, ProtectionAnalysis};
 use governance::event::Actor;
 use governance::gate::{Gate, decide};
 use governance::ids::EnvironmentId;
+use governance::organization::resources::Environment;
 use governance::policy::{Change, ChangeSet};
-use governance::resources::Environment;
 use governance::samples::{API, DI, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy};
 use governance::{Action, Directory, Facts, Mode, Place, Policy, Scope, Target};
 use std::collections::BTreeSet;

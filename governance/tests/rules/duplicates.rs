@@ -6,7 +6,7 @@ use crate::rules::fixtures::{
 };
 use governance::evaluation::feasibility;
 use governance::ids::MemberId;
-use governance::people::Identifiers;
+use governance::organization::people::Identifiers;
 use governance::policy::Approval;
 use governance::policy::approvers::IneligibilityReason;
 use governance::samples::{ANA, BO, CY, EL};

@@ -3,11 +3,11 @@
 use crate::rules::delegation::{add_delegations, approve_for, delegation, facts_with_delegates};
 use crate::rules::fixtures::{change_member, open_request, org_facts, policy_needing};
 use crate::rules::pipelines::{DEPLOYMENTS, job_input, with_service_account};
-use governance::erasure::Person;
-use governance::fields::FieldErrors;
 use governance::policy::Approval;
+use governance::reporting::erasure::Person;
 use governance::samples::{ANA, BO, CY, EL, noon};
-use governance::zone::Tz;
+use governance::support::fields::FieldErrors;
+use governance::timing::zone::Tz;
 use governance::{Refusal, Request};
 use std::collections::BTreeSet;
 

@@ -1,6 +1,6 @@
 //! Tests of which audit log text is redacted when a person's data is erased.
 
-use governance::erasure::{Person, is_erased};
+use governance::reporting::erasure::{Person, is_erased};
 use governance::samples::{ANA, BO};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

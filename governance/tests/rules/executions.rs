@@ -2,15 +2,16 @@
 
 use crate::rules::fixtures::{approved_by, freeze, org_facts, policy_needing};
 use chrono::TimeDelta;
-use governance::event::Happening;
-use governance::execution::{
+use governance::delivery::execution::{
     ExecutionClosed, ExecutionProgress, ExecutionState as S, Report, ReportEffect, SendAttemptResult,
 };
+use governance::event::Happening;
 use governance::ids::ClaimId;
+use governance::payloads::payload;
 use governance::policy::Scope;
 use governance::samples::{ANA, API, EU_1, PRODUCTION, directory, noon};
 use governance::wire::executors::{ExecutorBody, ExecutorChange};
-use governance::{Place, Refusal, StateName, Timestamp, payload};
+use governance::{Place, Refusal, StateName, Timestamp};
 use serde_json::json;
 use uuid::Uuid;
 

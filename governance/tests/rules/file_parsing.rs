@@ -1,11 +1,11 @@
 //! Tests of parsing policy files: unambiguous input is accepted, and anything else gets an error with a suggested fix.
 #![cfg(feature = "cases")]
 
-use governance::action::Actions;
+use governance::authoring::policy_file::PolicyFile;
+use governance::organization::action::Actions;
 use governance::policy::PolicyBody;
-use governance::policy_file::PolicyFile;
 use governance::samples::{production_gate_body, roster};
-use governance::yaml::Problem;
+use governance::support::yaml::Problem;
 use governance::{Action, FieldError, Scope};
 
 /// Returns a file with one policy that ends with `lines`, which must be indented like the policy's keys.

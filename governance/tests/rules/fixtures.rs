@@ -1,15 +1,15 @@
 //! Shared fixtures and test helpers, built on [`governance::samples`].
 
+use governance::authoring::simulation::dry_run;
 use governance::event::{Actor, EventKind};
 use governance::ids::{BindingId, EnvironmentId, MemberId, TeamId};
-use governance::people::Member;
+use governance::organization::people::Member;
+use governance::organization::resources::{Environment, Freeze};
 use governance::policy::Approvers;
 use governance::policy::Quorum;
 use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
-use governance::resources::{Environment, Freeze};
 use governance::samples::{BO, PRODUCTION, binding, directory, facts_with, noon, policy, request_input};
-use governance::simulation::dry_run;
 use governance::wire::simulations::{Scenario, SimulationView};
 use governance::{
     Action, Binding, Confirmation, Directory, Factor, Facts, Mode, Permission, Place, Policy, Refusal, Request, Roster,

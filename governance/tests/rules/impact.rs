@@ -3,7 +3,7 @@
 use crate::rules::fixtures::{
     approvals, approved_by, change_member, deactivate, leave_team, open_request, org_facts, policy_needing,
 };
-use governance::impact::{Impact, impact, reopened_requests};
+use governance::authoring::impact::{Impact, impact, reopened_requests};
 use governance::policy::Quorum;
 use governance::samples::{ANA, BO, CY, DATA, DI, EL, SECURITY, SRE, TECH_LEAD, policy, production_gate};
 use governance::{Facts, Mode, Policy, Request, Scope};

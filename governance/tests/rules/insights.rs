@@ -4,7 +4,7 @@ use chrono::TimeDelta;
 use governance::event::{Happening, PolicyRef};
 use governance::gate::Gate;
 use governance::ids::MemberId;
-use governance::insights::{Counts, FinishedWait, HistoryEvent, Period, WaitOutcome};
+use governance::reporting::insights::{Counts, FinishedWait, HistoryEvent, Period, WaitOutcome};
 use governance::request::{Basis, Verdict};
 use governance::samples::{ANA, API, BO, CY, EL, PLATFORM, SRE, noon, production_gate, roster};
 

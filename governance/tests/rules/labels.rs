@@ -1,19 +1,19 @@
 //! Tests of environment and cluster labels, and of policies that require them (docs/reference/rules.md, sections 4 and 12).
 
 use crate::rules::fixtures::{custom_policy, deactivate, matched_names, org_facts};
-use governance::action::Actions;
-use governance::analysis::{Change, PolicyFlaw, compare, findings};
-use governance::danger::Assessment;
+use governance::authoring::analysis::{Change, PolicyFlaw, compare, findings};
+use governance::authoring::impact::{LockoutAudience, lockout};
+use governance::authoring::replay::{Difference, PastRequest, Replay};
 use governance::event::Actor;
 use governance::gate::decide;
-use governance::impact::{LockoutAudience, lockout};
-use governance::labels::Labels;
+use governance::organization::action::Actions;
+use governance::organization::labels::Labels;
+use governance::payloads::danger::Assessment;
 use governance::policy::{RECOVERY_ACTIONS, RequiredLabels};
-use governance::replay::{Difference, PastRequest, Replay};
 use governance::samples::{
     ANA, API, BO, CY, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy, request_input, roster,
 };
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{Action, Directory, Facts, Place, Policy, Request, Scope, Target};
 use serde_json::{Value, json};
 

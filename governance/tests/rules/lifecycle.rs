@@ -6,7 +6,7 @@ use crate::rules::fixtures::{
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::{ClaimId, TokenId};
-use governance::payload;
+use governance::payloads::payload;
 use governance::request::State;
 use governance::samples::{ANA, BO, CY, DI, EL, noon};
 use governance::{Permission, Refusal, Request, StateName};

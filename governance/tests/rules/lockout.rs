@@ -1,7 +1,7 @@
 //! Tests of detecting policies that would lock out the member who enforces them.
 
 use crate::rules::fixtures::{approvals, custom_policy, deactivate, org_facts, timestamp};
-use governance::impact::{LockoutAudience, lockout};
+use governance::authoring::impact::{LockoutAudience, lockout};
 use governance::policy::{Hours, PolicySet, RECOVERY_ACTIONS};
 use governance::samples::{ANA, BO, CY, EL, noon, policy};
 use governance::{Action, Facts, Mode, Policy, Scope, Timestamp};

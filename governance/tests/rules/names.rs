@@ -1,10 +1,10 @@
 //! Tests that name comparisons ignore case, extra spaces and Unicode normalization.
 
 use crate::rules::fixtures::{approvals, org_facts};
-use governance::changes::ChangeError;
+use governance::authoring::changes::ChangeError;
+use governance::authoring::policy_file::{BindingEntry, PolicyFile, Verb};
 use governance::ids::{EnvironmentId, TeamId, TemplateId};
 use governance::policy::{Change, ChangeSet, PolicyBody};
-use governance::policy_file::{BindingEntry, PolicyFile, Verb};
 use governance::samples::{ANA, API, DATA, EU_1, PRODUCTION, STAGING, directory, noon, policy, roster};
 use governance::wire::requests::TargetBody;
 use governance::{Directory, Environment, Facts, Place, Policy, Roster, Scope, Target, Team, Template};

@@ -8,7 +8,7 @@ use governance::Timestamp;
 use governance::policy::clocks::ZoneDatabase;
 use governance::policy::next_days::{LocalTime, clock_changes, next_days};
 use governance::policy::{Conditions, Hours, TimeMatch};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 
 fn conditions(days: &[&str], hours: Option<(i64, i64)>, zone: Tz) -> Conditions {
     Conditions {

@@ -7,7 +7,7 @@ use crate::rules::fixtures::{
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::MemberId;
-use governance::people::summarize_names;
+use governance::organization::people::summarize_names;
 use governance::policy::Quorum;
 use governance::request::Outcome;
 use governance::samples::{ANA, BO, CY, DATA, DI, EL, facts_with, noon, policy};

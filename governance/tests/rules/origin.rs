@@ -1,7 +1,7 @@
 //! Tests of the repository, commit and run that an ID token proves.
 
 use governance::CodeHost;
-use governance::pipelines::{Origin, TrustedPipelineBody};
+use governance::delivery::pipelines::{Origin, TrustedPipelineBody};
 use serde_json::{Value, json};
 
 const COMMIT: &str = "4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e";

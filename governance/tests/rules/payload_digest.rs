@@ -1,6 +1,6 @@
 //! Checks the code against the test vectors in `docs/reference/payload-digest.md`.
 
-use governance::payload::ExactJson;
+use governance::payloads::payload::ExactJson;
 use governance::{Digest, Payload};
 
 const DOCS: &str = include_str!("../../../docs/reference/payload-digest.md");

@@ -1,10 +1,10 @@
 //! Tests of policy files: exporting them, planning their changes, and validating them.
 
 use crate::rules::fixtures::bind;
-use governance::analysis::Change;
+use governance::authoring::analysis::Change;
+use governance::authoring::policy_file::{BindingEntry, Plan, PolicyFile, Verb};
 use governance::policy::draft::ApproversBody;
 use governance::policy::{Escalation, PolicySet, Quorum, Reminders};
-use governance::policy_file::{BindingEntry, Plan, PolicyFile, Verb};
 use governance::samples::{EU_1, SRE, STAGING, facts, noon, policy, production_gate, roster};
 use governance::{Action, Facts, FieldErrors, Mode, Place, Policy, Roster, Scope};
 

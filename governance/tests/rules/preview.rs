@@ -1,15 +1,15 @@
 //! Tests of the preview that the policy editor shows before saving.
 
 use governance::Place;
-use governance::action::Actions;
-use governance::grants::ResourceAccess;
+use governance::authoring::preview::{DraftPreview, Preview};
+use governance::organization::action::Actions;
+use governance::organization::grants::ResourceAccess;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::reminders::RemindersBody;
-use governance::preview::{DraftPreview, Preview};
 use governance::samples::{ANA, API, SECURITY, STAGING, facts, noon, production_gate_body, roster};
+use governance::timing::zone::Tz;
 use governance::wire::studio::{Draft, EditorData, StudioFacts};
-use governance::zone::Tz;
 
 fn draft(body: &PolicyBody) -> DraftPreview {
     DraftPreview::new(body, &roster(), &Actions::default(), Tz::UTC, noon())

@@ -1,7 +1,7 @@
 //! Whether an action on a target needs someone else's approval (docs/reference/rules.md, section 19).
 
-use governance::analysis::{ApprovalNeed, Protection, ProtectionAnalysis};
-use governance::changes::binding_options;
+use governance::authoring::analysis::{ApprovalNeed, Protection, ProtectionAnalysis};
+use governance::authoring::changes::binding_options;
 use governance::policy::{Change, ChangeSet, Quorum};
 use governance::samples::{self, noon};
 use governance::{Action, Facts, Mode, Place, Policy, Scope, Target};

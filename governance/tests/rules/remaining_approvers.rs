@@ -5,7 +5,7 @@ use crate::rules::fixtures::{
 };
 use governance::evaluation::{ApproverSuggestion, smallest, suggest_approvers};
 use governance::ids::{MemberId, OrgRoleId, TeamId};
-use governance::people::Member;
+use governance::organization::people::Member;
 use governance::policy::{Approval, Quorum};
 use governance::samples::{
     ANA, BO, CY, DATA, DI, EL, MEMBER, OWNER, PLATFORM, SECURITY, SRE, TECH_LEAD, policy, production_gate, roster,

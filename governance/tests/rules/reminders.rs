@@ -5,10 +5,10 @@ use crate::rules::fixtures::{
     org_facts, policy_needing,
 };
 use chrono::TimeDelta;
-use governance::action::Actions;
-use governance::audience::{Audience, audience};
+use governance::delivery::audience::{Audience, audience};
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::MemberId;
+use governance::organization::action::Actions;
 use governance::policy::reminders::{RemindersBody, Stage};
 use governance::policy::{Escalation, PolicyBody, Reminders};
 use governance::request::ReviewInput;
@@ -245,7 +245,8 @@ fn reopening_restarts_the_timer_but_does_not_repeat_a_stage() {
     deactivate(&mut facts, ANA);
     let claim = governance::ids::ClaimId(uuid::Uuid::nil());
     let by = governance::event::Actor::member(EL);
-    let decision = approved.claim(&facts, by, claim, governance::payload::digest(None), hours_after_noon(10)).unwrap();
+    let decision =
+        approved.claim(&facts, by, claim, governance::payloads::payload::digest(None), hours_after_noon(10)).unwrap();
     let reopened = decision.outcome.request;
     assert_eq!((reopened.state.name(), reopened.pending_since()), (StateName::Pending, hours_after_noon(10)));
     assert_eq!(reminder_events(reopened, &facts, &[14, 33, 34, 40]), [(34, vec![EventKind::RequestEscalated])]);
@@ -323,7 +324,7 @@ fn reminders_appear_at_the_end_of_the_policy_sentence() {
         body.check(&roster(), &Actions::default()).unwrap().sentence(
             &roster(),
             &Actions::default(),
-            governance::zone::Tz::UTC,
+            governance::timing::zone::Tz::UTC,
         )
     };
     let both = sentence_for(body_with_reminders(Some(4), Some(24), Some("SRE")));

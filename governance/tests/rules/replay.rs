@@ -3,10 +3,12 @@
 use crate::rules::fixtures::{
     bind, change_environments, custom_policy, deactivate, only_approvers, org_facts, policy_needing, timestamp,
 };
-use governance::danger::Assessment;
+use governance::authoring::replay::{
+    AffectedRequest, Difference, MAX_LISTED_REQUESTS, PastEnforcement, PastRequest, Replay,
+};
 use governance::ids::{EnvironmentId, MemberId};
+use governance::payloads::danger::Assessment;
 use governance::policy::Hours;
-use governance::replay::{AffectedRequest, Difference, MAX_LISTED_REQUESTS, PastEnforcement, PastRequest, Replay};
 use governance::samples::{ANA, API, BO, EL, PRODUCTION, STAGING, facts_with, noon, policy, request_input};
 use governance::{Action, Facts, Mode, Place, Policy, Request, Scope, Target};
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use super::fixtures::{approved_by, open_request, org_facts, policy_needing};
 use governance::gate::BindingPools;
-use governance::grants::Resource;
+use governance::organization::grants::Resource;
 use governance::request::{ReadLimit, RequestInput};
 use governance::samples::{self, ANA, CY, DI, EU_1, MEMBER, PLATFORM, SRE, noon};
 use governance::{Action, Facts, Request, Roster, Target};

@@ -2,10 +2,10 @@
 
 use crate::rules::fixtures::{approved_by, deactivate, event_kinds, open_request, org_facts, policy_needing};
 use chrono::TimeDelta;
+use governance::delivery::execution::GiveUpReason;
 use governance::event::{Actor, EventKind, Happening};
-use governance::execution::GiveUpReason;
 use governance::ids::ClaimId;
-use governance::payload;
+use governance::payloads::payload;
 use governance::request::{Outcome, State};
 use governance::samples::{ANA, BO, DI, EL, noon};
 use governance::{Facts, Permission, Refusal, Request, StateName};

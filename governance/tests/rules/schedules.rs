@@ -2,11 +2,11 @@
 
 use crate::rules::fixtures::{change_environments, custom_policy, org_facts, timestamp};
 use governance::FieldErrors;
-use governance::action::Actions;
+use governance::organization::action::Actions;
 use governance::policy::PromotionRule;
 use governance::samples::PRODUCTION;
-use governance::schedule::{Schedule, ScheduleBody, next_opening};
-use governance::zone::Tz;
+use governance::timing::schedule::{Schedule, ScheduleBody, next_opening};
+use governance::timing::zone::Tz;
 use serde_json::{Value, json};
 
 fn check(windows: Value) -> Result<Schedule, FieldErrors> {

@@ -1,11 +1,11 @@
 //! Tests of rendering a policy as an English sentence.
 
-use governance::action::Actions;
+use governance::organization::action::Actions;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::presets::presets;
 use governance::policy::{PolicyBody, Template};
 use governance::samples::{production_gate_body, roster};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 
 fn policy_sentence(body: &PolicyBody) -> String {
     body.check_for_save(&roster(), &Actions::default()).unwrap().sentence(&roster(), &Actions::default(), Tz::UTC)

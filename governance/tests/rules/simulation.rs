@@ -4,12 +4,12 @@ use crate::rules::fixtures::simulation_view;
 use crate::rules::fixtures::{
     bind, change_member, custom_policy, deactivate, freeze, only_approvers, org_facts, policy_needing, timestamp,
 };
+use governance::authoring::simulation::{Simulation, simulate};
 use governance::policy::approvers::EligibilityReason;
 use governance::request::Verdict;
 use governance::samples::{
     ANA, API, BO, CY, DI, EL, PRODUCTION, SRE, STAGING, TO_PRODUCTION, facts, noon, policy, request_input,
 };
-use governance::simulation::{Simulation, simulate};
 use governance::wire::requests::TargetBody;
 use governance::wire::simulations::{SimulatedReview, SimulationBody};
 use governance::{Action, Facts, Gate, Mode, Permission, Place, Scope, StateName};

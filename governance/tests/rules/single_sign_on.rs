@@ -1,8 +1,8 @@
 //! Tests of single sign-on rules: who can join, and which teams and roles a group grants.
 
 use governance::ids::{OrgRoleId, TeamId};
+use governance::organization::single_sign_on::{GroupRule, Joiners, JoiningRule, ProviderIdentity, SignOnRules};
 use governance::samples::{ANA, BO, DATA, MEMBER, OWNER, PLATFORM, SRE, TECH_LEAD, roster};
-use governance::single_sign_on::{GroupRule, Joiners, JoiningRule, ProviderIdentity, SignOnRules};
 use std::collections::BTreeSet;
 
 const OKTA_ISSUER: &str = "https://acme.okta.example";

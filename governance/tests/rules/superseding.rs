@@ -4,15 +4,16 @@ use crate::rules::fixtures::{
     approvals, approve, approved_by, event_kinds, grant, open_request, org_facts, policy_needing, state,
 };
 use chrono::TimeDelta;
-use governance::action::Definition;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::{ClaimId, RequestId};
+use governance::organization::action::Definition;
+use governance::payloads::payload;
 use governance::policy::Quorum;
 use governance::request::ReviewInput;
 use governance::request::{RequestInput, State, Verdict};
 use governance::samples::{ANA, API, BO, CY, DI, EL, EU_1, PRODUCTION, STAGING, noon, request_input};
 use governance::wire::requests::{RequestView, Viewer};
-use governance::{Action, Facts, Permission, Refusal, Request, Superseding, Target, Violation, payload};
+use governance::{Action, Facts, Permission, Refusal, Request, Superseding, Target, Violation};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

@@ -1,8 +1,8 @@
 //! Tests of validating policy templates (docs/reference/rules.md, sections 3 to 5).
 
-use governance::action::Actions;
-use governance::analysis::{Change, compare};
+use governance::authoring::analysis::{Change, compare};
 use governance::ids::OrgRoleId;
+use governance::organization::action::Actions;
 use governance::policy::describe::changes;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
@@ -13,7 +13,7 @@ use governance::policy::{PromotionRule, TicketRule};
 use governance::samples::{
     ANA, BO, PRODUCTION, SRE, TECH_LEAD, facts, noon, production_gate, production_gate_body, roster,
 };
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{Action, FieldErrors, OrgRole, Place, Roster, Template};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;

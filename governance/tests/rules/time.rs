@@ -2,8 +2,8 @@
 
 use crate::rules::fixtures::timestamp;
 use chrono::TimeDelta;
-use governance::time::{duration_in_words, length_in_words, start_of_day};
-use governance::zone::Tz;
+use governance::timing::time::{duration_in_words, length_in_words, start_of_day};
+use governance::timing::zone::Tz;
 
 #[test]
 fn local_day_starts_at_midnight_or_at_its_first_valid_minute() {

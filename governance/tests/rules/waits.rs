@@ -4,9 +4,9 @@ use super::fixtures::{approved_by, event_kinds, freeze, open_request, org_facts,
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{ClaimId, RequestId};
-use governance::queue::QueueRun;
 use governance::request::{ArtifactHistory, EnvironmentRun};
 use governance::samples::{ANA, PRODUCTION, STAGING, noon};
+use governance::timing::queue::QueueRun;
 use governance::{Action, State, Timestamp};
 use uuid::Uuid;
 

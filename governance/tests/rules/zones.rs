@@ -5,9 +5,9 @@ use crate::rules::fixtures::{custom_policy, org_facts, timestamp};
 use chrono::{NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone};
 use governance::policy::{Conditions, Hours};
 use governance::samples::{DI, noon};
+use governance::timing::zone::Tz;
 use governance::wire::requests::TargetBody;
 use governance::wire::simulations::SimulationBody;
-use governance::zone::Tz;
 use std::collections::BTreeSet;
 
 /// Zones whose rules changed recently, each with an instant, its local time, and whether that's within office hours.

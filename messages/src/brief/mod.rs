@@ -11,16 +11,16 @@ pub(crate) use timing::option_details;
 
 use chrono::Offset;
 use governance::Timestamp;
-use governance::action::{Action, Risk};
 use governance::evaluation::GroupedNeed;
 use governance::facts::Facts;
 use governance::ids::RequestId;
-use governance::markdown::{plain, strip_markdown};
-use governance::payload::Payload;
+use governance::organization::action::{Action, Risk};
+use governance::payloads::payload::Payload;
 use governance::request::{Request, StateName, Verdict};
-use governance::time::length_in_words;
+use governance::support::markdown::{plain, strip_markdown};
+use governance::timing::time::length_in_words;
+use governance::timing::zone::{Tz, offset_in_words};
 use governance::wire::requests::request_url;
-use governance::zone::{Tz, offset_in_words};
 
 /// A summary of a request at one point in time.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,14 +2,14 @@
 
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::action::Action;
-use governance::change_summary::ChangeSummary;
+use governance::authoring::policy_file::Planned;
 use governance::evaluation::SearchBudget;
 use governance::facts::Facts;
-use governance::payload::Payload;
-use governance::policy_file::Planned;
+use governance::organization::action::Action;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::payload::Payload;
 use governance::request::Request;
-use governance::time::length_in_words;
+use governance::timing::time::length_in_words;
 use governance::wire::break_glass::SessionPayload;
 
 /// The maximum number of [`SearchBudget`] steps for deciding whether a request's policy changes weaken approvals. Far

@@ -4,11 +4,11 @@ use super::format_timestamp;
 use governance::Timestamp;
 use governance::break_glass::Session;
 use governance::event::EventKind;
-use governance::people::Roster;
-use governance::resources::Directory;
-use governance::time::day_in_words;
+use governance::organization::people::Roster;
+use governance::organization::resources::Directory;
+use governance::timing::time::day_in_words;
+use governance::timing::zone::Tz;
 use governance::wire::events::EventView;
-use governance::zone::Tz;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionBrief {

@@ -1,8 +1,8 @@
 //! Says when a request runs, and what holds it.
 
 use super::format_timestamp;
-use governance::options::RequestOptions;
-use governance::zone::Tz;
+use governance::timing::options::RequestOptions;
+use governance::timing::zone::Tz;
 use governance::{Facts, Request, StateName, Timestamp, Violation};
 
 /// Each reason gets a field of its own, so that a long one can't hide the next.

@@ -84,7 +84,7 @@ mod tests {
     use super::*;
     use governance::event::NotificationKind;
     use governance::samples::noon;
-    use governance::zone::Tz;
+    use governance::timing::zone::Tz;
     use proptest::prelude::*;
 
     const NOTIFICATION: MailPurpose = MailPurpose::Notification(NotificationKind::Waiting);

@@ -2,7 +2,7 @@
 
 use super::address::{AllowedNetwork, check_address};
 use super::attempts::TransportError;
-use governance::fields::FieldErrors;
+use governance::support::fields::FieldErrors;
 use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;

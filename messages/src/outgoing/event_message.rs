@@ -1,9 +1,9 @@
 //! The content of a channel's message about an event, from which each chat format is built.
 
 use crate::brief::{RequestBrief, SessionBrief, TimingBrief};
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
-use governance::zone::Tz;
 
 #[derive(Clone, Debug)]
 pub struct EventMessage<'a> {

@@ -3,10 +3,10 @@
 use super::cloud_event::{envelope, source_url};
 use governance::Timestamp;
 use governance::ids::{ClaimId, ExecutionId};
-use governance::payload::Payload;
-use governance::people::Roster;
+use governance::organization::people::Roster;
+use governance::organization::resources::Directory;
+use governance::payloads::payload::Payload;
 use governance::request::Request;
-use governance::resources::Directory;
 use governance::wire::Ref;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::requests::request_url;

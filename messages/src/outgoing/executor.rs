@@ -1,9 +1,9 @@
 //! Validates an executor's settings.
 
 use super::{AllowedNetwork, Endpoint};
-use governance::action::{Action, Actions, Executor};
-use governance::execution::LIMIT_MINUTES;
-use governance::fields::FieldErrors;
+use governance::delivery::execution::LIMIT_MINUTES;
+use governance::organization::action::{Action, Actions, Executor};
+use governance::support::fields::FieldErrors;
 use governance::wire::executors::ExecutorChange;
 use std::collections::BTreeSet;
 

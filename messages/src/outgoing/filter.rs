@@ -1,7 +1,7 @@
 //! Patterns that select the events that a webhook receives.
 
 use governance::event::EventKind;
-use governance::fields::FieldErrors;
+use governance::support::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
 
 /// A pattern that matches event kinds. Patterns sort in the order of [`EventKind::ALL`].

@@ -2,9 +2,9 @@
 
 use super::Format;
 use governance::event::{Alert, EventKind};
-use governance::fields::FieldErrors;
-use governance::grants::Resource;
 use governance::ids::{ClusterId, ProjectId};
+use governance::organization::grants::Resource;
+use governance::support::fields::FieldErrors;
 use governance::{Directory, Request, Roster, Target};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -9,10 +9,10 @@ use super::event_text::{change_lines, event_comment, shorten_list, title};
 use crate::brief::{RequestBrief, SessionBrief, format_timestamp};
 use governance::evaluation::GroupedNeed;
 use governance::request::StateName;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
-use governance::zone::Tz;
 use serde_json::{Value, json};
 
 // Together, these limits keep a card below the 28 KB that Teams accepts.

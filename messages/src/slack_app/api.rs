@@ -4,7 +4,7 @@ use crate::back_off::back_off;
 use crate::outgoing::parse_retry_after;
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Block Kit elements. People's text goes only into `plain_text`, where Slack makes no mentions, links or formatting.
 
 use crate::outgoing::slack::{MAX_HEADER_CHARS, break_mentions, first_lines, link};
-use governance::visible::{cut, one_line, sanitize};
+use governance::support::visible::{cut, one_line, sanitize};
 use serde_json::{Value, json};
 
 pub(super) fn plain(text: &str, max_chars: usize) -> Value {

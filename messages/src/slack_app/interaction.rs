@@ -4,7 +4,7 @@ use super::modal::REASON;
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::ids::RequestId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use uuid::Uuid;

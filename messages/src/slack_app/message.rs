@@ -5,9 +5,9 @@ use super::interaction::TEST;
 use crate::brief::{RequestBrief, SessionBrief};
 use crate::outgoing::Chat;
 use crate::outgoing::slack::{MAX_SECTION_CHARS, escape_line, event_message, link};
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
-use governance::zone::Tz;
 use serde_json::Value;
 
 const MAX_LINE_CHARS: usize = 500;

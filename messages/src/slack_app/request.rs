@@ -6,14 +6,14 @@ use super::{ButtonTarget, DirectMessage};
 use crate::brief::{PayloadBrief, RequestBrief, TimingBrief, format_timestamp, option_details};
 use crate::outgoing::event_text::shorten_list;
 use crate::outgoing::slack::{MAX_FIELDS, MAX_SECTION_CHARS, link};
-use governance::action::Risk;
-use governance::change_summary::ChangeSummary;
-use governance::danger::{Assessment, Doubt};
-use governance::options::RequestOptions;
+use governance::organization::action::Risk;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::danger::{Assessment, Doubt};
 use governance::request::{ChatObstacle, StateName, Verdict};
-use governance::visible::one_line;
+use governance::support::visible::one_line;
+use governance::timing::options::RequestOptions;
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
-use governance::zone::Tz;
 use serde_json::{Value, json};
 
 // These limits keep a message well below 12,000 characters, beyond which updates fail.

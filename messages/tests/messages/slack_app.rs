@@ -2,10 +2,10 @@
 
 use crate::outgoing::slack::{organization, request_brief};
 use chrono::TimeDelta;
-use governance::options::RequestOptions;
 use governance::request::StateName;
 use governance::samples::noon;
-use governance::zone::Tz;
+use governance::timing::options::RequestOptions;
+use governance::timing::zone::Tz;
 use governance::{Risk, Timestamp};
 use messages::brief::TimingBrief;
 use messages::brief::{PayloadBrief, RequestBrief};

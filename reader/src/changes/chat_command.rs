@@ -14,7 +14,7 @@
 
 use super::command::{Argument, arguments, hide_command_secrets};
 use super::harmless::{is_always_safe, is_harmless, is_listed, is_setting_name, may_hold_secrets};
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 
 /// A message shows a command whole, or not at all.
 const MAX_CHAT_COMMAND_BYTES: usize = 400;

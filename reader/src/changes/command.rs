@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::harmless::is_setting_name;
 use super::secrets::{SECRET_MASK, can_be_secret, find_inline, is_secret_name};
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 
 /// They end a word in a script. In any other argument, they can be part of a password.
 const SHELL_OPERATORS: [char; 3] = [';', '|', '&'];

@@ -5,8 +5,8 @@ use std::net::IpAddr;
 use super::known::{self, Effect, Key, Values, When, normalize_key};
 use super::model::ChangeAction;
 use super::tree::Node;
-use governance::danger::Danger::{Destroy, Exposure, Privilege};
-use governance::danger::Dangers;
+use governance::payloads::danger::Danger::{Destroy, Exposure, Privilege};
+use governance::payloads::danger::Dangers;
 
 /// The traits of an object's kind that decide the dangers of its fields.
 #[derive(Clone, Copy, Debug, Default)]

@@ -3,7 +3,7 @@
 
 use super::harmless::{is_always_safe, is_image_key};
 use super::model::{FieldChange, FieldRank, FieldValue, PrivateValues};
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 
 const MAX_VALUE_CHARS: usize = 60;
 /// The number of characters shown before the first difference between two long values.

@@ -15,9 +15,9 @@ use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::tree::Value;
 use super::yaml::{self, Documents};
 use super::{recreation, secrets, sql};
-use governance::change_summary::PayloadFormat;
-use governance::change_summary::advice::{self, with_advice};
-use governance::danger::{Danger, Dangers};
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::change_summary::advice::{self, with_advice};
+use governance::payloads::danger::{Danger, Dangers};
 
 /// Longer diffs aren't read, because each line takes about 200 bytes of memory.
 const MAX_LINES: usize = 400_000;

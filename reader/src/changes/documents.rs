@@ -12,9 +12,9 @@ use super::recreation::{self, SYNC_COMMENT};
 use super::tree::{MAX_NODES, Node};
 use super::yaml::{self, Documents};
 use super::{Goal, other_tools, plan, secrets};
-use governance::change_summary::PayloadFormat;
-use governance::change_summary::advice::{self, with_advice};
-use governance::danger::Dangers;
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::change_summary::advice::{self, with_advice};
+use governance::payloads::danger::Dangers;
 
 /// Whether a text without a media type is JSON or YAML. Prose and scripts can be valid YAML too, so the first line must
 /// be a bracket or a single key.

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use super::harmless::is_listed;
 use super::tree::{COMPUTED, Node};
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 
 static TABLE: LazyLock<Table> = LazyLock::new(|| Table::new(include_str!("known.txt").lines().filter_map(parse_line)));
 

@@ -1,7 +1,7 @@
 //! Tells what a line of a summary is about. A stored line can't get a field, so its text has to say it.
 
 use super::dangers::is_size;
-use governance::change_summary::{PayloadFormat, SummaryLine};
+use governance::payloads::change_summary::{PayloadFormat, SummaryLine};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineKind {

@@ -45,9 +45,9 @@ use std::ops::Range;
 
 use super::language::Language;
 use super::pretty_json::{normalize_json_pair, pretty_print_json};
-use governance::change_summary::PayloadFormat;
-use governance::payload::Payload;
-use governance::terminal::{strip_colours, style_code_len};
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::payload::Payload;
+use governance::support::terminal::{strip_colours, style_code_len};
 
 pub use chat_command::command_for_chat;
 pub use command::hide_command_secrets;

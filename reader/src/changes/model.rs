@@ -1,13 +1,13 @@
 //! The result of reading a payload.
 
-use governance::change_summary::ReleaseImages;
+use governance::payloads::change_summary::ReleaseImages;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
-use governance::change_summary::{ChangeCounts, PayloadFormat, ReleaseOutline};
-use governance::danger::{Danger, Dangers};
-use governance::visible::one_line;
+use governance::payloads::change_summary::{ChangeCounts, PayloadFormat, ReleaseOutline};
+use governance::payloads::danger::{Danger, Dangers};
+use governance::support::visible::one_line;
 
 /// Further objects are only counted. The limit applies separately to dangerous and to other objects.
 const MAX_LISTED_OBJECTS: usize = 20_000;

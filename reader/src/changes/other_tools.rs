@@ -1,7 +1,7 @@
 //! Recognizes documents that are meant for another tool, or come from one that isn't read, and says what to send instead.
 
 use super::tree::Node;
-use governance::change_summary::advice::{self, with_advice};
+use governance::payloads::change_summary::advice::{self, with_advice};
 
 /// Returns a note if the document reports changes in a format that isn't read. Its keys would give invented counts.
 pub(super) fn unread_report(document: &Node<'_>) -> Option<String> {

@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 use super::documents::{identity, objects_in, without_hash};
 use super::tree::Node;
 use super::yaml::Documents;
-use governance::change_summary::ReleaseOutline;
+use governance::payloads::change_summary::ReleaseOutline;
 
 /// Jobs and pods aren't among them, because their names often change with each release.
 const WORKLOAD_KINDS: [&str; 7] =

@@ -4,9 +4,9 @@ use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadC
 use super::summary::{Style, Summarized};
 use super::version::explains_all_edits;
 use super::{secrets, with_texts};
-use governance::change_summary::{ChangeSummary, MAX_LINES, PayloadFormat, SummaryLine, phrases};
-use governance::danger::{Dangers, Doubt};
-use governance::payload::Payload;
+use governance::payloads::change_summary::{ChangeSummary, MAX_LINES, PayloadFormat, SummaryLine, phrases};
+use governance::payloads::danger::{Dangers, Doubt};
+use governance::payloads::payload::Payload;
 
 /// Each value is checked against each secret, so both are limited.
 const MAX_SECRETS: usize = 1_000;

@@ -20,7 +20,7 @@ use super::known::{self, Effect};
 use super::model::{ChangeAction, ObjectChange};
 use super::tree::Node;
 use super::yaml;
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 
 const SYNC_OPTIONS: &str = "argocd.argoproj.io/sync-options";
 const HELM_DELETE_POLICY: &str = "helm.sh/hook-delete-policy";

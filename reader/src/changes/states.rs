@@ -8,9 +8,9 @@ use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadC
 use super::summary::{Style, Summarized};
 use super::version::{DIGEST_DIGITS, Version};
 use super::{Goal, read_text, with_texts};
-use governance::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
-use governance::danger::{Danger, Dangers};
-use governance::payload::Payload;
+use governance::payloads::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
+use governance::payloads::danger::{Danger, Dangers};
+use governance::payloads::payload::Payload;
 
 pub(crate) struct StateChanges {
     pub summary: ChangeSummary,

@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::harmless::is_setting_name;
 use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine};
 use super::version::{Version, has_new_tag};
-use governance::change_summary::{
+use governance::organization::people::summarize_names;
+use governance::payloads::change_summary::{
     ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, MAX_LINES, PayloadFormat, SummaryLine, phrases,
 };
-use governance::danger::{Dangers, Doubt};
-use governance::letters::capital;
-use governance::people::summarize_names;
+use governance::payloads::danger::{Dangers, Doubt};
+use governance::support::letters::capital;
 
 /// The way in which lines are written.
 #[derive(Clone, Copy, PartialEq, Eq)]

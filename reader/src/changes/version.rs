@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::is_image_key;
 use super::model::{ChangeAction, EditedLine, FieldChange, FieldValue, ObjectChange, PayloadChanges};
-use governance::change_summary::{Image, ImageReference};
-use governance::change_summary::{SummaryLine, VersionChange, phrases};
-use governance::danger::Dangers;
-use governance::people::summarize_names;
+use governance::organization::people::summarize_names;
+use governance::payloads::change_summary::{Image, ImageReference};
+use governance::payloads::change_summary::{SummaryLine, VersionChange, phrases};
+use governance::payloads::danger::Dangers;
 
 /// A digest is shown with this many digits, as `docker images` does.
 pub(super) const DIGEST_DIGITS: usize = 12;

@@ -1,9 +1,9 @@
 //! Tests of picking the deployment that a release is compared with.
 
 use super::{JSON, YAML, payload};
-use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, LegsInReasons, PastRelease, choose_base};
 use governance::ids::RequestId;
+use governance::payloads::change_summary::ReleaseOutline;
+use governance::payloads::comparison::{BaseDoubt, LegsInReasons, PastRelease, choose_base};
 use reader::read_changes;
 use uuid::Uuid;
 

@@ -2,10 +2,10 @@
 
 use super::{DIFF, JSON, SQL, YAML, payload, summary};
 use governance::Request;
-use governance::change_summary::{SummaryLine, without_advice};
-use governance::comparison::Comparison;
-use governance::danger::Danger;
-use governance::evidence::ApprovalBasis;
+use governance::payloads::change_summary::{SummaryLine, without_advice};
+use governance::payloads::comparison::Comparison;
+use governance::payloads::danger::Danger;
+use governance::reporting::evidence::ApprovalBasis;
 use governance::samples::{facts, noon, request_input};
 
 fn deployment(name: &str, image: &str) -> String {

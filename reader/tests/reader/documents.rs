@@ -1,5 +1,5 @@
 use super::*;
-use governance::danger::{Danger, Doubt};
+use governance::payloads::danger::{Danger, Doubt};
 use reader::LineKind;
 
 #[test]

@@ -1,7 +1,7 @@
 //! The dangers that a doubt can concern, and the changes that raise none.
 
 use super::*;
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 
 /// Returns the dangers whose policies apply to the payload, with `?` after those that are only possible.
 fn possible(media_type: &str, before: Option<&str>, text: &str) -> String {

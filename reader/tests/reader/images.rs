@@ -1,7 +1,7 @@
 //! A release's version comes from the images that it contains.
 
-use governance::change_summary::ReleaseImages;
-use governance::payload::Payload;
+use governance::payloads::change_summary::ReleaseImages;
+use governance::payloads::payload::Payload;
 use reader::{PayloadChanges, read_changes};
 
 fn deployment(images: &[&str]) -> String {

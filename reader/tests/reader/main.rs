@@ -20,7 +20,7 @@ mod sql;
 mod versions;
 
 use governance::Payload;
-use governance::change_summary::ChangeSummary;
+use governance::payloads::change_summary::ChangeSummary;
 use reader::read_changes;
 
 const YAML: &str = "application/yaml";
@@ -62,7 +62,7 @@ fn dangerous_lines(summary: &ChangeSummary) -> Vec<String> {
 
 /// Returns the dangers, and `?` if the payload wasn't read in full: "destroy secret ?".
 fn verdict(summary: &ChangeSummary) -> String {
-    let is_unreadable = summary.doubt == Some(governance::danger::Doubt::Unreadable);
+    let is_unreadable = summary.doubt == Some(governance::payloads::danger::Doubt::Unreadable);
     summary.dangers.words().into_iter().chain(is_unreadable.then(|| "?".to_owned())).collect::<Vec<_>>().join(" ")
 }
 

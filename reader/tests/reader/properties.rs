@@ -123,7 +123,7 @@ const LOSING_SQL: [&str; 7] = [
 ];
 
 fn can_destroy(summary: &ChangeSummary) -> bool {
-    summary.assessment().meets(governance::danger::Danger::Destroy.into())
+    summary.assessment().meets(governance::payloads::danger::Danger::Destroy.into())
 }
 
 proptest! {

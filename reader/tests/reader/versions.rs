@@ -2,8 +2,8 @@
 
 use super::{YAML, payload, summary};
 use governance::Request;
-use governance::comparison::Comparison;
-use governance::danger::{Assessment, Danger};
+use governance::payloads::comparison::Comparison;
+use governance::payloads::danger::{Assessment, Danger};
 use governance::samples::{facts, noon, request_input};
 use proptest::prelude::*;
 use reader::read_changes;

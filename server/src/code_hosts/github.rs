@@ -1,6 +1,6 @@
 //! The paths and responses of GitHub's REST API.
 
-use governance::pipelines::{HostJob, HostRun, JobStatus};
+use governance::delivery::pipelines::{HostJob, HostRun, JobStatus};
 use serde::Deserialize;
 use service::reruns::{HostAccount, HostError};
 

@@ -1,7 +1,7 @@
 //! The requests and error responses that both code hosts share.
 
 use chrono::TimeDelta;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use governance::{CodeHost, Timestamp};
 use messages::outgoing::{TransportError, parse_retry_after};
 use reqwest::header::{ACCEPT, CONTENT_LENGTH, HeaderMap, RETRY_AFTER};

@@ -7,7 +7,7 @@ mod http;
 use std::time::Duration;
 
 use governance::CodeHost;
-use governance::pipelines::{HostRun, Origin};
+use governance::delivery::pipelines::{HostRun, Origin};
 use messages::outgoing::{AllowedNetwork, TransportError};
 use service::System;
 use service::outbox::{OutgoingRerun, RerunAttempt};

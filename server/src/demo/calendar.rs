@@ -2,7 +2,7 @@
 
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, TimeZone, Timelike, Weekday};
 use governance::Timestamp;
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 
 /// A calendar of working days in Istanbul, counted back from `now`.
 #[derive(Clone, Copy, Debug)]

@@ -2,9 +2,9 @@
 
 use app::session::{DemoLogin, DemoLogins};
 use chrono::TimeDelta;
+use governance::timing::zone::Tz;
 use governance::wire::accounts::SetupBody;
 use governance::wire::directory::{AcceptBody, InvitationBody, OrgRoleBody, TeamBody, TokenBody};
-use governance::zone::Tz;
 use service::accounts::{invitations, login, organizations, setup};
 use service::directory::{org_roles, teams};
 use service::{Error, tokens};

@@ -1,8 +1,8 @@
 //! The demo's GitLab pipeline, whose jobs sign in with ID tokens.
 
 use governance::CodeHost;
-use governance::pipelines::TrustedPipelineBody;
-use governance::pipelines::{JobClaims, RunClaims};
+use governance::delivery::pipelines::TrustedPipelineBody;
+use governance::delivery::pipelines::{JobClaims, RunClaims};
 use governance::wire::service_accounts::{CodeHostNames, ServiceAccountBody};
 use service::Error;
 use service::accounts::code_hosts;

@@ -2,12 +2,12 @@
 //! changes, a policy for staging first, a policy in observe mode, and a schedule.
 
 use chrono::TimeDelta;
-use governance::action::{ActionBody, ready_made};
+use governance::authoring::policy_file::{BindingEntry, PolicyFile, ScheduleEntry};
+use governance::organization::action::{ActionBody, ready_made};
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::presets::presets;
 use governance::policy::{Mode, PolicyBody, PromotionRule};
-use governance::policy_file::{BindingEntry, PolicyFile, ScheduleEntry};
-use governance::schedule::{WindowBody, WindowKind};
+use governance::timing::schedule::{WindowBody, WindowKind};
 use service::Error;
 use service::policies::files::{self, ApplyOptions};
 

@@ -1,8 +1,8 @@
 //! The clusters, projects and environments of the demo organization.
 
 use chrono::TimeDelta;
-use governance::grants::AccessMode;
 use governance::ids::{EnvironmentId, ProjectId};
+use governance::organization::grants::AccessMode;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
 use governance::wire::grants::{AccessBody, GrantBody};
 use service::directory::{clusters, environments, projects};

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use chrono::{Days, TimeDelta};
 use governance::Timestamp;
 use governance::ids::{BreakGlassSessionId, ClaimId, EnvironmentId, RequestId};
-use governance::options::OptionsBody;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::request::{StateName, Verdict};
+use governance::timing::options::OptionsBody;
 use governance::wire::break_glass::{
     FollowUpBody, ReviewBody as SessionReview, RevokeBody, ScopeBody, StartBody, Started,
 };

@@ -4,7 +4,7 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use messages::outgoing::{AllowedNetwork, Endpoint};
 use reqwest::{Method, header};
 use secrecy::{ExposeSecret, SecretString};

@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use governance::Action;
-use governance::action::{ActionBody, CustomKey};
+use governance::organization::action::{ActionBody, CustomKey};
 use governance::wire::Page;
 use governance::wire::actions::ActionView;
 use service::{System, actions};

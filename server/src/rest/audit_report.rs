@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use chrono::{DateTime, Utc};
-use governance::report::{ReportFormat, Selection};
+use governance::reporting::report::{ReportFormat, Selection};
 use serde::Deserialize;
 use service::{System, audit};
 use utoipa::IntoParams;

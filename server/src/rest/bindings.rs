@@ -4,7 +4,7 @@
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use governance::ids::{BindingId, TemplateId};
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::policy::Mode;
 use governance::wire::Page;
 use governance::wire::policies::{BindBody, BindingView, Gated};
@@ -63,7 +63,7 @@ struct Binding {
     #[serde(default)]
     mode: Mode,
     /// The reason for the change. Policies can require one.
-    #[serde(default, deserialize_with = "governance::machine_text::reason")]
+    #[serde(default, deserialize_with = "governance::support::machine_text::reason")]
     reason: String,
     /// Confirms a change that would lock people out. Use the `confirm` value from the 409 response.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -77,7 +77,7 @@ struct Binding {
 struct ModeChange {
     mode: Mode,
     /// The reason for the change. Policies can require one.
-    #[serde(default, deserialize_with = "governance::machine_text::reason")]
+    #[serde(default, deserialize_with = "governance::support::machine_text::reason")]
     reason: String,
     /// Confirms a change that would lock people out. Use the `confirm` value from the 409 response.
     #[serde(default)]

@@ -3,7 +3,7 @@
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use governance::FieldErrors;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::wire::Page;
 use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};

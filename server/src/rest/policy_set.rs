@@ -3,9 +3,9 @@
 use axum::extract::State;
 use axum::response::Response;
 use governance::Digest;
-use governance::action::ActionBody;
+use governance::authoring::policy_file::{Plan, PolicyFile};
+use governance::organization::action::ActionBody;
 use governance::policy::{Mode, PolicyBody};
-use governance::policy_file::{Plan, PolicyFile};
 use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use service::System;
@@ -35,7 +35,7 @@ struct ApplyQuery {
     /// The `base` of a plan. If policies or bindings have changed since, the response is 409 and nothing changes.
     base: Option<Digest>,
     /// The reason for the change. Policies can require one.
-    #[serde(default, deserialize_with = "governance::machine_text::reason_in_query")]
+    #[serde(default, deserialize_with = "governance::support::machine_text::reason_in_query")]
     #[param(required = false)]
     reason: String,
     /// Confirms a change that would lock people out. Pass the `confirm` value from the 409 response.

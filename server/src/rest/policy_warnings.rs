@@ -1,7 +1,7 @@
 //! Adds warnings to the answers that save policies.
 
 use axum::response::Response;
-use governance::changes::PolicyWarning;
+use governance::authoring::changes::PolicyWarning;
 use governance::policy::PolicyBody;
 use governance::wire::policies::Gated;
 use serde::Serialize;

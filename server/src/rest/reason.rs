@@ -1,6 +1,6 @@
 //! Bodies and query parameters for endpoints whose only input is the reason for a change that can require approval.
 
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -9,7 +9,7 @@ use utoipa::{IntoParams, ToSchema};
 #[serde(deny_unknown_fields, default)]
 pub struct ReasonBody {
     /// The reason for the change. Policies can require one.
-    #[serde(deserialize_with = "governance::machine_text::reason")]
+    #[serde(deserialize_with = "governance::support::machine_text::reason")]
     pub reason: String,
 }
 
@@ -18,7 +18,7 @@ pub struct ReasonBody {
 #[serde(deny_unknown_fields, default)]
 pub struct RestoreBody {
     /// The reason for the change. Policies can require one.
-    #[serde(deserialize_with = "governance::machine_text::reason")]
+    #[serde(deserialize_with = "governance::support::machine_text::reason")]
     pub reason: String,
     /// Confirms a change that would lock people out. Pass the `confirm` value from the 409 response.
     #[schema(value_type = Option<String>)]
@@ -31,7 +31,7 @@ pub struct RestoreBody {
 #[serde(deny_unknown_fields)]
 pub struct ReasonQuery {
     /// The reason for the change. Policies can require one.
-    #[serde(default, deserialize_with = "governance::machine_text::reason_in_query")]
+    #[serde(default, deserialize_with = "governance::support::machine_text::reason_in_query")]
     #[param(required = false)]
     pub reason: String,
 }

@@ -4,8 +4,8 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
+use governance::delivery::pipelines::TrustedPipelineBody;
 use governance::ids::MemberId;
-use governance::pipelines::TrustedPipelineBody;
 use governance::wire::Page;
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::{

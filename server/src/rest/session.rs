@@ -121,7 +121,7 @@ async fn sign_in(
         let candidate =
             login::memberships(&system, signed_in.login).await?.into_iter().map(|candidate| candidate.organization);
         let chosen = candidate.into_iter().find(|candidate| {
-            governance::names::same(&candidate.slug, &slug_or_id) || candidate.id.to_string() == slug_or_id
+            governance::support::names::same(&candidate.slug, &slug_or_id) || candidate.id.to_string() == slug_or_id
         });
         let not_a_member = || Error::field("organization", t!(problems.not_a_member));
         signed_in = SignedIn { organization: chosen.ok_or_else(not_a_member)?.id, ..signed_in };

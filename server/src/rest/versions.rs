@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use governance::analysis::PolicyFinding;
+use governance::authoring::analysis::PolicyFinding;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::wire::comparisons::ComparisonView;

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use chrono::DateTime;
-use governance::names;
+use governance::support::names;
 use serde_json::Value;
 
 use super::schema::{Attribute, AttributeKind, ResourceSchema, as_items};

@@ -27,7 +27,7 @@ mod schema;
 use axum::Router;
 use axum::http::{Method, StatusCode};
 use axum::routing::{any, post};
-use governance::scim::{Group, User};
+use governance::organization::scim::{Group, User};
 pub use service::accounts::providers::scim::PATH;
 
 use crate::state::AppState;

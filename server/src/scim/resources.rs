@@ -1,7 +1,7 @@
 //! The JSON conversion and the CRUD operations of SCIM users and groups.
 
 use async_trait::async_trait;
-use governance::scim::{Group, User};
+use governance::organization::scim::{Group, User};
 use serde_json::{Value, json};
 use service::accounts::providers::scim::{Lookup, Resource, groups, users};
 use service::{Error, OrInternal};

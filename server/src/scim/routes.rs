@@ -5,7 +5,7 @@ use axum::extract::Path;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
-use governance::scim::{Group, User};
+use governance::organization::scim::{Group, User};
 use serde_json::Value;
 use service::Error;
 use service::accounts::providers::scim::{Lookup, Resource};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use governance::ids::OrganizationId;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use messages::outgoing::{AllowedNetwork, TransportError};
 use messages::slack_app::{SlackError, read_response};
 use reqwest::Method;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use futures::stream::FuturesUnordered;
 use futures::{SinkExt, StreamExt};
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use messages::outgoing::TransportError;
 use messages::slack_app::SlackError;
 use reqwest::{Method, StatusCode, Upgraded, header};

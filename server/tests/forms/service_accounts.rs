@@ -2,8 +2,8 @@
 
 use axum::http::Method;
 use governance::CodeHost;
-use governance::pipelines::JobClaims;
-use governance::pipelines::RunClaims;
+use governance::delivery::pipelines::JobClaims;
+use governance::delivery::pipelines::RunClaims;
 use serde_json::json;
 use service::service_accounts::job::{self, RequestedServiceAccount};
 

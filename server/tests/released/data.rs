@@ -6,7 +6,7 @@ use crate::site::{Site, sign_in, site_with_database, value};
 use axum::http::{StatusCode, header};
 use axum_test::TestServer;
 use chrono::TimeDelta;
-use governance::policy_file::PolicyFile;
+use governance::authoring::policy_file::PolicyFile;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 

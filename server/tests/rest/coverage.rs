@@ -2,7 +2,7 @@
 //! and with an unknown field.
 
 use axum::http::Method;
-use governance::pipelines::RunClaims;
+use governance::delivery::pipelines::RunClaims;
 use governance::wire::directory::{InvitationBody, TokenBody};
 use serde_json::{Value, json};
 use service::accounts::invitations;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use governance::policy_file::PolicyFile;
+use governance::authoring::policy_file::PolicyFile;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

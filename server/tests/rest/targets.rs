@@ -1,7 +1,7 @@
 //! Policies keep applying to a target, regardless of how the target is named or edited.
 
 use axum::http::Method;
-use governance::policy_file::PolicyFile;
+use governance::authoring::policy_file::PolicyFile;
 use governance::wire::directory::EnvironmentBody;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};

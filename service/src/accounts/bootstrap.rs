@@ -9,7 +9,7 @@ use crate::store::organization::organizations;
 use crate::{Error, System, input, tokens};
 use governance::FieldErrors;
 use governance::event::{Actor, Happening};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use secrecy::{ExposeSecret, SecretString};
 
 /// The configured first organization and its owner.

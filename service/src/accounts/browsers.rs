@@ -6,7 +6,7 @@ use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
 use governance::ids::LoginId;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 

@@ -4,9 +4,9 @@ use crate::store::audit::events;
 use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
-use governance::fields::required_line;
-use governance::letters::lower;
-use governance::people::account_name;
+use governance::organization::people::account_name;
+use governance::support::fields::required_line;
+use governance::support::letters::lower;
 use governance::wire::service_accounts::CodeHostNames;
 use governance::{CodeHost, FieldErrors, Roster};
 

@@ -4,7 +4,7 @@ use super::invitations::{insert, renew_link};
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::identity::invitations;
 use crate::{Caller, Error, System};
-use governance::people::parse_addresses;
+use governance::organization::people::parse_addresses;
 use governance::wire::directory::{InvitationBody, Invited};
 use governance::{FieldErrors, Permission};
 

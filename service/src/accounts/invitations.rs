@@ -19,7 +19,7 @@ use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::event::{Actor, Happening};
 use governance::ids::{InvitationId, MemberId, OrgRoleId, OrganizationId};
-use governance::people::Roster;
+use governance::organization::people::Roster;
 use governance::wire::Ref;
 use governance::wire::accounts::InvitationShown;
 use governance::wire::directory::{AcceptBody, InvitationBody, InvitationView, Invited};

@@ -7,7 +7,7 @@ use crate::store::identity::logins;
 use crate::{Error, System, input};
 use governance::FieldErrors;
 use governance::event::{Actor, Happening};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 
 /// Creates an organization, and returns a message that describes the result. If `owner_email` is the verified address
 /// of a login, that login becomes the owner immediately. Otherwise the message contains an invitation link for the

@@ -7,8 +7,8 @@ use crate::store::organization::{members, organizations, teams};
 use crate::{Error, System};
 use governance::Settings;
 use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};
-use governance::people::{OWNER, OrgRole, built_in_roles};
-use governance::zone::Tz;
+use governance::organization::people::{OWNER, OrgRole, built_in_roles};
+use governance::timing::zone::Tz;
 
 /// A newly created organization, with its built-in roles and no members.
 pub(super) struct CreatedOrganization {

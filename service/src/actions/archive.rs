@@ -4,7 +4,7 @@ use super::{action_for_key, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change;
 use crate::{Caller, Error, System};
-use governance::action::CustomKey;
+use governance::organization::action::CustomKey;
 use governance::policy::Change;
 use governance::wire::actions::ActionView;
 

@@ -6,7 +6,7 @@ use crate::policies::ChangeReason;
 use crate::policies::change::change as make;
 use crate::{Caller, Error, System};
 use governance::Action;
-use governance::action::{ActionBody, CustomKey};
+use governance::organization::action::{ActionBody, CustomKey};
 use governance::policy::Change;
 use governance::wire::actions::ActionView;
 

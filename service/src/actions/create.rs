@@ -5,7 +5,7 @@ use super::{schema_errors, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change;
 use crate::{Caller, Error, System};
-use governance::action::ActionBody;
+use governance::organization::action::ActionBody;
 use governance::policy::{Change, ChangeSet};
 use governance::wire::actions::ActionView;
 

@@ -15,7 +15,7 @@ pub use protection::{policy_counts, protecting_policies};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
-use governance::action::{Action, ActionBody, Actions, CustomKey};
+use governance::organization::action::{Action, ActionBody, Actions, CustomKey};
 use governance::wire::actions::ActionView;
 use governance::wire::directory::TokenScope;
 

@@ -3,8 +3,8 @@
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Facts;
-use governance::action::Action;
-use governance::analysis::protected_actions;
+use governance::authoring::analysis::protected_actions;
+use governance::organization::action::Action;
 use governance::policy::{Mode, Policy};
 use governance::wire::Ref;
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,8 +4,8 @@ use crate::store::audit::{baselines, events};
 use crate::store::organization::{facts, organizations};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
-use governance::evidence::Evidence;
 use governance::ids::OrganizationId;
+use governance::reporting::evidence::Evidence;
 
 /// Records the people, policies and bindings of each organization whose log lacks them. Only requests that are opened
 /// afterwards can be checked, so call it right after migrating.

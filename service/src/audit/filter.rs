@@ -8,8 +8,8 @@ use crate::store::{Tx, requests};
 use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, OrganizationId, ProjectId, RequestId};
-use governance::people::Roster;
-use governance::resources::{Directory, Target};
+use governance::organization::people::Roster;
+use governance::organization::resources::{Directory, Target};
 use governance::wire::events::EventView;
 
 /// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. Deleted
@@ -192,7 +192,7 @@ fn resolve_environment(text: &str, within: Option<ProjectId>, directory: &Direct
     let found = directory.find_environment(within, text).or_else(|| directory.find_environment_path(text));
     let found = found.or_else(|| {
         let counting = matching_environments(text, directory).filter(|one| Some(one.project) == within);
-        governance::names::only(&Vec::from_iter(counting))
+        governance::support::names::only(&Vec::from_iter(counting))
     });
     // A deleted environment can only be found by its id.
     let id = || text.rsplit('/').next()?.trim().parse().ok();

@@ -9,7 +9,7 @@ use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::audit::{ExportStream, UnreadableExport};
 use governance::event::ReportUse;
-use governance::report::{Report, ReportStream, Selection};
+use governance::reporting::report::{Report, ReportStream, Selection};
 
 #[derive(Debug)]
 pub struct AuditReport {

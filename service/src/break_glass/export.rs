@@ -8,7 +8,7 @@ use crate::store::organization::{facts, organizations};
 use crate::{Caller, Error, System};
 use chrono::SecondsFormat;
 use governance::ids::MemberId;
-use governance::report::escape_formula;
+use governance::reporting::report::escape_formula;
 use governance::wire::break_glass::{SessionState, SessionView};
 use governance::wire::directory::TokenScope;
 use governance::{Roster, Timestamp};

@@ -4,9 +4,10 @@ use crate::Caller;
 use crate::audit::filter::{resolve_optional, resolve_target, searchable_text};
 use crate::store::break_glass::{SessionCriteria, SessionStateFilter};
 use governance::break_glass::Session;
-use governance::resources::{Directory, Target};
+use governance::organization::resources::{Directory, Target};
+use governance::support::names;
 use governance::wire::break_glass::SkippedView;
-use governance::{Facts, Place, Timestamp, names};
+use governance::{Facts, Place, Timestamp};
 use std::collections::BTreeSet;
 use std::str::FromStr;
 

@@ -3,7 +3,7 @@
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 
 /// Returns their names, sorted. Every member can see them.
 #[operation]

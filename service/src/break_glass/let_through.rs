@@ -13,7 +13,7 @@ use crate::store::{Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::break_glass::Session;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
-use governance::superseding::Cutoff;
+use governance::timing::superseding::Cutoff;
 use governance::wire::break_glass::{AdditionBody, LetThroughBody, ScopeBody, StartBody};
 use governance::wire::requests::{RequestRef, RequestView};
 use governance::{Directory, Permission, Place, Request, Timestamp};

@@ -86,7 +86,7 @@ fn validate_review(system: &System, body: &ReviewBody, facts: &Facts) -> Result<
     let mut follow_ups = Vec::new();
     for (number, item) in body.follow_ups.iter().take(MAX_FOLLOW_UPS).enumerate() {
         let field = |name: &str| format!("followUps[{number}].{name}");
-        let what = governance::fields::required_line(&mut errors, &field("what"), &item.what, 200);
+        let what = governance::support::fields::required_line(&mut errors, &field("what"), &item.what, 200);
         if let Err(invalid) = FollowUp::validate_due_date(item.due, facts.settings.timezone, system.now()) {
             errors.add(field("due"), invalid);
         }

@@ -27,6 +27,8 @@ pub async fn access_targets(system: &System, caller: &Caller) -> Result<Vec<Acce
         Some(AccessTarget { cluster: target.cluster?, environment: target.environment, name: directory.name(&target) })
     };
     let mut targets: Vec<AccessTarget> = all.filter_map(describe).collect();
-    targets.sort_by_cached_key(|target| (target.environment.is_none(), governance::names::sort_key(&target.name)));
+    targets.sort_by_cached_key(|target| {
+        (target.environment.is_none(), governance::support::names::sort_key(&target.name))
+    });
     Ok(targets)
 }

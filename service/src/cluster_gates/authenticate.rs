@@ -7,8 +7,8 @@ use admission::SecretKey;
 use chrono::TimeDelta;
 use governance::Facts;
 use governance::ids::{ClusterId, OrganizationId};
-use governance::resources::GateSettings;
-use governance::visible::one_line;
+use governance::organization::resources::GateSettings;
+use governance::support::visible::one_line;
 
 /// The last call is recorded at most this often.
 const HEARTBEAT_INTERVAL: TimeDelta = TimeDelta::minutes(1);

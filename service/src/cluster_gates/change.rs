@@ -4,8 +4,8 @@ use crate::policies::ChangeReason;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ClusterId;
+use governance::organization::resources::GateSettings;
 use governance::policy::Change;
-use governance::resources::GateSettings;
 use governance::wire::cluster_gates::ClusterGateInput;
 use governance::wire::policies::Gated;
 

@@ -7,7 +7,7 @@ use crate::{Caller, Error, System};
 use admission::{Configuration, Endpoint};
 use governance::Permission;
 use governance::ids::ClusterId;
-use governance::resources::{GateMode, GateSettings};
+use governance::organization::resources::{GateMode, GateSettings};
 use governance::wire::cluster_gates::{ConnectionBody, ConnectionView};
 use governance::wire::policies::Gated;
 

@@ -8,8 +8,8 @@ use governance::event::{EventKind, to_plain_text};
 use governance::gate::GateDecision;
 use governance::ids::{ClusterId, MemberId, RequestId};
 use governance::request::Verdict;
-use governance::time::length_in_words;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
+use governance::timing::time::length_in_words;
 use governance::wire::requests::request_url;
 use governance::{Facts, Request, Violation};
 

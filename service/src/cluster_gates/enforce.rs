@@ -16,10 +16,10 @@ use crate::store::{Reader, Tx};
 use crate::{Error, System};
 use admission::{Answer, Change, Passed, Proposal, ReleaseHistory, TOOL_PERMIT_TTL, Usage};
 use chrono::TimeDelta;
-use governance::change_summary::ChangeSummary;
 use governance::event::Actor;
 use governance::gate::{Gate, GateDecision};
 use governance::ids::MemberId;
+use governance::payloads::change_summary::ChangeSummary;
 use governance::{Facts, Permission, StateName, Timestamp, Violation};
 
 /// The time after a rejection in which the same change opens no request. Argo CD retries a denied sync by itself.

@@ -6,7 +6,7 @@ use crate::store::cluster_gates::releases;
 use crate::store::organization::facts;
 use crate::{Error, System};
 use admission::{ObjectRef, Release};
-use governance::resources::GateMode;
+use governance::organization::resources::GateMode;
 
 /// Returns whether a permitted change of `holder` waits for `object` to report its end.
 pub(super) async fn awaits_report(

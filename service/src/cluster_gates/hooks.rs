@@ -8,8 +8,8 @@ use crate::store::organization::facts;
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use admission::{Answer, ArgoCdAccounts, Change, Proposal};
-use governance::change_summary::ChangeSummary;
 use governance::gate::GateDecision;
+use governance::payloads::change_summary::ChangeSummary;
 use governance::{StateName, Target};
 use std::collections::BTreeSet;
 

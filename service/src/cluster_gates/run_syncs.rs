@@ -15,11 +15,11 @@ use crate::store::requests::bound_inputs;
 use crate::store::requests::comparisons;
 use crate::store::{Reader, requests};
 use admission::{SyncCommand, SyncPlan, Tool};
-use governance::comparison::Comparison;
-use governance::danger::{Assessment, Danger, Dangers, Doubt};
 use governance::event::Actor;
 use governance::gate::Gate;
 use governance::ids::RequestId;
+use governance::payloads::comparison::Comparison;
+use governance::payloads::danger::{Assessment, Danger, Dangers, Doubt};
 use governance::{Request, Target};
 use std::collections::BTreeSet;
 

@@ -12,11 +12,11 @@ use crate::store::cluster_gates::passes;
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::requests;
 use admission::{Coverage, Difference, Manifest, Release, Reuse, RunCoverage, TOOL_PERMIT_TTL, Terms};
-use governance::comparison::{Comparison, Recipient};
 use governance::event::Actor;
 use governance::gate::GateDecision;
 use governance::ids::RequestId;
-use governance::visible::one_line;
+use governance::payloads::comparison::{Comparison, Recipient};
+use governance::support::visible::one_line;
 use governance::{Digest, Request, Target, Timestamp};
 use std::collections::BTreeSet;
 

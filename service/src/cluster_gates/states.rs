@@ -5,7 +5,7 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use admission::{Configuration, Outdated};
 use governance::ids::ClusterId;
-use governance::resources::GateMode;
+use governance::organization::resources::GateMode;
 use governance::wire::directory::TokenScope;
 use std::collections::BTreeMap;
 

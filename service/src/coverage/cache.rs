@@ -2,7 +2,7 @@
 
 use crate::store::database::cache::{OrgCache, lock};
 use crate::{Caller, Error, System};
-use governance::analysis::ProtectionAnalysis;
+use governance::authoring::analysis::ProtectionAnalysis;
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Facts, Target, Timestamp};
 use std::ops::Range;

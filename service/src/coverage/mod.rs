@@ -28,7 +28,7 @@ use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::store::requests::deployments;
 use crate::{Caller, Error, System};
-use governance::action::{Executor, Risk};
+use governance::organization::action::{Executor, Risk};
 use governance::request::RELEASE_ACTIONS;
 use governance::wire::coverage::CoverageItem;
 use governance::wire::directory::TokenScope;

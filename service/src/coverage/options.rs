@@ -2,7 +2,7 @@
 
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions};
 use crate::{Caller, Error, System};
-use governance::changes::{self, BindingOption};
+use governance::authoring::changes::{self, BindingOption};
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Permission, Target};

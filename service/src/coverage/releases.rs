@@ -24,7 +24,7 @@ pub struct Release {
     pub number: u64,
     pub is_rollback: bool,
     pub reason: String,
-    /// See [`ReleaseImages::version`](governance::change_summary::ReleaseImages::version).
+    /// See [`ReleaseImages::version`](governance::payloads::change_summary::ReleaseImages::version).
     pub version: Option<String>,
     pub leg: Option<String>,
     pub state: StateName,

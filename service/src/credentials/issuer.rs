@@ -4,7 +4,7 @@ use crate::{Error, OrInternal};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chrono::TimeDelta;
-use governance::credentials::TokenClaims;
+use governance::delivery::credentials::TokenClaims;
 use governance::ids::OrganizationId;
 use governance::wire::credentials::IssuerView;
 use ring::rand::SystemRandom;

@@ -2,12 +2,12 @@
 
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, service_accounts};
-use governance::analysis::{ApprovalNeed, Protection, ProtectionAnalysis, targets_of};
-use governance::credentials::{ReviewLevel, target_id};
+use governance::authoring::analysis::{ApprovalNeed, Protection, ProtectionAnalysis, targets_of};
+use governance::delivery::credentials::{ReviewLevel, target_id};
 use governance::ids::{MemberId, OrganizationId};
-use governance::names::sort_key;
 use governance::policy::production::is_production;
 use governance::request::RELEASE_ACTIONS;
+use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::credentials::IssuerView;
 use governance::{Action, Directory, Executor, Place, Target};

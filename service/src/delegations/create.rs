@@ -6,9 +6,9 @@ use crate::store::database::idempotency::{find_created, record_created, retry_on
 use crate::store::organization::{delegations, facts};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::{DelegationRef, Happening};
-use governance::fields::optional_text;
 use governance::ids::{DelegationId, MemberId};
-use governance::people::{Delegation, Roster};
+use governance::organization::people::{Delegation, Roster};
+use governance::support::fields::optional_text;
 use governance::wire::delegations::{DelegationBody, DelegationView};
 use governance::{FieldErrors, Timestamp};
 

@@ -2,8 +2,8 @@
 
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
+use governance::authoring::impact::rosters_at;
 use governance::ids::MemberId;
-use governance::impact::rosters_at;
 use governance::policy::Mode;
 use governance::policy::approvers::eligibility;
 use governance::wire::delegations::DelegationView;

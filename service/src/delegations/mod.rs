@@ -20,7 +20,7 @@ use crate::{Error, System};
 use governance::Roster;
 use governance::event::{Actor, DelegationRef, Happening, MemberRef};
 use governance::ids::{MemberId, OrganizationId};
-use governance::people::Delegation;
+use governance::organization::people::Delegation;
 
 /// Records an event about a delegation, leaving out the delegator's note.
 async fn record_event(

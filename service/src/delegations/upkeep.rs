@@ -8,7 +8,7 @@ use crate::store::organization::{delegations, facts};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::event::{Actor, Happening};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 
 /// The maximum number of delegations to check in one round.
 const UPKEEP_BATCH_SIZE: u64 = 1_000;

@@ -13,8 +13,8 @@ use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ClusterId;
-use governance::labels::{self, Labels};
-use governance::resources::{Cluster, Directory, GateMode};
+use governance::organization::labels::{self, Labels};
+use governance::organization::resources::{Cluster, Directory, GateMode};
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{FieldErrors, Permission, Place};
 

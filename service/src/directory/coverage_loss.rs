@@ -5,9 +5,9 @@ use crate::blocking::blocking;
 use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
-use governance::evidence::Evidence;
-use governance::impact::{Impact, PolicyImpact};
+use governance::authoring::impact::{Impact, PolicyImpact};
 use governance::policy::guard::lifted_schedules;
+use governance::reporting::evidence::Evidence;
 use governance::{Digest, Directory, Place, Target};
 use uuid::Uuid;
 

@@ -11,9 +11,9 @@ use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::event::Happening;
 use governance::ids::MemberId;
-use governance::names::sort_key;
-use governance::payload::Digest;
-use governance::people::{Member, Roster};
+use governance::organization::people::{Member, Roster};
+use governance::payloads::payload::Digest;
+use governance::support::names::sort_key;
 use governance::wire::directory::MemberView;
 
 /// Returns the duplicates who are still active, sorted by name.

@@ -3,7 +3,7 @@
 use crate::{Caller, Error, input};
 use governance::FieldErrors;
 use governance::ids::{MemberId, OrgRoleId, TeamId};
-use governance::people::{OWNER, Roster};
+use governance::organization::people::{OWNER, Roster};
 use std::collections::BTreeSet;
 
 /// Resolves org roles from their IDs or names.

@@ -9,13 +9,13 @@ use crate::store::organization::facts;
 use crate::store::requests::search::{self, Order, RequestCriteria, RequestStateFilter};
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
-use governance::ids::{MemberId, RequestId};
-use governance::impact::{
+use governance::authoring::impact::{
     ExpiringRequest, Impact, ReopenedRequest, RequestImpact, add_restricted_policies, expiring_requests, impact,
     reduces_access, reopened_requests,
 };
-use governance::payload::Digest;
-use governance::people::{Member, OrgRole, Roster};
+use governance::ids::{MemberId, RequestId};
+use governance::organization::people::{Member, OrgRole, Roster};
+use governance::payloads::payload::Digest;
 use governance::{Facts, PolicySet, Request, StateName, Timestamp};
 use std::collections::BTreeMap;
 use uuid::Uuid;

@@ -14,14 +14,15 @@ use crate::store::audit::{erasures, events};
 use crate::store::identity::scim;
 use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System, delegations, input};
+use governance::authoring::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::event::Happening;
 use governance::ids::{MemberId, OrgRoleId, TeamId};
-use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
-use governance::payload::Digest;
-use governance::people::{Member, Roster};
+use governance::organization::people::{Member, Roster};
+use governance::payloads::payload::Digest;
+use governance::support::names;
 use governance::wire::Page;
 use governance::wire::directory::{MemberBody, MemberView};
-use governance::{FieldErrors, Permission, names};
+use governance::{FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// A filter for the member list. Fields that are `None` match every member.

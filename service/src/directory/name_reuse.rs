@@ -8,8 +8,9 @@ use crate::store::organization::{facts, resources};
 use crate::store::{Tx, policies};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
-use governance::resources::{BoundSchedule, Cluster, Directory, Environment, Project};
-use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp, labels};
+use governance::organization::labels;
+use governance::organization::resources::{BoundSchedule, Cluster, Directory, Environment, Project};
+use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp};
 
 /// Checks that a project, environment or cluster that gets a previously used name is covered by the policies that
 /// protected the previous holder. `after` is the directory with the change applied.

@@ -1,7 +1,7 @@
 //! Ensures that no two resources of the same kind share a name or alias.
 
 use crate::input;
-use governance::resources::Directory;
+use governance::organization::resources::Directory;
 use governance::{FieldErrors, Place};
 
 /// The name and aliases requested for a resource.

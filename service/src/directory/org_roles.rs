@@ -11,10 +11,11 @@ use crate::store::organization::{facts, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::OrgRoleId;
-use governance::payload::Digest;
-use governance::people::{OWNER, OrgRole, Roster};
+use governance::organization::people::{OWNER, OrgRole, Roster};
+use governance::payloads::payload::Digest;
+use governance::support::names;
 use governance::wire::directory::{OrgRoleBody, OrgRoleView};
-use governance::{FieldErrors, Permission, names};
+use governance::{FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// Returns all org roles, sorted by name.

@@ -8,7 +8,7 @@ use crate::store::organization::facts;
 use crate::store::{Tx, policies};
 use crate::{Caller, Error};
 use governance::ids::{ClusterId, EnvironmentId};
-use governance::resources::{BoundSchedule, Directory, Environment, GateMode, GateSettings, Target};
+use governance::organization::resources::{BoundSchedule, Directory, Environment, GateMode, GateSettings, Target};
 use governance::{Permission, Place};
 
 /// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound

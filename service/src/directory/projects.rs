@@ -10,7 +10,7 @@ use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ProjectId;
-use governance::resources::{Directory, Project};
+use governance::organization::resources::{Directory, Project};
 use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 use serde::Serialize;

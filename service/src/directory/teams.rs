@@ -9,9 +9,9 @@ use crate::store::organization::{facts, members, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, TeamId};
-use governance::names::sort_key;
-use governance::payload::Digest;
-use governance::people::{Roster, Team};
+use governance::organization::people::{Roster, Team};
+use governance::payloads::payload::Digest;
+use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::directory::{TeamBody, TeamView};
 use governance::{FieldError, FieldErrors, Permission};
@@ -226,7 +226,9 @@ fn validate(id: TeamId, body: TeamBody, roster: &Roster) -> Result<(Team, BTreeS
     let name = input::name(&mut errors, "name", &body.name);
     // Teams that already share a name can still be edited.
     let name_unchanged = roster.team(id).is_some_and(|before| before.name == name);
-    if !name_unchanged && roster.teams().any(|other| other.id != id && governance::names::same(&other.name, &name)) {
+    if !name_unchanged
+        && roster.teams().any(|other| other.id != id && governance::support::names::same(&other.name, &name))
+    {
         errors.add("name", t!(directory.team_name_taken));
     }
     let members = input::resolve_names(&mut errors, "members", &body.members, |text| {

@@ -2,9 +2,9 @@
 
 use governance::Timestamp;
 use governance::ids::{MemberId, TeamId};
-use governance::names::sort_key;
-use governance::people::{Member, OrgRole, Roster};
-use governance::resources::{Cluster, Directory, Environment, Project};
+use governance::organization::people::{Member, OrgRole, Roster};
+use governance::organization::resources::{Cluster, Directory, Environment, Project};
+use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::directory::ProjectView;
 use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgRoleView, TeamView};

@@ -4,8 +4,8 @@ use crate::store::outgoing::executions;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, requests};
 use crate::{Error, System};
-use governance::execution::{ExecutionState, ReportEffect};
-use governance::machine_text::{Truncation, storable};
+use governance::delivery::execution::{ExecutionState, ReportEffect};
+use governance::support::machine_text::{Truncation, storable};
 use governance::wire::executors::{CallbackBody, CallbackTaken};
 use governance::{Refusal, Timestamp};
 

@@ -8,7 +8,7 @@ use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::event::Happening;
 use governance::ids::ExecutorId;
-use governance::time::length_in_words;
+use governance::timing::time::length_in_words;
 use governance::wire::executors::{ExecutorChange, ExecutorView};
 use messages::outgoing::ExecutorSettings;
 

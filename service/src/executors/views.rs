@@ -2,7 +2,7 @@
 
 use crate::store::outgoing::executions::Execution;
 use crate::store::outgoing::executors::Executor;
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
 use governance::wire::Ref;
 use governance::wire::executors::{ExecutionView, ExecutorView};
 use governance::{Directory, Place, Timestamp};

@@ -7,7 +7,7 @@ use crate::{Caller, Error, System, coverage};
 use chrono::TimeDelta;
 use governance::Permission;
 use governance::ids::MemberId;
-use governance::people::Roster;
+use governance::organization::people::Roster;
 
 /// An older organization has made its choices.
 const SETUP_PERIOD: TimeDelta = TimeDelta::days(30);

@@ -4,8 +4,8 @@ use crate::audit::export::csv::encode_rows;
 use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use chrono::NaiveDate;
-use governance::insights::Period;
-use governance::report::escape_formula;
+use governance::reporting::insights::Period;
+use governance::reporting::report::escape_formula;
 use governance::wire::insights::{LengthView, WaitsView};
 
 const COLUMNS: [&str; 10] = [

@@ -3,7 +3,7 @@
 use super::load_figures;
 use crate::store::organization::organizations;
 use crate::{Error, System};
-use governance::insights::Period;
+use governance::reporting::insights::Period;
 use governance::wire::insights::InsightsView;
 
 /// The monitored figures of one organization.

@@ -17,9 +17,11 @@ use crate::store::requests::insights::{self as stored, counting};
 use crate::{Caller, Error, System};
 use chrono::{Days, NaiveDate, TimeDelta};
 use governance::ids::{MemberId, OrganizationId};
-use governance::insights::{Age, Counts, Histogram, MutualApprovers, Period, QuickApprover, Span, WaitOutcome, Waits};
-use governance::names::sort_key;
-use governance::time::start_of_day;
+use governance::reporting::insights::{
+    Age, Counts, Histogram, MutualApprovers, Period, QuickApprover, Span, WaitOutcome, Waits,
+};
+use governance::support::names::sort_key;
+use governance::timing::time::start_of_day;
 use governance::wire::Ref;
 use governance::wire::insights::{
     AgeView, BreakGlassFigures, EndedView, GroupView, InsightsView, LengthView, PairView, QuickView, SideView,

@@ -9,7 +9,7 @@ use crate::{Caller, Error, System};
 use chrono::NaiveDate;
 use governance::Permission;
 use governance::ids::{MemberId, ProjectId, TeamId, TemplateId};
-use governance::insights::{Period, Span};
+use governance::reporting::insights::{Period, Span};
 use governance::wire::insights::DecidedView;
 use governance::wire::{Page, Ref};
 

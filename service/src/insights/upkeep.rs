@@ -5,7 +5,7 @@ use crate::store::organization::facts;
 use crate::store::requests::insights::counting::{self, EventRange};
 use crate::{Error, System};
 use governance::ids::RequestId;
-use governance::insights::FinishedWait;
+use governance::reporting::insights::FinishedWait;
 use std::collections::BTreeMap;
 
 /// The number of events counted in one transaction. Other writers wait for that transaction.

@@ -9,7 +9,7 @@ use crate::store::outgoing::notifications;
 use crate::store::{Reader, Tx, requests};
 use crate::{Caller, Error, System};
 use governance::Facts;
-use governance::audience::why_notified;
+use governance::delivery::audience::why_notified;
 use governance::event::{EventKind, NotificationKind, QuietHours};
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::wire::accounts::OrganizationRef;

@@ -1,4 +1,4 @@
-//! In-app notifications about requests. [`governance::audience::audience`] decides who is notified, and the
+//! In-app notifications about requests. [`governance::delivery::audience::audience`] decides who is notified, and the
 //! notifications are stored together with the request ([`crate::store::requests`]). Only people have notifications, not
 //! API tokens.
 

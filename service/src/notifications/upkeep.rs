@@ -12,7 +12,7 @@ use crate::store::outgoing::notifications::{
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::audience::{Attention, AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
+use governance::delivery::audience::{Attention, AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
 use governance::event::NotificationKind;
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};

@@ -2,7 +2,7 @@
 
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
-use governance::analysis::{self, PolicyFinding, PolicyFlaw};
+use governance::authoring::analysis::{self, PolicyFinding, PolicyFlaw};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::policy::PolicyBody;
 use governance::wire::directory::TokenScope;

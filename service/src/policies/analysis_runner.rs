@@ -5,7 +5,7 @@ use crate::coverage::CoverageCache;
 use crate::store::database::cache::{OrgCache, lock};
 use crate::{Error, OrInternal};
 use chrono::NaiveDate;
-use governance::analysis::PolicyFinding;
+use governance::authoring::analysis::PolicyFinding;
 use governance::ids::OrganizationId;
 use governance::{Facts, Timestamp};
 use std::sync::Arc;

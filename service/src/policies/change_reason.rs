@@ -1,6 +1,6 @@
 //! The reason and confirmation that accompany a policy change.
 
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 
 /// The reason for a policy change. If no one could approve policy changes or break-glass afterwards (a lockout), the
 /// change also needs `confirmed`.

@@ -6,11 +6,11 @@ use crate::store::Tx;
 use crate::store::organization::{facts, organizations};
 use crate::{Error, System};
 use governance::Facts;
+use governance::authoring::impact::{LockoutAudience, PolicyImpact, lockout};
 use governance::event::{Actor, Happening};
 use governance::ids::OrganizationId;
-use governance::impact::{LockoutAudience, PolicyImpact, lockout};
-use governance::names;
 use governance::policy::{Change, ChangeSet, PolicySet};
+use governance::support::names;
 use governance::wire::accounts::OrganizationRef;
 
 /// Returns the policies that require an approval that no one can give, for their own removal or for break-glass.

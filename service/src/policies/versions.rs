@@ -7,7 +7,7 @@ use crate::store::organization::facts;
 use crate::store::policies::PolicyRecord;
 use crate::store::{Tx, policies};
 use crate::{Caller, Error, System};
-use governance::analysis;
+use governance::authoring::analysis;
 use governance::ids::TemplateId;
 use governance::policy::describe::changes;
 use governance::policy::{Change, ChangeSet, Place, PolicyBody, Template};

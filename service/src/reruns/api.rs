@@ -2,7 +2,7 @@
 
 use chrono::TimeDelta;
 use governance::CodeHost;
-use governance::pipelines::{HostRun, Origin};
+use governance::delivery::pipelines::{HostRun, Origin};
 use secrecy::SecretString;
 
 /// Each call must end within 15 seconds, and follow no redirect.

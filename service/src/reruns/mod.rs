@@ -20,8 +20,8 @@ use crate::store::audit::events::{self, EventSubject};
 use crate::store::organization::organizations;
 use governance::Timestamp;
 use governance::event::{Actor, Happening};
-use governance::evidence::{Evidence, TokenChange};
 use governance::ids::OrganizationId;
+use governance::reporting::evidence::{Evidence, TokenChange};
 
 /// Records an important event about a token. `change` is its sentence.
 pub(crate) async fn record_token_change(

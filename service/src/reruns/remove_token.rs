@@ -4,7 +4,7 @@ use super::{list_tokens, record_token_change};
 use crate::service_accounts::authorize;
 use crate::store::identity::code_host_tokens;
 use crate::{Caller, Error, System};
-use governance::evidence::TokenChange;
+use governance::reporting::evidence::TokenChange;
 
 /// Fails with [`Error::NotFound`] if the issuer has no token.
 #[operation]

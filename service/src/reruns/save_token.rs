@@ -7,7 +7,7 @@ use crate::store::identity::code_host_tokens::{self, CodeHostToken};
 use crate::store::organization::facts;
 use crate::store::outgoing::request_jobs;
 use crate::{Caller, Error, System};
-use governance::evidence::TokenChange;
+use governance::reporting::evidence::TokenChange;
 use governance::wire::service_accounts::CodeHostTokenView;
 use governance::{CodeHost, Member, Roster};
 use secrecy::{ExposeSecret, SecretString};

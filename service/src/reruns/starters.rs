@@ -5,9 +5,10 @@ use crate::store::identity::code_host_tokens;
 use crate::store::organization::facts;
 use crate::store::outgoing::request_jobs::{self, RequestJob};
 use crate::store::{Reader, Tx, requests};
+use governance::delivery::pipelines::{JobClaims, RerunPost, VerifiedJob};
 use governance::ids::OrganizationId;
-use governance::pipelines::{JobClaims, RerunPost, VerifiedJob};
-use governance::{CodeHost, Timestamp, names};
+use governance::support::names;
+use governance::{CodeHost, Timestamp};
 use std::collections::BTreeSet;
 
 /// Puts the earlier starter and co-requester in the account's place, if Countersign started this attempt. Returns whether

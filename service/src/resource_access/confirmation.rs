@@ -5,10 +5,10 @@ use crate::store::Tx;
 use crate::store::organization::resource_access as store;
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
+use governance::authoring::impact::MemberImpact;
 use governance::gate::current_access_scope;
-use governance::grants::{Resource, ResourceAccess};
-use governance::impact::MemberImpact;
-use governance::payload::Digest;
+use governance::organization::grants::{Resource, ResourceAccess};
+use governance::payloads::payload::Digest;
 use governance::{Executor, Facts};
 use std::collections::BTreeSet;
 

@@ -4,9 +4,9 @@ use crate::directory::begin_read;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Place;
-use governance::grants::Resource;
 use governance::ids::{MemberId, TeamId};
-use governance::names::sort_key;
+use governance::organization::grants::Resource;
+use governance::support::names::sort_key;
 use governance::wire::Ref;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -21,7 +21,7 @@ use crate::store::audit::events::{self, EventSubject};
 use crate::store::organization::resource_access as store;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
-use governance::grants::{Resource, ResourceAccess};
+use governance::organization::grants::{Resource, ResourceAccess};
 use governance::wire::grants::AccessBody;
 use governance::{Directory, Facts, Place};
 

@@ -5,8 +5,8 @@ use super::{save, subject};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::grants::Resource;
-use governance::payload::Digest;
+use governance::organization::grants::Resource;
+use governance::payloads::payload::Digest;
 use governance::wire::grants::AccessBody;
 
 /// Fails with [`Error::Unconfirmed`] if the change would refuse a recent requester, or leave a policy or a pending

@@ -6,9 +6,9 @@ use crate::store::identity::service_accounts;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::grants::Resource;
 use governance::ids::MemberId;
-use governance::payload::Digest;
+use governance::organization::grants::Resource;
+use governance::payloads::payload::Digest;
 use std::collections::BTreeSet;
 
 /// The resources in which a service account gains and loses its grant to request.

@@ -4,7 +4,7 @@ use super::subject;
 use crate::directory::begin_read;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
-use governance::grants::Resource;
+use governance::organization::grants::Resource;
 use governance::wire::grants::AccessBody;
 
 #[operation]

@@ -8,9 +8,9 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, Store, Tx, requests};
 use crate::{Error, System};
 use governance::Timestamp;
+use governance::delivery::restore::Restore;
 use governance::event::{Actor, Happening};
 use governance::ids::OrganizationId;
-use governance::restore::Restore;
 
 /// Marks a restored SQLite file for [`record_if_marked`]. It works for the backup of any release, and migrates nothing.
 pub async fn mark_file(store: &Store, at: Timestamp) -> Result<(), Error> {

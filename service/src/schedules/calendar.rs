@@ -5,7 +5,7 @@ use crate::blocking::blocking;
 use crate::store::requests::waits;
 use crate::{Caller, Error, System};
 use chrono::{Datelike, Days, NaiveDate};
-use governance::time::start_of_day;
+use governance::timing::time::start_of_day;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::TargetBody;
 use governance::wire::schedules::CalendarView;

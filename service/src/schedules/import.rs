@@ -5,7 +5,7 @@ use crate::blocking::blocking;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::schedule::ScheduleBody;
+use governance::timing::schedule::ScheduleBody;
 use governance::wire::schedules::{CalendarFileBody, ImportedWindows};
 
 /// Returns the coming events of an `.ics` file as windows that deny. Writes nothing. Needs `policies.manage`.

@@ -4,9 +4,9 @@ use crate::blocking::blocking;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
+use governance::authoring::policy_file::Planned;
 use governance::ids::ScheduleId;
 use governance::policy::{Change, ChangeSet};
-use governance::policy_file::Planned;
 use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::ScheduleView;
 

@@ -1,6 +1,6 @@
 //! Matches search terms against text.
 
-use governance::names;
+use governance::support::names;
 
 /// The normalized words of a search query.
 #[derive(Clone, Debug, PartialEq, Eq)]

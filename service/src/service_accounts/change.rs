@@ -8,7 +8,7 @@ use crate::store::identity::tokens;
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::MemberId;
-use governance::people::Roster;
+use governance::organization::people::Roster;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 
 /// Updates a service account. Its API tokens follow its scopes, and don't work while it's inactive. Service accounts

@@ -8,9 +8,9 @@ use crate::store::identity::code_host_ids as store;
 use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use governance::Timestamp;
+use governance::delivery::pipelines::{JobClaims, NameKind, TrustedPipeline};
 use governance::event::Happening;
 use governance::ids::OrganizationId;
-use governance::pipelines::{JobClaims, NameKind, TrustedPipeline};
 use governance::wire::service_accounts::CodeHostIdView;
 use uuid::Uuid;
 

@@ -10,8 +10,8 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, resource_access};
 use governance::Permission;
 use governance::event::Happening;
-use governance::grants::Resource;
 use governance::ids::MemberId;
+use governance::organization::grants::Resource;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 use std::collections::BTreeSet;
 

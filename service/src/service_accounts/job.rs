@@ -10,10 +10,11 @@ use crate::store::organization::{facts, organizations};
 use crate::tokens::new_secret;
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::pipelines::{JobClaims, MERGE_QUEUE_BOT, RunClaims, TrustedPipeline, VerifiedJob};
+use governance::Timestamp;
+use governance::delivery::pipelines::{JobClaims, MERGE_QUEUE_BOT, RunClaims, TrustedPipeline, VerifiedJob};
+use governance::support::names;
 use governance::wire::Ref;
 use governance::wire::service_accounts::PipelineSession;
-use governance::{Timestamp, names};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 

@@ -5,7 +5,7 @@ use crate::store::identity::{service_accounts as store, tokens};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountView;

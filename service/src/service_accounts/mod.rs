@@ -29,7 +29,7 @@ use crate::store::identity::tokens::Token;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, input};
 use governance::ids::MemberId;
-use governance::people::Roster;
+use governance::organization::people::Roster;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
@@ -57,9 +57,12 @@ fn validate_and_apply(
 ) -> Result<ServiceAccountRecord, FieldErrors> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
-    if roster.service_accounts().any(|other| other.id != before.id && governance::names::same(&other.name, &name)) {
+    if roster
+        .service_accounts()
+        .any(|other| other.id != before.id && governance::support::names::same(&other.name, &name))
+    {
         errors.add("name", t!(tokens.account_name_taken));
-    } else if roster.members().any(|member| governance::names::same(&member.name, &name)) {
+    } else if roster.members().any(|member| governance::support::names::same(&member.name, &name)) {
         errors.add("name", t!(tokens.name_of_member));
     }
     let team = body.team.as_deref().map(str::trim).filter(|team| !team.is_empty()).and_then(|text| {

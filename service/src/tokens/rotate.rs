@@ -11,8 +11,8 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
 use governance::event::Happening;
-use governance::fields::check_hours;
 use governance::ids::TokenId;
+use governance::support::fields::check_hours;
 use governance::wire::directory::{RotateTokenBody, TokenIssued};
 use governance::{FieldErrors, Permission};
 

@@ -14,9 +14,9 @@ use governance::audit::{
     Erasure, Fault, FaultKind, Hash, Header, PublicKey, Seal, SigningKey, TrustedKeys, VerificationSummary, Verifier,
 };
 use governance::ids::{DelegationId, EventId, MemberId, RequestId};
-use governance::people::Delegation;
+use governance::organization::people::Delegation;
+use governance::organization::scim::User;
 use governance::request::Verdict;
-use governance::scim::User;
 use governance::wire::audit::VerificationStatus;
 use governance::wire::delegations::DelegationBody;
 use governance::wire::directory::{MemberBody, MemberView, OrgRoleBody, TokenBody};

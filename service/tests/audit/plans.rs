@@ -6,7 +6,7 @@ use crate::timeline::Timeline;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, RequestId};
-use governance::resources::Target;
+use governance::organization::resources::Target;
 use governance::samples::noon;
 use sea_orm::sea_query::SelectStatement;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};

@@ -4,9 +4,9 @@ use super::{BreakGlassFixture, break_glass_fixture, deployment, one_hour_session
 use crate::support::error_text;
 use chrono::TimeDelta;
 use governance::event::EventKind;
-use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;
-use governance::report::Selection;
+use governance::reporting::evidence::ApprovalBasis;
+use governance::reporting::report::Selection;
 use governance::request::Verdict;
 use governance::wire::break_glass::{LetThroughBody, ReviewBody as SessionReviewBody, StartBody};
 use governance::wire::executors::ExecutorBody;

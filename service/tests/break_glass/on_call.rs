@@ -3,7 +3,7 @@
 use crate::organization::resource_access::{approve, body, deploy, open, restricted_to, set, violation, world_with};
 use crate::support::{SampleOrganization, World};
 use chrono::TimeDelta;
-use governance::report::Selection;
+use governance::reporting::report::Selection;
 use governance::wire::requests::RequestView;
 use governance::{Action, Permission, Place, StateName};
 use serde_json::{Value, json};

@@ -5,7 +5,7 @@ use crate::support::{SampleOrganization, World, WorldTemplate, world_with_cast};
 use crate::timeline::Timeline;
 use chrono::TimeDelta;
 use governance::ids::BreakGlassSessionId;
-use governance::resources::Target;
+use governance::organization::resources::Target;
 use governance::samples::noon;
 use governance::wire::requests::{OpenBody, TargetBody};
 use sea_orm::{ConnectionTrait, DatabaseBackend, EntityTrait, QueryTrait, Set};

@@ -6,7 +6,7 @@ use chrono::TimeDelta;
 use governance::Refusal;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 use governance::wire::break_glass::{Debt, FollowUpBody, ReviewBody, SessionView};
 use governance::wire::directory::{MemberBody, OrganizationBody};
 use service::directory::{members, organization};

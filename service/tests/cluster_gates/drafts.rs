@@ -2,7 +2,7 @@
 
 use super::{CLUSTER_ACTIONS, capture, captures, edited, open_gate, protected_gate};
 use crate::support::{error_text, field_error};
-use governance::danger::Danger;
+use governance::payloads::danger::Danger;
 use governance::request::Verdict;
 use governance::{Action, StateName};
 use serde_json::json;

@@ -3,9 +3,9 @@
 use super::helm::{create, deployment, object, password, release, write};
 use super::{CLUSTER_ACTIONS, GateFixture, open_gate, protected_gate};
 use governance::Action;
-use governance::danger::Danger;
+use governance::organization::resources::{GATE_TOLERANCES, RELEASE_TOLERANCES};
+use governance::payloads::danger::Danger;
 use governance::request::Verdict;
-use governance::resources::{GATE_TOLERANCES, RELEASE_TOLERANCES};
 use serde_json::{Value, json};
 use service::{cluster_gates, requests};
 

@@ -1,8 +1,8 @@
 //! The tolerances of a gate, and which of its calls fail closed.
 
 use super::{CLUSTER_ACTIONS, GateFixture, edited, open_gate, protected_gate, sent_by};
+use governance::organization::resources::GATE_TOLERANCES;
 use governance::request::Verdict;
-use governance::resources::GATE_TOLERANCES;
 use serde_json::{Value, json};
 use service::cluster_gates::{self, GateState};
 use service::requests;

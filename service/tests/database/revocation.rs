@@ -1,7 +1,7 @@
 //! Revoking a member's access while their calls are waiting for the organization's lock.
 
 use crate::support::{World, world_with_cast};
-use governance::action::ActionBody;
+use governance::organization::action::ActionBody;
 use governance::wire::directory::{MemberBody, ProjectBody, TeamBody, TokenBody};
 use governance::wire::privacy::Retention;
 use serde_json::json;

@@ -4,7 +4,7 @@
 use crate::support::{PASSWORD, SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{LoginId, MemberId};
-use governance::scim::{Email, User};
+use governance::organization::scim::{Email, User};
 use governance::wire::directory::{AcceptBody, InvitationBody, MemberBody};
 use governance::wire::single_sign_on::{JoiningBody, ScimBody, SignOnBody};
 use governance::{Member, Roster};

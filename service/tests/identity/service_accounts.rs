@@ -2,8 +2,8 @@
 
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
-use governance::pipelines::RunClaims;
-use governance::pipelines::{JobClaims, TrustedPipelineBody};
+use governance::delivery::pipelines::RunClaims;
+use governance::delivery::pipelines::{JobClaims, TrustedPipelineBody};
 use governance::policy::PolicyBody;
 use governance::policy::draft::QuorumBody;
 use governance::request::{StateName, Verdict};
@@ -76,7 +76,7 @@ async fn job_requests_on_behalf_of_its_starter_and_claims_after_approval() {
     assert!(matches!(refused, Err(Error::Refused(Refusal::NotEligible))), "{refused:?}");
     let approved = requests::review(system, &cast.ana, opened.id, approval_body()).await.unwrap();
     assert_eq!(approved.state, StateName::Approved);
-    let claim = ClaimBody::new(governance::payload::digest(None));
+    let claim = ClaimBody::new(governance::payloads::payload::digest(None));
     let claim_id = requests::claim(system, &deployments, opened.id, requests::ClaimCall::new(claim, None), None)
         .await
         .unwrap()

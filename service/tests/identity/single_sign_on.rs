@@ -6,7 +6,7 @@ use crate::support::{
     PASSWORD, SampleOrganization, World, error_text, field_error, link_secret, password, world_with_cast,
 };
 use chrono::TimeDelta;
-use governance::impact::Impact;
+use governance::authoring::impact::Impact;
 use governance::samples::production_gate_body;
 use governance::wire::directory::{AcceptBody, InvitationBody, MemberBody, TeamBody};
 use governance::wire::policies::BindBody;

@@ -1,11 +1,11 @@
 //! Membership changes need confirmation if they make a policy or a pending request impossible to satisfy.
 
 use crate::support::{SampleOrganization, World, error_text, world_with_cast};
-use governance::impact::Impact;
-use governance::options::OptionsBody;
+use governance::authoring::impact::Impact;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
+use governance::timing::options::OptionsBody;
 use governance::wire::directory::{MemberBody, OrgRoleBody, TeamBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, RequestView, ReviewBody, TargetBody};

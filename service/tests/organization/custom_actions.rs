@@ -2,11 +2,12 @@
 
 use crate::break_glass::{expect_active, one_hour_session};
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
-use governance::action::{ActionBody, CustomKey};
+use governance::authoring::policy_file::{BindingEntry, PolicyFile};
+use governance::authoring::replay::Difference;
 use governance::event::EventKind;
+use governance::organization::action::{ActionBody, CustomKey};
+use governance::payloads::payload;
 use governance::policy::PolicyBody;
-use governance::policy_file::{BindingEntry, PolicyFile};
-use governance::replay::Difference;
 use governance::request::Verdict;
 use governance::samples::production_gate_body;
 use governance::wire::break_glass::StartBody;
@@ -14,7 +15,7 @@ use governance::wire::executors::ExecutorBody;
 use governance::wire::policies::{BindBody, Gated};
 use governance::wire::replays::DraftReplayBody;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, RequestView, ReviewBody, TargetBody};
-use governance::{Gate, Risk, StateName, payload};
+use governance::{Gate, Risk, StateName};
 use messages::webhooks::WebhookBody;
 use serde_json::json;
 use service::insights::{self, RequestFilter};
@@ -421,7 +422,7 @@ async fn actions_in_a_policy_file_wait_for_approval_with_its_policies() {
     };
     assert!(matches!(actions::archive(system, di, terraform_key()).await, Err(Error::NotFound("action"))));
     let detail = requests::detail(system, &cast.ana, request).await.unwrap();
-    let told: Vec<String> = detail.changes.iter().map(governance::policy_file::Planned::headline).collect();
+    let told: Vec<String> = detail.changes.iter().map(governance::authoring::policy_file::Planned::headline).collect();
     assert_eq!(told[0], "Create the action Terraform Apply (terraform.apply)");
     assert_eq!(
         requests::review(system, &cast.ana, request, approval_body()).await.unwrap().state,

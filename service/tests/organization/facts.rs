@@ -2,8 +2,8 @@
 
 use crate::break_glass::one_hour_session;
 use crate::support::{SampleOrganization, World, world_with_cast};
-use governance::action::ActionBody;
 use governance::event::NotificationKind;
+use governance::organization::action::ActionBody;
 use governance::samples::production_gate_body;
 use governance::wire::delegations::DelegationBody;
 use governance::wire::directory::MemberBody;

@@ -1,7 +1,7 @@
 //! Labels of environments and clusters: saving, inheritance, audit events, and protection against escaping a policy.
 
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
-use governance::labels::Labels;
+use governance::organization::labels::Labels;
 use governance::request::StateName;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, OrgRoleBody};
 use governance::wire::policies::BindBody;

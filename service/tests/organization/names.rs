@@ -3,7 +3,7 @@
 use crate::requests::insights::monthly_insights;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::ids::EnvironmentId;
-use governance::resources::Environment;
+use governance::organization::resources::Environment;
 use governance::samples::production_gate_body;
 use governance::wire::Ref;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, EnvironmentView, OrgRoleBody, ProjectBody, TeamBody};

@@ -282,7 +282,8 @@ async fn staging_first_names_no_private_artifact() {
     let release =
         |environment| json!({ "action": "release.deploy", "target": { "project": "api", "environment": environment } });
     let open = async |environment, artifact: &str| {
-        let options = governance::options::OptionsBody { artifact: Some(artifact.to_owned()), ..Default::default() };
+        let options =
+            governance::timing::options::OptionsBody { artifact: Some(artifact.to_owned()), ..Default::default() };
         requests::open(
             system,
             &cast.ana,

@@ -1,7 +1,7 @@
 //! Custom actions: the policies that protect them, and their audit events.
 
 use crate::support::{error_text, world_with_cast};
-use governance::action::{Action, ActionBody};
+use governance::organization::action::{Action, ActionBody};
 use governance::policy::Mode;
 use governance::wire::policies::BindBody;
 use serde_json::json;

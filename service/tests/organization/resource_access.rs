@@ -1,10 +1,10 @@
 //! Restricted projects and clusters. Ana and Bo are in SRE, Bo and Cy in platform, and the owner Di in security.
 
 use crate::support::{SampleOrganization, World, field_error, world_with_cast};
-use governance::analysis::ApprovalNeed;
-use governance::grants::Resource;
+use governance::authoring::analysis::ApprovalNeed;
+use governance::authoring::impact::Impact;
 use governance::ids::RequestId;
-use governance::impact::Impact;
+use governance::organization::grants::Resource;
 use governance::wire::requests::RequestView;
 use governance::{Refusal, StateName};
 use serde::de::DeserializeOwned;
@@ -289,7 +289,7 @@ async fn coverage_knows_when_the_granted_teams_are_too_small() {
         let tx = world.system.store.read().await.unwrap();
         let facts = service::store::organization::facts::load(&tx, cast.organization).await.unwrap();
         let target = governance::Place::Environment(cast.production).target(&facts.directory);
-        governance::analysis::ProtectionAnalysis::new(&facts, world.system.now())
+        governance::authoring::analysis::ProtectionAnalysis::new(&facts, world.system.now())
             .protection(governance::Action::ReleaseDeploy, target)
     };
     assert!(protection().await.unsatisfiable.is_empty());

@@ -3,8 +3,8 @@
 use crate::break_glass::one_hour_session;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
+use governance::delivery::execution::{ExecutionState as S, Report};
 use governance::event::EventKind;
-use governance::execution::{ExecutionState as S, Report};
 use governance::ids::{ExecutorId, RequestId};
 use governance::policy::PolicyBody;
 use governance::request::Verdict;

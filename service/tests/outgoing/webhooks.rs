@@ -3,8 +3,8 @@
 use crate::support::{SampleOrganization, World, error_text, field_error, world, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
-use governance::action::ActionBody;
 use governance::ids::{DeliveryId, WebhookId};
+use governance::organization::action::ActionBody;
 use governance::policy::PolicyBody;
 use governance::request::Verdict;
 use governance::samples::production_gate_body;

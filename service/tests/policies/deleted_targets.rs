@@ -1,10 +1,10 @@
 //! Deleting a project, an environment or a cluster lifts no policy, and cancels only the requests that need it.
 
 use crate::support::{SampleOrganization, World, error_text, open_deployment, world_with_cast};
-use governance::analysis::ApprovalNeed;
+use governance::authoring::analysis::ApprovalNeed;
 use governance::ids::{RequestId, TemplateId};
-use governance::options::OptionsBody;
 use governance::request::{StateName, Verdict};
+use governance::timing::options::OptionsBody;
 use governance::wire::policies::Gated;
 use governance::wire::requests::{RequestView, ReviewBody};
 use governance::{Action, Place};
@@ -253,5 +253,5 @@ async fn weaker_version_is_still_called_weaker_after_production_is_deleted() {
     weaker["requesterCanApprove"] = true.into();
     let saved = policies::save(system, di, protected.gate, &body(json!({ "policy": weaker }))).await.unwrap();
     let detail = requests::detail(system, di, pending(saved.outcome.unwrap())).await.unwrap();
-    assert_eq!(detail.changes[0].effect, Some(governance::analysis::Change::Weaker));
+    assert_eq!(detail.changes[0].effect, Some(governance::authoring::analysis::Change::Weaker));
 }

@@ -2,8 +2,8 @@
 
 use super::deleted_targets::{Protected, body, pending, production_policy};
 use chrono::TimeDelta;
+use governance::authoring::policy_file::Planned;
 use governance::ids::RequestId;
-use governance::policy_file::Planned;
 use governance::request::Verdict;
 use serde_json::json;
 use service::page::PageRequest;

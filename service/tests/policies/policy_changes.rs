@@ -1,10 +1,10 @@
 //! Changes to the policies that apply to an environment can themselves require approval, at every scope.
 
 use crate::support::{SampleOrganization, World, error_text, world_with_cast};
+use governance::authoring::policy_file::PolicyFile;
 use governance::event::EventKind;
 use governance::ids::{RequestId, TemplateId};
 use governance::policy::PolicyBody;
-use governance::policy_file::PolicyFile;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, OrganizationBody};

@@ -6,8 +6,8 @@ use crate::support::world_with_cast;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::TemplateId;
+use governance::organization::resources::Target;
 use governance::policy::{Mode, PolicyMatch};
-use governance::resources::Target;
 use governance::samples::{noon, production_gate_body};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, IntoActiveModel, QueryFilter,

@@ -1,7 +1,7 @@
 //! Policy versions (history, comparison and restoring), and the findings of policy analysis.
 
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
-use governance::analysis::{Change, PolicyFlaw};
+use governance::authoring::analysis::{Change, PolicyFlaw};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::samples::production_gate_body;
@@ -151,7 +151,7 @@ async fn a_draft_is_compared_with_the_current_version_where_the_policy_is_bound(
     let view = policies::compare_draft(&world.system, &cast.di, id, &only_production).await.unwrap();
     assert_eq!((view.from, view.to, view.change), (3, None, Change::Weaker));
     let found: Vec<_> = view.findings.iter().map(|finding| finding.code).collect();
-    assert_eq!(found, [governance::analysis::PolicyFlaw::Unbound]);
+    assert_eq!(found, [governance::authoring::analysis::PolicyFlaw::Unbound]);
     let example = view.weaker.unwrap();
     assert_eq!(example.target.name, "api / staging", "bound nowhere it is as if bound everywhere");
     assert_eq!(

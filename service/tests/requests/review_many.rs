@@ -3,7 +3,7 @@
 use crate::requests::payload_digests::{payload_with_id, set_legacy_digest};
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::ids::RequestId;
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;

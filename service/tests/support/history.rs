@@ -4,9 +4,9 @@ use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{MemberId, OrganizationId};
+use governance::organization::resources::Target;
 use governance::policy::PolicyMatch;
 use governance::request::State;
-use governance::resources::Target;
 use governance::{Action, Timestamp};
 use sea_orm::{EntityTrait, Set};
 use service::store::entities::{events, pending_policies, request_places, request_policies, requests, reviews};
@@ -137,7 +137,7 @@ impl History<'_> {
             requester_id: Set(self.requesters[number as usize % self.requesters.len()].0),
             token_id: Set(None),
             reason: Set(format!("Fix checkout, part {} of it", number % 97)),
-            digest: Set(governance::payload::digest(None).to_string()),
+            digest: Set(governance::payloads::payload::digest(None).to_string()),
             session_id: Set(None),
             gate: Set(if gated { Gate::Pending } else { Gate::Allowed }.word().to_owned()),
             matched: Set(if gated { matched.to_owned() } else { "[]".to_owned() }),

@@ -1,6 +1,6 @@
 //! The settings for the colour theme and the time zone, which a browser keeps.
 
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,7 +1,7 @@
 //! Lists the policies and freezes that a break-glass session bypassed.
 
 use governance::event::frozen_environment;
-use governance::letters::capital;
+use governance::support::letters::capital;
 use governance::wire::break_glass::{BypassStep, BypassedView};
 use leptos::prelude::*;
 

@@ -1,6 +1,6 @@
 //! Follow-up tasks from the review of a break-glass session.
 
-use governance::time::day_in_words;
+use governance::timing::time::day_in_words;
 use governance::wire::break_glass::FollowUpView;
 use leptos::prelude::*;
 use words::view;

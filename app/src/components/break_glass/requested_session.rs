@@ -2,8 +2,8 @@
 
 use chrono::TimeDelta;
 use governance::Action;
-use governance::payload::Payload;
-use governance::time::length_in_words;
+use governance::payloads::payload::Payload;
+use governance::timing::time::length_in_words;
 use governance::wire::break_glass::{SessionPayload, SessionPurpose};
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! The actions that an active session offers its holder.
 
 use governance::Action;
-use governance::action::Actions;
+use governance::organization::action::Actions;
 use governance::wire::break_glass::{PlaceView, SessionView};
 use leptos::prelude::*;
 use words::view;

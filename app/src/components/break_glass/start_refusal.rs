@@ -2,7 +2,7 @@
 
 use governance::Refusal;
 use governance::ids::BreakGlassSessionId;
-use governance::time::length_in_words;
+use governance::timing::time::length_in_words;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,6 +1,6 @@
 //! Compact formatting of durations.
 
-use governance::insights::Age;
+use governance::reporting::insights::Age;
 
 const MINUTE: u64 = 60;
 const HOUR: u64 = 60 * MINUTE;

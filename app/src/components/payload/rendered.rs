@@ -5,8 +5,8 @@ use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use governance::Payload;
-use governance::change_summary::{ChangeSummary, PayloadFormat};
-use governance::terminal::{TerminalStyle, strip_colours};
+use governance::payloads::change_summary::{ChangeSummary, PayloadFormat};
+use governance::support::terminal::{TerminalStyle, strip_colours};
 use reader::{
     Language, PageSummary, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch,
     pretty_print_json, read_changes, read_changes_since_base, secrets_in_line,

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use governance::terminal::TerminalStyle;
-use governance::visible::is_hidden;
+use governance::support::terminal::TerminalStyle;
+use governance::support::visible::is_hidden;
 use reader::SECRET_MASK;
 
 use super::syntax::{MAX_HIGHLIGHTED_LINE_BYTES, SyntaxToken};

@@ -1,8 +1,8 @@
 //! Shows a policy's bindings as chips.
 
 use governance::ids::OrganizationId;
-use governance::names::sort_key;
 use governance::policy::Mode;
+use governance::support::names::sort_key;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;

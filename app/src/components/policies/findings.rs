@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use governance::analysis::{PolicyFinding, PolicyFlaw};
+use governance::authoring::analysis::{PolicyFinding, PolicyFlaw};
 use governance::ids::TemplateId;
 use leptos::prelude::*;
 use words::view;

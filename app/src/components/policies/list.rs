@@ -1,10 +1,10 @@
 //! The list of policies.
 
 use chrono::TimeDelta;
-use governance::analysis::{PolicyFinding, PolicyFlaw};
+use governance::authoring::analysis::{PolicyFinding, PolicyFlaw};
 use governance::ids::OrganizationId;
 use governance::policy::presets::recovery_action_keys;
-use governance::time::length_in_words;
+use governance::timing::time::length_in_words;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
 use service::policies::PendingChange;

@@ -1,6 +1,6 @@
 //! The confirmation before enforcing a policy that could lock administrators out.
 
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use leptos::prelude::*;
 use words::view;
 
@@ -79,8 +79,8 @@ fn is_confirmation_phrase(typed: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use governance::authoring::impact::{Impact, PolicyImpact};
     use governance::ids::TemplateId;
-    use governance::impact::{Impact, PolicyImpact};
     use uuid::Uuid;
 
     use super::*;

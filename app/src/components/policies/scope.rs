@@ -2,7 +2,7 @@
 
 use governance::Scope;
 use governance::ids::OrganizationId;
-pub use governance::letters::capital;
+pub use governance::support::letters::capital;
 use governance::wire::policies::BindingView;
 use uuid::Uuid;
 

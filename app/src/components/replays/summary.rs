@@ -1,8 +1,8 @@
 //! The summary of a replay, which tests a policy on past requests. Shown next to the editor and above the report.
 
 use chrono::TimeDelta;
-use governance::replay::Difference;
-use governance::time::length_in_words;
+use governance::authoring::replay::Difference;
+use governance::timing::time::length_in_words;
 use governance::wire::replays::{ReplayView, WaitingView};
 use leptos::prelude::*;
 use words::view;

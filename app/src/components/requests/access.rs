@@ -1,6 +1,6 @@
 //! Approved access on its request's page, and the changes that passed a cluster's gate under a request.
 
-use governance::credentials::IssuedCredentials;
+use governance::delivery::credentials::IssuedCredentials;
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
 use governance::wire::cluster_gates::{PassedChange, PassedChanges};
 use governance::wire::requests::RequestView;

@@ -1,7 +1,7 @@
 //! The button that approves. Where a tap could be a slip, it opens a dialog that asks once more.
 
 use governance::Risk;
-use governance::change_summary::ChangeSummary;
+use governance::payloads::change_summary::ChangeSummary;
 use governance::wire::events::EventView;
 use governance::wire::requests::{RequestContext, RequestView};
 use leptos::prelude::*;

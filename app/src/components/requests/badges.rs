@@ -1,8 +1,8 @@
 //! Headlines, icons and badges for a request's action, risk and state.
 
-use governance::action::Definition;
-use governance::evidence::ApprovalBasis;
-use governance::letters::capital;
+use governance::organization::action::Definition;
+use governance::reporting::evidence::ApprovalBasis;
+use governance::support::letters::capital;
 use governance::wire::requests::RequestView;
 use governance::{Action, Risk, StateName};
 use leptos::prelude::*;

@@ -1,6 +1,6 @@
 //! Shows bound inputs: the command line, files and folders that an approval covers besides the payload.
 
-use governance::payload::{BoundFile, BoundInputs};
+use governance::payloads::payload::{BoundFile, BoundInputs};
 use leptos::prelude::*;
 use words::view;
 

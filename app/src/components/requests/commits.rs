@@ -1,6 +1,6 @@
 //! The commits that a release adds to the last deployment.
 
-use governance::pipelines::{Commit, Origin};
+use governance::delivery::pipelines::{Commit, Origin};
 use governance::wire::requests::RequestContext;
 use leptos::prelude::*;
 use words::view;

@@ -1,9 +1,9 @@
 //! A request's details, such as its action, target, expiry and executor.
 
-use governance::credentials::IssuedCredentials;
+use governance::delivery::credentials::IssuedCredentials;
+use governance::delivery::pipelines::Origin;
 use governance::gate::Gate;
-use governance::letters::capital;
-use governance::pipelines::Origin;
+use governance::support::letters::capital;
 use governance::wire::requests::RequestView;
 use governance::{Risk, StateName};
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! Describes the progress of a request's execution.
 
+use governance::delivery::execution::ExecutionState;
 use governance::event::EventKind;
-use governance::execution::ExecutionState;
 use governance::wire::events::EventView;
 use governance::wire::executors::{ExecutionView, ExecutorRef};
 use governance::wire::requests::RequestView;

@@ -6,8 +6,8 @@
 
 use std::ops::Range;
 
-use governance::terminal::{self, TerminalStyle};
-use governance::visible::find_deceptive;
+use governance::support::terminal::{self, TerminalStyle};
+use governance::support::visible::find_deceptive;
 
 /// An ANSI colour code or a hidden character in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use governance::Violation;
 use governance::evaluation::{Finding, Rule};
-use governance::letters::capital;
 use governance::policy::Scope;
+use governance::support::letters::capital;
 use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::requests::{BindingRef, FinishView, PolicyProgress};

@@ -1,7 +1,7 @@
 //! Shows approvers the effect of a requested policy change.
 
-use governance::analysis::Change;
-use governance::policy_file::Planned;
+use governance::authoring::analysis::Change;
+use governance::authoring::policy_file::Planned;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,9 +1,9 @@
 //! One row of a request list, with the reason, action, target, requester, progress and the user's eligibility.
 
 use chrono::TimeDelta;
-use governance::change_summary::{ChangeSummary, PayloadFormat};
-use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
+use governance::payloads::change_summary::{ChangeSummary, PayloadFormat};
+use governance::reporting::evidence::ApprovalBasis;
 use governance::request::Verdict;
 use governance::wire::requests::{RequestView, RequestWithContext, TargetView};
 use governance::{Action, Executor, Risk, StateName, Violation};

@@ -1,8 +1,8 @@
 //! Forms for a requester who runs an approved request manually.
 
 use governance::Action;
-use governance::action::Definition;
 use governance::ids::{ClaimId, RequestId};
+use governance::organization::action::Definition;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,7 +1,7 @@
 //! Makes a request's title from its reason.
 
-use governance::report::Line;
-use governance::visible::cut;
+use governance::reporting::report::Line;
+use governance::support::visible::cut;
 
 use crate::components::plain_text::one_line;
 

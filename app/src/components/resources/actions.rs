@@ -1,8 +1,8 @@
 //! The card that says what each action on a resource needs.
 
 use chrono::SecondsFormat;
-use governance::analysis::{BoundPolicy, Gap, Protection};
-use governance::letters::capital;
+use governance::authoring::analysis::{BoundPolicy, Gap, Protection};
+use governance::support::letters::capital;
 use governance::wire::requests::ResourceRef;
 use governance::{Action, Mode, Scope};
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! The labels that say whether a target needs approval, and whether it's frozen.
 
-use governance::analysis::{ApprovalNeed, Protection};
-use governance::start::EarliestStart;
+use governance::authoring::analysis::{ApprovalNeed, Protection};
+use governance::timing::start::EarliestStart;
 use leptos::prelude::*;
 use words::view;
 
@@ -35,7 +35,10 @@ fn badge(protection: &Protection, is_urgent: bool, protected: Tone) -> AnyView {
 pub fn frozen_label(frozen: &EarliestStart, moment: Moment) -> AnyView {
     let text = match frozen.at {
         Some(until) => {
-            t!(coverage.frozen_until, when = governance::time::instant_in_words(until, moment.in_organization().zone))
+            t!(
+                coverage.frozen_until,
+                when = governance::timing::time::instant_in_words(until, moment.in_organization().zone)
+            )
         }
         None => t!(coverage.frozen).to_owned(),
     };

@@ -3,7 +3,7 @@
 use chrono::{Datelike, Days, NaiveDate};
 use governance::Timestamp;
 use governance::policy::Mode;
-use governance::time::start_of_day;
+use governance::timing::time::start_of_day;
 use governance::wire::schedules::{CalendarSchedule, CalendarView, ClosedPeriod};
 use leptos::prelude::*;
 use std::ops::Range;

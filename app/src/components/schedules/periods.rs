@@ -2,9 +2,9 @@
 
 use governance::Timestamp;
 use governance::policy::Mode;
-use governance::time::instant_in_words;
+use governance::timing::time::instant_in_words;
+use governance::timing::zone::Tz;
 use governance::wire::schedules::{ClosedPeriod, SchedulePlace, ScheduleView};
-use governance::zone::Tz;
 use leptos::prelude::*;
 use service::schedules::SchedulePreview;
 use words::view;

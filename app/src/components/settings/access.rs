@@ -1,9 +1,10 @@
 //! The section that sets the access to a project or a cluster.
 
-use governance::grants::{AccessMode, GrantLevel, Resource};
-use governance::impact::Impact;
+use governance::Place;
+use governance::authoring::impact::Impact;
+use governance::organization::grants::{AccessMode, GrantLevel, Resource};
+use governance::support::names;
 use governance::wire::grants::{AccessBody, GrantBody};
-use governance::{Place, names};
 use leptos::prelude::*;
 use service::directory::{projects, teams};
 use service::{Caller, System, resource_access, service_accounts};

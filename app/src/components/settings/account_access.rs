@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use governance::grants::Resource;
 use governance::ids::{MemberId, TeamId};
-use governance::names;
+use governance::organization::grants::Resource;
+use governance::support::names;
 use governance::wire::directory::EnvironmentView;
 use leptos::prelude::*;
 use service::resource_access::{self, AccountGrant, RestrictedResource};

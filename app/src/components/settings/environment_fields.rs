@@ -1,6 +1,6 @@
 //! The form fields of an environment.
 
-use governance::labels::{Labels, texts};
+use governance::organization::labels::{Labels, texts};
 use governance::policy::production::PRODUCTION;
 use governance::wire::directory::ClusterView;
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! Previews the policies and requests that a settings change would affect, and asks for confirmation.
 
+use governance::authoring::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::ids::{RequestId, TemplateId};
-use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use leptos::prelude::*;
 use words::view;
 
@@ -171,8 +171,8 @@ pub fn ErrorOrImpactConfirmation(
 
 #[cfg(all(test, feature = "ssr"))]
 mod tests {
+    use governance::authoring::impact::{MemberImpact, PolicyImpact, RequestImpact};
     use governance::ids::{MemberId, TemplateId};
-    use governance::impact::{MemberImpact, PolicyImpact, RequestImpact};
     use uuid::Uuid;
 
     use super::*;

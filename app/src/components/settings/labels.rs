@@ -1,6 +1,6 @@
 //! The labels of an environment or a cluster.
 
-use governance::labels::{Labels, texts};
+use governance::organization::labels::{Labels, texts};
 use leptos::prelude::*;
 use words::view;
 

@@ -1,6 +1,6 @@
 //! Shows a member as a table row or as a details card.
 
-use governance::erasure::is_erased;
+use governance::reporting::erasure::is_erased;
 use governance::wire::Ref;
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;

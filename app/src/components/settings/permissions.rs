@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use governance::Permission;
-use governance::people::{OWNER, built_in_roles};
+use governance::organization::people::{OWNER, built_in_roles};
 use leptos::prelude::*;
 use words::view;
 

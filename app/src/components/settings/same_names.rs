@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use governance::names;
+use governance::support::names;
 use leptos::prelude::*;
 
 use crate::kit::{Notice, Tone};

@@ -134,7 +134,7 @@ impl SettingsSection {
 
 #[cfg(test)]
 mod tests {
-    use governance::people::built_in_roles;
+    use governance::organization::people::built_in_roles;
 
     use super::*;
 

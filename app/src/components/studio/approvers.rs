@@ -1,7 +1,7 @@
 //! Previews who can approve under a policy, and whether its quorum can be met.
 
-use governance::names::sort_key;
-use governance::preview::ApproverGroup;
+use governance::authoring::preview::ApproverGroup;
+use governance::support::names::sort_key;
 use leptos::prelude::*;
 use words::view;
 

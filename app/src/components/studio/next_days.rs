@@ -1,6 +1,6 @@
 //! Lists the times at which a policy applies in the coming days.
 
-use governance::preview::SchedulePreview;
+use governance::authoring::preview::SchedulePreview;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,8 +1,8 @@
 //! The content of the preview, and the rows of its summary.
 
-use governance::letters::capital;
+use governance::authoring::preview::DraftPreview;
 use governance::policy::{Mode, PolicyBody};
-use governance::preview::DraftPreview;
+use governance::support::letters::capital;
 use governance::wire::studio::{DraftSummary, SummarizedDraft};
 use serde::{Deserialize, Serialize};
 

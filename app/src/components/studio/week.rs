@@ -1,7 +1,7 @@
 //! The weekly schedule of a policy, drawn as a grid.
 
+use governance::authoring::preview::SchedulePreview;
 use governance::policy::{TimeMatch, Week, Weekday};
-use governance::preview::SchedulePreview;
 use leptos::prelude::*;
 
 use crate::kit::VisuallyHidden;

@@ -5,7 +5,7 @@ mod search;
 
 use std::time::Duration;
 
-use governance::names::search_key;
+use governance::support::names::search_key;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, EventInit, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};

@@ -1,6 +1,6 @@
 //! Finds the suggestions that match a typed name.
 
-use governance::names::search_key;
+use governance::support::names::search_key;
 
 const MAX_SUGGESTIONS: usize = 30;
 

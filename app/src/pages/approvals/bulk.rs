@@ -26,7 +26,7 @@ use crate::server_functions::requests::ReviewRequests;
 use crate::session::{AvailableFactors, caller, step_up_factors, system};
 use crate::{AppError, page};
 use governance::Risk;
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 
 struct BulkPageData {
     selection: BulkSelection,

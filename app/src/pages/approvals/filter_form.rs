@@ -1,10 +1,10 @@
 //! The inbox's filter form and its active filter chips.
 
 use governance::StateName;
-use governance::action::ActionType;
-use governance::evidence::ApprovalBasis;
-use governance::insights::Age;
-use governance::letters::capital;
+use governance::organization::action::ActionType;
+use governance::reporting::evidence::ApprovalBasis;
+use governance::reporting::insights::Age;
+use governance::support::letters::capital;
 use governance::wire::Ref;
 use governance::wire::directory::{ClusterView, MemberView, ProjectView};
 use leptos::prelude::*;

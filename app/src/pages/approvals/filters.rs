@@ -1,11 +1,11 @@
 //! Parses and builds the inbox's query string.
 
 use governance::StateName;
-use governance::action::ActionType;
-use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;
-use governance::insights::Age;
-use governance::zone::Tz;
+use governance::organization::action::ActionType;
+use governance::reporting::evidence::ApprovalBasis;
+use governance::reporting::insights::Age;
+use governance::timing::zone::Tz;
 use service::requests::{OpenedIn, Order, RequestDate, RequestQuery, StatusFilter};
 
 use crate::page;

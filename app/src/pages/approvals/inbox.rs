@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use governance::StateName;
-use governance::evidence::ApprovalBasis;
 use governance::ids::MemberId;
 use governance::ids::RequestId;
+use governance::reporting::evidence::ApprovalBasis;
 use governance::wire::Page;
 use governance::wire::requests::RequestWithContext;
 use governance::{FieldErrors, Permission};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use governance::event::{EventKind, Happening};
-use governance::time::length_in_words;
+use governance::timing::time::length_in_words;
 use governance::wire::events::{EventView, SessionRef};
 use leptos::prelude::*;
 use words::view;

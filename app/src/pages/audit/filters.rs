@@ -2,7 +2,7 @@
 
 use governance::event::EventKind;
 use governance::ids::BreakGlassSessionId;
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use service::audit::AuditFilter;
 use service::audit::export::Format;
 

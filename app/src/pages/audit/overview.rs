@@ -1,7 +1,7 @@
 //! The report's figure, its bar and its list.
 
 use chrono::Datelike;
-use governance::report::{Group, Line, Overview, Share, Standing};
+use governance::reporting::report::{Group, Line, Overview, Share, Standing};
 use leptos::prelude::*;
 use words::view;
 

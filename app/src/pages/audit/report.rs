@@ -1,6 +1,6 @@
 //! `/audit/report`: the report of `countersign audit report`, for the server's own log.
 
-use governance::report::{Report, ReportFormat, Section, Selection};
+use governance::reporting::report::{Report, ReportFormat, Section, Selection};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::audit;

@@ -2,7 +2,7 @@
 
 use governance::StateName;
 use governance::event::{EventKind, Happening};
-use governance::people::summarize_names;
+use governance::organization::people::summarize_names;
 use governance::request::{Basis, Verdict};
 use governance::wire::events::EventView;
 

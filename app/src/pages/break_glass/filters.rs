@@ -2,7 +2,7 @@
 //!
 //! Dates and resources have the same format as in the audit log. All other parameters match the REST API.
 
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use service::break_glass::{BreakGlassFilter, SessionFilter};
 
 use crate::page;

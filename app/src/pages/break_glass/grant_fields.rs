@@ -1,7 +1,7 @@
 //! The fields for actions and targets, in the forms that start a session, add to one, or record one.
 
 use governance::Action;
-use governance::action::Definition;
+use governance::organization::action::Definition;
 use governance::wire::directory::{ClusterView, ProjectView};
 use leptos::prelude::*;
 use service::{Caller, Error, System, directory};

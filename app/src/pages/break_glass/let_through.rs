@@ -1,7 +1,7 @@
 //! The form that uses break-glass on a request that waits.
 
 use governance::ids::RequestId;
-use governance::letters::capital;
+use governance::support::letters::capital;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use governance::credentials::IssuedCredentials;
+use governance::delivery::credentials::IssuedCredentials;
 use governance::event::{EventKind, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
-use governance::time::{duration_in_words, length_in_words};
+use governance::timing::time::{duration_in_words, length_in_words};
 use governance::wire::break_glass::{Debt, SessionState, SessionView, StatedPeriod};
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;

@@ -3,7 +3,7 @@
 use chrono::TimeDelta;
 use governance::Permission;
 use governance::ids::BreakGlassSessionId;
-use governance::time::length_in_words;
+use governance::timing::time::length_in_words;
 use governance::wire::Ref;
 use governance::wire::break_glass::LimitsBody;
 use governance::wire::requests::RequestView;

@@ -1,7 +1,7 @@
 //! The table of break-glass sessions.
 
 use chrono::{SecondsFormat, TimeDelta};
-use governance::time::duration_in_words;
+use governance::timing::time::duration_in_words;
 use governance::wire::break_glass::{SessionState, SessionView, SkippedView};
 use leptos::prelude::*;
 use words::view;
@@ -90,7 +90,7 @@ fn bypass_summary(skipped: &SkippedView, requests: u64) -> AnyView {
     }
     let freezes = skipped.freezes.iter().map(|freeze| match governance::event::frozen_environment(freeze) {
         Some((environment, _)) => t!(break_glass.freeze, environment),
-        None => governance::letters::capital(freeze),
+        None => governance::support::letters::capital(freeze),
     });
     let names = names.into_iter().map(str::to_owned).chain(freezes);
     let names: Vec<_> = names.map(|name| view! { <li>{reveal_hidden(&name).0}</li> }).collect();

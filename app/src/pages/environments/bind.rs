@@ -3,7 +3,7 @@
 
 use super::count_offer::count_offer;
 use governance::Scope;
-use governance::changes::BindingOption;
+use governance::authoring::changes::BindingOption;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::coverage::{self, BindingOptions};

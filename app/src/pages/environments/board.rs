@@ -10,7 +10,7 @@
 //! The home page has a related list: up to eight requests that ran or skipped approval in production in the last 24
 //! hours. Failures and break-glass are the last to be left out.
 
-use governance::analysis::ApprovalNeed;
+use governance::authoring::analysis::ApprovalNeed;
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Scope};
 use leptos::prelude::*;

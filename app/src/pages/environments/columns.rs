@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use governance::names::key;
+use governance::support::names::key;
 use governance::wire::coverage::CoverageItem;
 
 /// Besides these, there is one column for production and one for all other names.
@@ -76,7 +76,7 @@ impl Columns {
             (true, _) => 0,
             (false, name) => first_named + common.iter().position(|(known, _)| *known == name).unwrap_or(common.len()),
         };
-        let named = common.iter().map(|(_, (_, name))| governance::letters::capital(name));
+        let named = common.iter().map(|(_, (_, name))| governance::support::letters::capital(name));
         let stages = production.iter().map(|_| Stage::Production);
         let stages = stages.chain(common.iter().map(|(name, _)| Stage::from_key(name)));
         let stages = stages.chain(has_others.then_some(Stage::OtherNames)).collect();

@@ -4,7 +4,7 @@
 //!   it's a cluster whose gate enforces. A private target shows this only to its readers.
 //! - The team filter keeps the targets that are restricted to the team, or whose policies name it.
 
-use governance::resources::{GateMode, Project};
+use governance::organization::resources::{GateMode, Project};
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Scope};
 use leptos::prelude::*;

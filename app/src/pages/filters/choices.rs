@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use governance::names;
 use governance::policy::Scope;
+use governance::support::names;
 use governance::wire::Ref;
 use governance::wire::directory::{ClusterView, MemberView, ProjectView};
 use service::page::PageRequest;

@@ -2,8 +2,8 @@
 
 use chrono::{Datelike, Days, Months, NaiveDate, SecondsFormat};
 use governance::Timestamp;
-use governance::time::start_of_day;
-use governance::zone::Tz;
+use governance::timing::time::start_of_day;
+use governance::timing::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,8 +1,8 @@
 //! A member's home page: their tasks and requests, active break-glass sessions, and the last day in production.
 
 use chrono::TimeDelta;
-use governance::evidence::ApprovalBasis;
 use governance::ids::{MemberId, RequestId};
+use governance::reporting::evidence::ApprovalBasis;
 use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestWithContext;
 use governance::{Permission, StateName};

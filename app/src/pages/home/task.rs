@@ -1,6 +1,6 @@
 //! The home page's rows for break-glass reviews, follow-ups and active sessions.
 
-use governance::time::day_in_words;
+use governance::timing::time::day_in_words;
 use governance::wire::break_glass::SessionView;
 use leptos::prelude::*;
 use service::break_glass::{OtherActiveSession, OwnActiveSession};

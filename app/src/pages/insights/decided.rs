@@ -1,6 +1,6 @@
 //! `/insights/requests`: lists the requests behind a metric.
 
-use governance::insights::{Period, QUICK_SECONDS, Span};
+use governance::reporting::insights::{Period, QUICK_SECONDS, Span};
 use governance::wire::Page;
 use governance::wire::insights::DecidedView;
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! Parses and builds the URLs of the Insights pages.
 
 use chrono::{Days, NaiveDate};
-use governance::insights::{Period, Span};
+use governance::reporting::insights::{Period, Span};
 use uuid::Uuid;
 
 use crate::page;

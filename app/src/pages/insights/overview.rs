@@ -1,6 +1,6 @@
 //! The Insights page: approval waiting times, and patterns that deserve attention.
 
-use governance::insights::{Period, Span};
+use governance::reporting::insights::{Period, Span};
 use governance::wire::insights::{GroupView, InsightsView, LengthView, StepView, WaitsView};
 use leptos::prelude::*;
 use leptos_meta::Title;

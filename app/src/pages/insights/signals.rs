@@ -1,6 +1,6 @@
 //! Insights cards for pending requests, approval patterns, break-glass use and unused policies.
 
-use governance::insights::{Age, QUICK_SECONDS, Span};
+use governance::reporting::insights::{Age, QUICK_SECONDS, Span};
 use governance::wire::Ref;
 use governance::wire::insights::{AgeView, BreakGlassFigures, LengthView, PairView, QuickView};
 use leptos::prelude::*;
@@ -137,7 +137,7 @@ pub(super) fn UnusedPoliciesCard(policies: Vec<Ref>) -> impl IntoView {
 
 #[cfg(test)]
 mod tests {
-    use governance::insights::Period;
+    use governance::reporting::insights::Period;
     use governance::wire::insights::SideView;
     use uuid::Uuid;
 

@@ -1,8 +1,8 @@
 //! `/approval-policies`: every policy with its quorum, conditions and bindings.
 
 use governance::Permission;
-use governance::analysis::{PolicyFinding, PolicyFlaw};
-use governance::names::{search_key, sort_key};
+use governance::authoring::analysis::{PolicyFinding, PolicyFlaw};
+use governance::support::names::{search_key, sort_key};
 use governance::wire::Page;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;

@@ -1,6 +1,6 @@
 //! `/approval-policies/new`: a new policy, from scratch, from an example (`?preset=`) or for an action (`?action=`).
 
-use governance::action::Definition;
+use governance::organization::action::Definition;
 use governance::policy::PolicyBody;
 use governance::policy::presets::recovery_action_keys;
 use governance::{Permission, Scope};

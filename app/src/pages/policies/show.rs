@@ -1,6 +1,6 @@
 //! `/approval-policies/{id}`: a policy's summary, bindings, history and recent versions.
 
-use governance::analysis::{PolicyFinding, PolicyFlaw};
+use governance::authoring::analysis::{PolicyFinding, PolicyFlaw};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::wire::Page;
 use governance::wire::events::EventView;

@@ -2,8 +2,8 @@
 
 use governance::gate::Requestable;
 use governance::ids::RequestId;
+use governance::timing::zone::Tz;
 use governance::wire::directory::{ClusterView, ProjectView};
-use governance::zone::Tz;
 use governance::{Permission, Place};
 use leptos::prelude::*;
 use leptos_meta::Title;

@@ -1,6 +1,6 @@
 //! The new request form's fields for the start, the artifact and the ticket.
 
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,9 +1,9 @@
 //! Looks up a resource of any kind.
 
 use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
-use governance::labels::Labels;
+use governance::organization::labels::Labels;
+use governance::organization::resources::Freeze;
 use governance::policy::production::means_production;
-use governance::resources::Freeze;
 use governance::wire::Ref;
 use governance::wire::directory::EnvironmentView;
 use governance::{Place, Scope};

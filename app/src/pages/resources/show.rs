@@ -1,9 +1,9 @@
 //! `/resources/{kind}/{id}`: what runs on a resource, what each action there needs, and how that came to be.
 
 use governance::ids::MemberId;
-use governance::resources::Freeze;
-use governance::start::EarliestStart;
-use governance::time::instant_in_words;
+use governance::organization::resources::Freeze;
+use governance::timing::start::EarliestStart;
+use governance::timing::time::instant_in_words;
 use governance::wire::Ref;
 use governance::wire::requests::{RequestWithContext, ResourceRef};
 use governance::{Mode, Permission, Scope, Timestamp};
@@ -170,8 +170,9 @@ fn freeze_state(
                 view! { <p>{rich!(resources.frozen_text, name, when = moment.ago(freeze.at), reason)}</p> }
             });
             let schedules = frozen.reasons.iter().filter(|reason| reason.code == "window-closed");
-            let schedules =
-                schedules.map(|reason| view! { <p>{governance::letters::capital(&reason.message)}</p> }).collect_view();
+            let schedules = schedules
+                .map(|reason| view! { <p>{governance::support::letters::capital(&reason.message)}</p> })
+                .collect_view();
             view! { {frozen_label(&frozen, moment)} <div class="text-sm text-muted">{by_hand} {schedules}</div> }
                 .into_any()
         }

@@ -1,8 +1,8 @@
 //! Renders search results as groups of links.
 
 use governance::Place;
-use governance::action::CustomAction;
 use governance::ids::OrganizationId;
+use governance::organization::action::CustomAction;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use service::search::{FoundMember, MAX_RESULTS_PER_KIND, SearchResults, SearchTerms};

@@ -71,7 +71,7 @@ fn OrganizationFacts(organization: OrganizationView) -> impl IntoView {
                 <Fact term=t!(organization.name)>{organization.name}</Fact>
                 <Fact term=t!(organization.slug)><Code>{organization.slug}</Code></Fact>
                 <Fact term=t!(organization.time_zone)>{organization.timezone}</Fact>
-                <Fact term=t!(organization.time_zone_data)>{governance::zone::edition()}</Fact>
+                <Fact term=t!(organization.time_zone_data)>{governance::timing::zone::edition()}</Fact>
                 <Fact term=t!(organization.request_expiry)>{hours(organization.request_ttl_hours)}</Fact>
                 <Fact term=t!(organization.approval_expiry)>{hours(organization.approval_ttl_hours)}</Fact>
                 <Fact term=t!(organization.superseding_term)>{describe_superseding(organization.superseding).0}</Fact>
@@ -126,7 +126,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                     <Field
                         name="timezone"
                         label=t!(organization.time_zone)
-                        hint=t!(organization.time_zone_hint, edition = governance::zone::edition())
+                        hint=t!(organization.time_zone_hint, edition = governance::timing::zone::edition())
                         error=form.error("timezone")
                     >
                         <TextInput value=zone autocomplete="off" attr:list=TIME_ZONE_LIST_ID />

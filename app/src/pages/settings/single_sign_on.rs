@@ -1,7 +1,7 @@
 //! `/settings/single-sign-on`: join rules, group mappings and SCIM.
 
 use governance::Permission;
-use governance::people::OWNER;
+use governance::organization::people::OWNER;
 use governance::wire::Ref;
 use governance::wire::directory::OrgRoleView;
 use governance::wire::single_sign_on::{GroupBody, GroupView, JoiningBody, JoiningView, ProviderView, SignOnView};

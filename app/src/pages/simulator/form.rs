@@ -8,10 +8,10 @@ use crate::kit::Size;
 use crate::kit::TextArea;
 use std::collections::BTreeMap;
 
-use governance::danger::Danger;
-use governance::options::OptionsBody;
+use governance::payloads::danger::Danger;
+use governance::timing::options::OptionsBody;
+use governance::timing::zone::Tz;
 use governance::wire::directory::{ClusterView, ProjectView};
-use governance::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 

@@ -2,13 +2,13 @@
 
 use chrono::{DateTime, NaiveDateTime, TimeDelta, TimeZone};
 use governance::Timestamp;
-use governance::danger::{Assessment, Dangers, Doubt};
-use governance::options::OptionsBody;
+use governance::payloads::danger::{Assessment, Dangers, Doubt};
 use governance::request::Verdict;
+use governance::timing::options::OptionsBody;
+use governance::timing::zone::Tz;
 use governance::wire::directory::ProjectView;
 use governance::wire::requests::TargetBody;
 use governance::wire::simulations::{SimulatedReview, SimulationBody};
-use governance::zone::Tz;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -94,14 +94,14 @@ impl SimulatorInput {
     /// Resolves names to the values that the pickers use: the project's slug and the environment's id.
     #[must_use]
     pub fn resolve_names(mut self, projects: &[ProjectView]) -> Self {
-        let found = governance::names::find(projects.iter(), &self.project, |project| {
+        let found = governance::support::names::find(projects.iter(), &self.project, |project| {
             std::iter::once(project.slug.as_str()).chain(project.aliases.iter().map(String::as_str))
         });
-        let Some(project) = governance::names::only(&found) else { return self };
-        let named = governance::names::find(project.environments.iter(), &self.environment, |environment| {
+        let Some(project) = governance::support::names::only(&found) else { return self };
+        let named = governance::support::names::find(project.environments.iter(), &self.environment, |environment| {
             std::iter::once(environment.name.as_str()).chain(environment.aliases.iter().map(String::as_str))
         });
-        if let Some(environment) = governance::names::only(&named) {
+        if let Some(environment) = governance::support::names::only(&named) {
             self.environment = environment.id.to_string();
         }
         self.project.clone_from(&project.slug);

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use governance::Permission;
 use governance::ids::{RequestId, TemplateId};
+use governance::timing::zone::Tz;
 use governance::wire::simulations::SimulationView;
-use governance::zone::Tz;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::{Caller, System, directory, policies, simulations};

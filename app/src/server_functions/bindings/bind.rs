@@ -1,6 +1,6 @@
 //! Binds a policy to a resource.
 
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::policy::{Mode, Scope};
 use governance::wire::policies::BindBody;
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! Binds a policy to the targets that were selected in the table of environments.
 
 use governance::ids::TemplateId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::{Action, Mode, Target};
 use leptos::prelude::*;
 use service::Idempotency;

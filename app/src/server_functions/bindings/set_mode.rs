@@ -1,7 +1,7 @@
 //! Switches a binding between the enforce and observe modes.
 
 use governance::ids::BindingId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::policy::Mode;
 use leptos::prelude::*;
 

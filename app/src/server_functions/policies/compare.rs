@@ -31,7 +31,7 @@ pub async fn compare_with_current(
     policy: governance::policy::PolicyBody,
 ) -> Result<ComparisonView, AppError> {
     use crate::session::{caller, system};
-    use governance::analysis::Change;
+    use governance::authoring::analysis::Change;
 
     let (system, caller) = (system()?, caller().await?);
     Ok(match id {

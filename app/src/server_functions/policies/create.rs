@@ -1,7 +1,7 @@
 //! Creates a policy.
 
 use governance::ids::TemplateId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::policy::Mode;
 use leptos::prelude::*;
 

@@ -1,8 +1,8 @@
 //! The policy editor's form fields, and their conversion to a policy.
 
 use governance::Scope;
-use governance::labels::parse_multi_valued;
-use governance::people;
+use governance::organization::labels::parse_multi_valued;
+use governance::organization::people;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
 use governance::policy::reminders::RemindersBody;
@@ -264,7 +264,7 @@ pub fn append_names(mut list: Vec<String>, typed: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use governance::action::Actions;
+    use governance::organization::action::Actions;
     use governance::samples;
     use serde_json::json;
 

@@ -1,7 +1,7 @@
 //! Restores an earlier version of a policy.
 
 use governance::ids::TemplateId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use leptos::prelude::*;
 
 use super::save::finish_save;

@@ -1,7 +1,7 @@
 //! Saves a new version of a policy.
 
 use governance::ids::TemplateId;
-use governance::payload::Digest;
+use governance::payloads::payload::Digest;
 use governance::wire::policies::VersionBody;
 use leptos::prelude::*;
 #[cfg(feature = "ssr")]

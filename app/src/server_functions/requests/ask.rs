@@ -12,7 +12,7 @@ pub async fn ask_approver(request: RequestId, approver: MemberId) -> Result<(), 
     use crate::session::{caller, system};
     let updated = match service::requests::ask(&system()?, &caller().await?, request, approver).await {
         Err(service::Error::Refused(governance::Refusal::TooSoon(wait))) => {
-            let wait = governance::time::length_in_words(wait);
+            let wait = governance::timing::time::length_in_words(wait);
             return Err(AppError::new(429, t!(release.asked_recently, wait)));
         }
         result => result?,

@@ -106,7 +106,7 @@ fn parse_payload(
     text: &str,
     before: &str,
 ) -> Result<Option<governance::wire::requests::PayloadBody>, AppError> {
-    use governance::payload::{ExactJson, JsonError};
+    use governance::payloads::payload::{ExactJson, JsonError};
     use governance::wire::requests::PayloadBody;
 
     // Browsers submit line breaks as CRLF. Convert them to LF, so that the digest matches the original file's.

@@ -1,6 +1,6 @@
 //! The request form's fields for its start, artifact and ticket.
 
-use governance::options::{NEXT_WINDOW, OptionsBody};
+use governance::timing::options::{NEXT_WINDOW, OptionsBody};
 use serde::{Deserialize, Serialize};
 
 use crate::AppError;

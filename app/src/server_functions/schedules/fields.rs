@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, Weekday};
+use governance::authoring::policy_file::BindingEntry;
 use governance::ids::ScheduleId;
 use governance::policy::Mode;
-use governance::policy_file::BindingEntry;
-use governance::schedule::{ScheduleBody, WindowBody, WindowKind, format_local, parse_local};
+use governance::timing::schedule::{ScheduleBody, WindowBody, WindowKind, format_local, parse_local};
 use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::ScheduleView;
 use serde::{Deserialize, Serialize};
@@ -405,7 +405,7 @@ fn parse_place(value: &str, mode: Mode) -> BindingEntry {
 
 #[cfg(test)]
 mod tests {
-    use governance::zone::Tz;
+    use governance::timing::zone::Tz;
 
     use super::super::repeat::CHOICES;
     use super::*;

@@ -1,7 +1,7 @@
 //! The repeats that the schedule form offers, so that no one has to write a rule.
 
 use chrono::{Datelike, NaiveDate};
-use governance::schedule::Repeat;
+use governance::timing::schedule::Repeat;
 
 /// The choice that takes a typed rule.
 pub const CUSTOM: &str = "custom";

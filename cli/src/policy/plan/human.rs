@@ -2,11 +2,11 @@
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use anstyle::Style;
-use governance::analysis::Change;
-use governance::changes::PolicyWarning;
+use governance::authoring::analysis::Change;
+use governance::authoring::changes::PolicyWarning;
+use governance::authoring::policy_file::{CurrentVersion, Plan, Planned, Verb};
 use governance::policy::Mode;
 use governance::policy::describe::FieldChange;
-use governance::policy_file::{CurrentVersion, Plan, Planned, Verb};
 use std::io::{self, Write};
 
 /// Prints every change, followed by the totals.

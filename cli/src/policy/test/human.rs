@@ -4,7 +4,7 @@ use super::results::{CaseResult, FileResult, PolicyTestResults};
 use crate::Streams;
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use anstyle::Style;
-use governance::cases::Problem;
+use governance::authoring::cases::Problem;
 use std::io::{self, Write};
 
 /// Prints failures, warnings and errors, followed by the totals.

@@ -25,7 +25,7 @@ pub struct Args {
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let texts = Vec::from_iter(args.files.iter().map(|file| super::read_text(file)));
     let readable = Vec::from_iter(texts.iter().flatten().map(String::as_str));
-    let mut outcomes = governance::cases::run_files(&readable).into_iter();
+    let mut outcomes = governance::authoring::cases::run_files(&readable).into_iter();
     let files = args.files.iter().zip(&texts).filter_map(|(file, text)| match text {
         Ok(_) => Some(FileResult::new(file, outcomes.next()?)),
         Err(error) => Some(FileResult::unreadable(file, error.to_string())),

@@ -1,6 +1,6 @@
 //! The results of `policy test`, which are also its JSON output.
 
-use governance::cases::{CaseReport, Problem, Report};
+use governance::authoring::cases::{CaseReport, Problem, Report};
 use serde::Serialize;
 
 #[derive(Serialize)]

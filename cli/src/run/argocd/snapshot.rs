@@ -3,7 +3,7 @@
 use super::command::SyncArgs;
 use admission::live::{current_version, earlier_hooks, find_hook, hook_flags, last_sync_flags};
 use governance::Payload;
-use governance::danger::Dangers;
+use governance::payloads::danger::Dangers;
 use reader::{SYNC_COMMENT, read_changes};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -76,7 +76,7 @@ fn render_last_sync(args: &SyncArgs, application: &Value, namespace: &Value) -> 
 
 /// Leaves out the Application's own namespace, which live objects always name and a commit's need not.
 fn parse_objects(text: &str, namespace: &Value) -> Result<Vec<Value>, String> {
-    let parsed = governance::yaml::parse_as_json(text, MAX_PARSED_BYTES);
+    let parsed = governance::support::yaml::parse_as_json(text, MAX_PARSED_BYTES);
     let mut objects = parsed.map_err(|error| t!(argocd.unreadable, error))?;
     for metadata in objects.iter_mut().filter_map(|object| object.get_mut("metadata")?.as_object_mut()) {
         metadata.retain(|key, value| key != "namespace" || value != namespace);
@@ -91,6 +91,6 @@ fn heading(objects: &[Value]) -> String {
 }
 
 fn to_yaml(heading: &str, objects: &[Value]) -> String {
-    let documents = Vec::from_iter(objects.iter().map(governance::yaml::write));
+    let documents = Vec::from_iter(objects.iter().map(governance::support::yaml::write));
     format!("{heading}{}", documents.join("---\n"))
 }

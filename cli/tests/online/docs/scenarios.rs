@@ -5,7 +5,7 @@ use super::snippets::DocSnippet;
 use crate::fake_server::{FakeServer, violations};
 use crate::stub::Reply;
 use governance::Digest;
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 use serde_json::{Value, json};
 use std::process::Child;
 use std::sync::Arc;

@@ -1,9 +1,9 @@
 //! The environment names and labels that policy conditions mention. Apart from their bindings, policies can only
 //! distinguish targets by these terms.
 
-use crate::labels::{EffectiveLabels, Labels};
-use crate::names::key;
+use crate::organization::labels::{EffectiveLabels, Labels};
 use crate::policy::Conditions;
+use crate::support::names::key;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The normalized environment names and labels that a set of conditions mentions.

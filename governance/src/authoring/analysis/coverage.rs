@@ -8,10 +8,10 @@
 
 use super::bit_set::BitSet;
 use super::space::{ActionGroup, Cell, Space};
-use crate::names::key;
-use crate::people::Permission;
+use crate::organization::people::Permission;
+use crate::organization::resources::{EnvironmentNames, Target};
 use crate::policy::{Place, Template};
-use crate::resources::{EnvironmentNames, Target};
+use crate::support::names::key;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The requests that a policy matches, given the resources that it's bound to.

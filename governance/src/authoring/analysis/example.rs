@@ -2,14 +2,14 @@
 
 use super::space::Cell;
 use crate::Timestamp;
-use crate::action::Action;
-use crate::danger::Dangers;
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::people::Member;
+use crate::organization::action::Action;
+use crate::organization::people::Member;
+use crate::organization::resources::{Directory, Target};
+use crate::payloads::danger::Dangers;
 use crate::policy::{Conditions, Template};
-use crate::resources::{Directory, Target};
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use std::collections::BTreeSet;
 
 /// A request that one version allows and the other doesn't.

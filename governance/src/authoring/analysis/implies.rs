@@ -25,10 +25,10 @@
 //! implication is never reported without proof.
 
 use super::teams::MembersByTeam;
-use crate::action::Action;
 use crate::evaluation::{BoundedSearchResult, SearchBudget, evaluate, find_at_most, smallest_within};
 use crate::ids::{MemberId, TeamId};
-use crate::people::Roster;
+use crate::organization::action::Action;
+use crate::organization::people::Roster;
 use crate::policy::approvers::eligible;
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;

@@ -2,7 +2,7 @@
 //! that occurs within a year.
 
 use crate::Timestamp;
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use chrono::{Datelike, Offset, TimeDelta, TimeZone, Timelike};
 use std::collections::BTreeSet;
 

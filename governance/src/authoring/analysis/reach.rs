@@ -2,9 +2,9 @@
 
 use super::condition_terms::ConditionTerms;
 use super::targets::distinct_targets;
-use crate::action::Action;
+use crate::organization::action::Action;
+use crate::organization::resources::Directory;
 use crate::policy::{Place, Template};
-use crate::resources::Directory;
 use std::collections::BTreeSet;
 
 /// Returns the actions for which a request can match the policy, if it's bound to the resources `places`. A binding to

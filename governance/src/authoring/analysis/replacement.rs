@@ -4,8 +4,8 @@ use super::compare::compare_within;
 use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
+use crate::organization::resources::Directory;
 use crate::policy::Template;
-use crate::resources::Directory;
 
 /// The targets at which two policies are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

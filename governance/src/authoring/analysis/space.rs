@@ -17,11 +17,11 @@ use super::coverage::Coverage;
 use super::moments::distinct_moments;
 use super::targets::distinct_targets;
 use crate::Timestamp;
-use crate::action::{Action, Definition};
-use crate::people::Permission;
+use crate::organization::action::{Action, Definition};
+use crate::organization::people::Permission;
+use crate::organization::resources::{Directory, Scope, Target};
 use crate::policy::{Conditions, Place, Template};
-use crate::resources::{Directory, Scope, Target};
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A point in the request space. It represents all requests that the analyzed policies can't distinguish from it.

@@ -2,9 +2,9 @@
 
 use super::condition_terms::ConditionTerms;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
-use crate::labels::Labels;
+use crate::organization::labels::Labels;
+use crate::organization::resources::{Cluster, Directory, Environment, Project, Target};
 use crate::policy::{Conditions, Place};
-use crate::resources::{Cluster, Directory, Environment, Project, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

@@ -2,7 +2,7 @@
 
 use crate::evaluation::SearchBudget;
 use crate::ids::{MemberId, TeamId};
-use crate::people::Member;
+use crate::organization::people::Member;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Members grouped by team.

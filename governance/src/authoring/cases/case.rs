@@ -6,14 +6,14 @@ use super::file::{
     CaseEntry, CaseExpectations, ExpectedReviewResult, RequestEntry, ReviewEntry, TargetEntry, TestDocument,
 };
 use crate::Timestamp;
-use crate::danger::{Assessment, Danger};
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId};
-use crate::names;
-use crate::options::OptionsBody;
+use crate::organization::resources::{Directory, Target};
+use crate::payloads::danger::{Assessment, Danger};
 use crate::request::{ArtifactHistory, ArtifactRun, RequestInput, Verdict};
-use crate::resources::{Directory, Target};
-use crate::yaml::Path;
+use crate::support::names;
+use crate::support::yaml::Path;
+use crate::timing::options::OptionsBody;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

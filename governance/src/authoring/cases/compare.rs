@@ -5,11 +5,11 @@ use super::explain::CaseExplainer;
 use super::file::{CaseExpectations, ExpectedReviewResult, ExpectedState};
 use super::report::{Difference, ReportValue};
 use crate::Timestamp;
+use crate::authoring::simulation::DryRun;
 use crate::evaluation::PolicyVerdict;
 use crate::facts::Facts;
 use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
-use crate::simulation::DryRun;
 use std::collections::BTreeSet;
 
 /// Returns the failed expectations: first those of `expect` in field order, then those of the reviews.

@@ -17,7 +17,7 @@ impl<T: Default> OrderedEntries<T> {
     /// Returns the entry with this name, and adds an empty one if there is none.
     pub(super) fn declare(&mut self, name: &str) -> &mut T {
         let name = name.trim();
-        let found = self.0.iter().position(|(known, _)| crate::names::same(known, name));
+        let found = self.0.iter().position(|(known, _)| crate::support::names::same(known, name));
         let position = found.unwrap_or(self.0.len());
         if found.is_none() {
             self.0.push((name.to_owned(), T::default()));

@@ -2,11 +2,11 @@
 
 use super::case::ResolvedCase;
 use super::compare::enforced_policies;
+use crate::authoring::simulation::DryRun;
 use crate::evaluation::{Finding, PolicyVerdict};
 use crate::facts::Facts;
 use crate::policy::approvers::{Eligibility, IneligibilityReason};
 use crate::request::State;
-use crate::simulation::DryRun;
 
 pub(super) struct CaseExplainer<'a> {
     pub case: &'a ResolvedCase,

@@ -1,17 +1,17 @@
-//! The structure of a policy test document. [`crate::cases`] describes each key. Unknown keys are rejected.
+//! The structure of a policy test document. [`crate::authoring::cases`] describes each key. Unknown keys are rejected.
 
 use super::entries::OrderedEntries;
 use crate::Timestamp;
-use crate::action::{Action, ActionBody};
+use crate::authoring::policy_file::{BindingEntry, ScheduleEntry};
 use crate::gate::Gate;
-use crate::labels::Labels;
-use crate::people::Permission;
+use crate::organization::action::{Action, ActionBody};
+use crate::organization::labels::Labels;
+use crate::organization::people::Permission;
 use crate::policy::PolicyBody;
-use crate::policy_file::{BindingEntry, ScheduleEntry};
 use crate::request::{StateName, Verdict};
+use crate::timing::zone::Tz;
 use crate::wire::break_glass::ScopeBody;
 use crate::wire::grants::AccessBody;
-use crate::zone::Tz;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer};
@@ -235,7 +235,8 @@ impl<'de> Visitor<'de> for FreezeEntryVisitor {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<FreezeEntry, E> {
-        let frozen = crate::yaml::parse_bool(text).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))?;
+        let frozen =
+            crate::support::yaml::parse_bool(text).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))?;
         self.visit_bool(frozen)
     }
 

@@ -13,8 +13,8 @@
 //! | `members` | by name: `teams`, `orgRoles`, `permissions`, `active` (defaults to true). Naming a team or org role here or in a policy creates it. Members can open and review requests unless `permissions` is set. Org roles grant no permissions here |
 //! | `projects` | by name: `access`, and `environments`, by name: `cluster`, `labels`, and `frozen`: true, or `{ reason }` |
 //! | `clusters` | by name: `access`, `labels`, and `environment`, the environment name that conditions see if the target is only the cluster |
-//! | `actions` | custom actions, with the fields of [`crate::action::ActionBody`]. Only `key` is required |
-//! | `schedules` | schedules, with the fields of [`crate::schedule::ScheduleBody`] |
+//! | `actions` | custom actions, with the fields of [`crate::organization::action::ActionBody`]. Only `key` is required |
+//! | `schedules` | schedules, with the fields of [`crate::timing::schedule::ScheduleBody`] |
 //! | `policies` | policies, with the fields of [`crate::policy::PolicyBody`]. An empty quorum can't be saved in the product, but only causes a warning here |
 //! | `bindings` | `policy` or `schedule`, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
 //! | `breakGlass` | sessions: `holder`, `actions`, `scope` (`organization: true`, lists of `projects`, `environments`, `clusters`), `from` (inclusive), `until` (exclusive), and optionally `revokedAt`. A session that can't cover any request causes a warning |
@@ -55,13 +55,13 @@ mod file;
 mod policy_files;
 mod report;
 
-pub use crate::yaml::Problem;
+pub use crate::support::yaml::Problem;
 pub use report::{CaseReport, Difference, Report, ReportValue};
 
+use crate::authoring::policy_file::empty_approvers_warnings;
+use crate::authoring::simulation::dry_run;
 use crate::policy::Policy;
-use crate::policy_file::empty_approvers_warnings;
-use crate::simulation::dry_run;
-use crate::yaml::{Path, locate, parse_documents};
+use crate::support::yaml::{Path, locate, parse_documents};
 use file::TestDocument;
 use policy_files::{TestedFile, is_policy_file, trace};
 
@@ -124,7 +124,8 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
             continue;
         }
         // Such a binding would let the cases pass, although the applied file lacks it.
-        let is_own_schedule = |name: &str| document.schedules.iter().any(|own| crate::names::same(&own.name, name));
+        let is_own_schedule =
+            |name: &str| document.schedules.iter().any(|own| crate::support::names::same(&own.name, name));
         let own_binding =
             document.bindings.iter().position(|binding| !binding.schedule.as_deref().is_some_and(is_own_schedule));
         if let (Some(index), false) = (own_binding, files.is_empty()) {

@@ -2,9 +2,9 @@
 
 use super::file::TestDocument;
 use super::{DocumentIssue, Problem};
-use crate::people::parse_people_list;
-use crate::policy_file::PolicyFile;
-use crate::yaml::parse_documents;
+use crate::authoring::policy_file::PolicyFile;
+use crate::organization::people::parse_people_list;
+use crate::support::yaml::parse_documents;
 use serde::de::IgnoredAny;
 
 /// Whether the text is meant as a policy file, which has no cases.

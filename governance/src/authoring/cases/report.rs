@@ -1,6 +1,6 @@
 //! The results of running a policy test file.
 
-use crate::yaml::Problem;
+use crate::support::yaml::Problem;
 use serde::Serialize;
 use std::fmt;
 

@@ -1,13 +1,13 @@
 //! Validates, applies and describes changes to custom actions.
 
 use super::apply::{ChangeError, ChangeEvent, PolicyWorkingCopy};
-use crate::action::{Action, CustomAction, Definition};
 use crate::event::Happening;
-use crate::letters::capital;
-use crate::payload::Digest;
+use crate::organization::action::{Action, CustomAction, Definition};
+use crate::organization::resources::{BoundSchedule, Target};
+use crate::payloads::payload::Digest;
 use crate::policy::describe::FieldChange;
 use crate::policy::{Mode, Template};
-use crate::resources::{BoundSchedule, Target};
+use crate::support::letters::capital;
 
 impl PolicyWorkingCopy<'_> {
     pub(super) fn create_action(&mut self, action: &CustomAction) -> Result<ChangeEvent, ChangeError> {

@@ -4,12 +4,12 @@
 //! protects changes there, only the oldest one counts.
 
 use super::schedules::affected_places;
-use crate::action::Action;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
+use crate::organization::action::Action;
+use crate::organization::resources::{Directory, Target};
 use crate::policy::{Change, ChangeSet, Mode, Place, Policy};
 use crate::request::Request;
-use crate::resources::{Directory, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ChangeSet {

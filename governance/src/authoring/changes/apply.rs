@@ -1,12 +1,12 @@
 //! Applies a change set in memory, and returns the resulting policies and actions or an error.
 
-use crate::action::Actions;
 use crate::event::Happening;
 use crate::facts::Facts;
 use crate::ids::{BindingId, TemplateId};
-use crate::names;
+use crate::organization::action::Actions;
+use crate::organization::resources::{BoundSchedule, Target};
 use crate::policy::{Binding, Change, ChangeSet, Place, Policy, PolicySet, Template};
-use crate::resources::{BoundSchedule, Target};
+use crate::support::names;
 
 #[derive(Clone, Debug)]
 pub struct AppliedChanges {

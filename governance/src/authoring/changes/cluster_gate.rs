@@ -4,15 +4,15 @@ use super::ChangeError;
 use super::apply::{ChangeEvent, PolicyWorkingCopy};
 use super::safeguards::ProtectedTarget;
 use crate::Timestamp;
-use crate::analysis::Change;
+use crate::authoring::analysis::Change;
 use crate::event::Happening;
 use crate::facts::Facts;
 use crate::ids::{ClusterId, MemberId};
-use crate::payload::Digest;
-use crate::policy::describe::FieldChange;
-use crate::resources::{
+use crate::organization::resources::{
     Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, RELEASE_TOLERANCES, SYNC_TOLERANCES, Target,
 };
+use crate::payloads::payload::Digest;
+use crate::policy::describe::FieldChange;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PolicyWorkingCopy<'_> {

@@ -2,16 +2,16 @@
 
 use super::{AppliedChanges, PolicyWarning};
 use crate::Timestamp;
-use crate::action::Action;
-use crate::analysis::{ApprovalNeed, ProtectionAnalysis, targets_of, why_unsatisfiable};
+use crate::authoring::analysis::{ApprovalNeed, ProtectionAnalysis, targets_of, why_unsatisfiable};
 use crate::facts::Facts;
 use crate::gate::BindingPools;
 use crate::ids::{BindingId, ClusterId, EnvironmentId, TemplateId};
-use crate::list::abridge;
-use crate::names::sort_key;
+use crate::organization::action::Action;
+use crate::organization::resources::{Cluster, Target};
 use crate::policy::production::{PRODUCTION, is_production};
 use crate::policy::{Change, ChangeSet, Mode, Place, Policy, Scope};
-use crate::resources::{Cluster, Target};
+use crate::support::list::abridge;
+use crate::support::names::sort_key;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;

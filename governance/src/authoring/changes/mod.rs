@@ -14,8 +14,8 @@ pub use apply::{AppliedChanges, ChangeError, ChangeStep};
 pub use gaps::{BindingOption, binding_options, open_as_production, protected_as_production};
 pub use warnings::PolicyWarning;
 
-use crate::action::{Actions, CustomAction};
 use crate::facts::Facts;
+use crate::organization::action::{Actions, CustomAction};
 use crate::policy::{Change, ChangeSet};
 
 impl ChangeSet {

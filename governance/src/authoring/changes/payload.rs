@@ -1,7 +1,7 @@
 //! A set of changes as a request's payload.
 
 use crate::facts::Facts;
-use crate::payload::Payload;
+use crate::payloads::payload::Payload;
 use crate::policy::ChangeSet;
 
 impl ChangeSet {

@@ -1,13 +1,13 @@
 //! The safeguards of a target. Comparing those of two targets rates a namespace's move between them.
 
 use crate::Timestamp;
-use crate::analysis::Change;
+use crate::authoring::analysis::Change;
 use crate::facts::Facts;
-use crate::grants::{Grantee, Resource, ResourceAccess};
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
-use crate::labels::Labels;
+use crate::organization::grants::{Grantee, Resource, ResourceAccess};
+use crate::organization::labels::Labels;
+use crate::organization::resources::{BoundSchedule, Place, Target};
 use crate::policy::Mode;
-use crate::resources::{BoundSchedule, Place, Target};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -6,17 +6,17 @@
 use super::ChangeError;
 use super::apply::{ChangeEvent, PolicyWorkingCopy};
 use crate::Timestamp;
-use crate::action::Definition;
-use crate::analysis::Change as Effect;
+use crate::authoring::analysis::Change as Effect;
 use crate::event::Happening;
 use crate::facts::Facts;
 use crate::ids::ScheduleId;
-use crate::names;
+use crate::organization::action::Definition;
+use crate::organization::resources::{BoundSchedule, Directory, ScheduleBinding};
 use crate::policy::describe::FieldChange;
 use crate::policy::{Change, ChangeSet};
 use crate::policy::{Mode, Place, Policy, PolicySet, Template};
-use crate::resources::{BoundSchedule, Directory, ScheduleBinding};
-use crate::schedule::Window;
+use crate::support::names;
+use crate::timing::schedule::Window;
 use std::collections::BTreeSet;
 
 /// The most schedules in an organization, which limits the time of a decision.

@@ -1,14 +1,15 @@
 //! Warnings to show before a change set is applied, from analyzing the affected policies and actions.
 
-use crate::action::{Definition, Risk, ready_made, schema};
-use crate::analysis::{PolicyFinding, findings};
+use crate::Timestamp;
+use crate::authoring::analysis::{PolicyFinding, findings};
 use crate::evaluation::FeasibilityOutlook;
 use crate::facts::Facts;
 use crate::gate::BindingPools;
 use crate::ids::TemplateId;
+use crate::organization::action::{Definition, Risk, ready_made, schema};
 use crate::policy::production::PRODUCTION;
 use crate::policy::{Change, ChangeSet, Policy, PolicyBody, PolicySet};
-use crate::{Timestamp, names};
+use crate::support::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -3,9 +3,9 @@
 use super::{Impact, PolicyImpact, VersionAnalysis, newly_blocked_reasons};
 use crate::facts::Facts;
 use crate::gate::{BindingPools, access_scope};
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::organization::resources::{Place, Scope, Target};
 use crate::policy::Policy;
-use crate::resources::{Place, Scope, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Further targets of a policy aren't named.

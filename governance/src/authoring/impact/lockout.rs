@@ -6,16 +6,16 @@
 
 use super::{Impact, PolicyImpact};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::evaluation::ApproverSupply;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
-use crate::people::Roster;
+use crate::organization::action::Action;
+use crate::organization::people::Roster;
+use crate::organization::resources::Target;
 use crate::policy::clocks::ZoneDatabase;
 use crate::policy::next_days::{Span, next_days};
 use crate::policy::{Binding, Change, ChangeSet, Mode, Policy, PolicySet};
-use crate::resources::Target;
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 
 /// The number of days to check. Eight days cover every hour of the week, whatever the current time is.
 const LOOKAHEAD_DAYS: u32 = 8;

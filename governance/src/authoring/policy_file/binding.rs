@@ -1,9 +1,9 @@
 //! Bindings in policy files, each with the name of a policy or a schedule, and exactly one resource.
 
-use crate::names;
-use crate::nearest::nearest;
+use crate::organization::resources::{Directory, Environment};
 use crate::policy::{Mode, Place};
-use crate::resources::{Directory, Environment};
+use crate::support::names;
+use crate::support::nearest::nearest;
 use serde::{Deserialize, Serialize};
 
 /// A binding in a policy file.
@@ -108,7 +108,7 @@ pub(crate) fn lookup_error(holder: &str, noun: &str, text: &str, known: impl Ite
         return t!(policy_files.ambiguous, text, noun, matches = same.join(", "));
     }
     // The list is cut off, and could leave out the name that was meant.
-    let is_cut = known.len() > MAX_LISTED_NAMES && text.len() <= crate::resources::MAX_SUGGESTED_BYTES;
+    let is_cut = known.len() > MAX_LISTED_NAMES && text.len() <= crate::organization::resources::MAX_SUGGESTED_BYTES;
     if let Some(meant) = is_cut.then(|| nearest(text, known.iter().map(String::as_str))).flatten().map(str::to_owned) {
         known.sort_by_key(|name| *name != meant);
     }

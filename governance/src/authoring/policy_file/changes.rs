@@ -1,13 +1,13 @@
 //! Computes the changes that make an organization match a policy file.
 
 use super::{DeclaredSchedules, MAX_LISTED_NAMES, PolicyFile, export, lookup_error};
-use crate::action::{Action, Actions, CustomAction, Definition};
-use crate::changes::schedules::is_same;
+use crate::authoring::changes::schedules::is_same;
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::ids::{BindingId, TemplateId};
-use crate::names;
+use crate::organization::action::{Action, Actions, CustomAction, Definition};
 use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicyBody, Scope, Template};
+use crate::support::fields::FieldErrors;
+use crate::support::names;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

@@ -1,7 +1,7 @@
 //! Converts a template for export to a policy file, with sorted names instead of IDs.
 
 use crate::ids::{MemberId, TeamId};
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::{PolicyBody, Template};
 use std::collections::BTreeSet;
 

@@ -37,9 +37,9 @@ pub(crate) use schedules::DeclaredSchedules;
 #[cfg(feature = "cases")]
 pub(crate) use yaml::empty_approvers_warnings;
 
-use crate::action::ActionBody;
 use crate::facts::Facts;
-use crate::payload::{Digest, Payload};
+use crate::organization::action::ActionBody;
+use crate::payloads::payload::{Digest, Payload};
 use crate::policy::PolicyBody;
 use serde::{Deserialize, Serialize};
 

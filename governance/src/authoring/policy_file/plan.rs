@@ -2,17 +2,17 @@
 
 use super::{PolicyFile, ScheduleEntry};
 use crate::Timestamp;
-use crate::action::{Action, CustomAction};
-use crate::analysis::{self, compare_within};
-use crate::changes::actions::{differences, summarize};
-use crate::changes::{PolicyWarning, cluster_gate, schedules};
+use crate::authoring::analysis::{self, compare_within};
+use crate::authoring::changes::actions::{differences, summarize};
+use crate::authoring::changes::{PolicyWarning, cluster_gate, schedules};
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::ids::{BindingId, TemplateId};
-use crate::payload::Digest;
+use crate::organization::action::{Action, CustomAction};
+use crate::payloads::payload::Digest;
 use crate::policy::describe::{self, FieldChange};
 use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicyBody, Scope, Template};
+use crate::support::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

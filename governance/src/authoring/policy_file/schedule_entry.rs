@@ -1,7 +1,7 @@
 //! A schedule as a policy file has it.
 
-use crate::resources::BoundSchedule;
-use crate::schedule::{ScheduleBody, WindowBody};
+use crate::organization::resources::BoundSchedule;
+use crate::timing::schedule::{ScheduleBody, WindowBody};
 use serde::{Deserialize, Serialize};
 
 /// A schedule in a policy file.

@@ -1,13 +1,13 @@
 //! The schedules of a policy file or a policy test, with their bindings.
 
 use super::{BindingEntry, ScheduleEntry, lookup_error};
-use crate::action::Actions;
-use crate::fields::FieldErrors;
 use crate::ids::ScheduleId;
-use crate::names;
+use crate::organization::action::Actions;
+use crate::organization::resources::{BoundSchedule, Directory, ScheduleBinding};
 use crate::policy::PolicyBody;
-use crate::resources::{BoundSchedule, Directory, ScheduleBinding};
-use crate::zone::Tz;
+use crate::support::fields::FieldErrors;
+use crate::support::names;
+use crate::timing::zone::Tz;
 use uuid::Uuid;
 
 /// The parts of a file that define schedules or refer to them.

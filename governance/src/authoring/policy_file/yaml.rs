@@ -1,7 +1,7 @@
 //! Reads and writes policy files as YAML. JSON works too, because it's valid YAML.
 
 use super::PolicyFile;
-use crate::yaml::{Path, Problem, Tree, parse_documents, write};
+use crate::support::yaml::{Path, Problem, Tree, parse_documents, write};
 use serde::de::IgnoredAny;
 
 impl PolicyFile {

@@ -3,7 +3,7 @@
 use super::AffectedRequest;
 use crate::evaluation::ApproverPool;
 use crate::ids::{MemberId, RequestId};
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::approvers::eligibility;
 use crate::policy::{Policy, Quorum};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,11 +1,11 @@
 //! Checks whether a policy version applies to a past request.
 
 use super::PastRequest;
-use crate::action::Action;
 use crate::facts::Facts;
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
 use crate::policy::{Place, Template};
 use crate::request::targets;
-use crate::resources::Target;
 
 /// A template, and the resources at which the replay assumes it's enforced.
 #[derive(Clone, Copy, Debug)]

@@ -15,12 +15,12 @@ pub use coverage::Coverage;
 pub use decision_times::DecisionTimes;
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::danger::Assessment;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId, TemplateId};
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
+use crate::payloads::danger::Assessment;
 use crate::policy::{Place, Policy, PolicyMatch, Template};
-use crate::resources::Target;
 use approvers::ApproverComparison;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,9 +1,9 @@
 //! Decides how much of a member's attention a notification takes (docs/guides/notifications.md, "Requests").
 
-use crate::action::Action;
 use crate::event::EventKind;
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::action::Action;
+use crate::organization::people::Roster;
 use crate::request::Request;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! Decides which events chat channels skip (docs/guides/slack.md, "Messages").
 
-use crate::action::Action;
-use crate::danger::Dangers;
 use crate::event::EventKind;
+use crate::organization::action::Action;
+use crate::organization::resources::Directory;
+use crate::payloads::danger::Dangers;
 use crate::policy::production::is_production;
 use crate::request::Request;
-use crate::resources::Directory;
 
 /// Whether the event is an ordinary step of a routine release: one outside production that no policy covered, and that
 /// has no danger. `compared` has the dangers since the last deployment, such as a removed volume.

@@ -4,7 +4,7 @@ use crate::Timestamp;
 use crate::evaluation::MissingRequirement;
 use crate::event::NotificationKind;
 use crate::ids::MemberId;
-use crate::people::{Member, Roster};
+use crate::organization::people::{Member, Roster};
 use crate::policy::quorum::with_article;
 use crate::policy::{Approval, Policy};
 use crate::request::{Request, StateName, Verdict};

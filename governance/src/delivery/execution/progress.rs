@@ -1,7 +1,7 @@
 //! The state machine of an execution, from approval to result. Callers pass in the current time and retry times.
 
 use crate::Timestamp;
-use crate::time::length_in_words;
+use crate::timing::time::length_in_words;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;

@@ -1,9 +1,9 @@
 //! Selects the executor that runs a request.
 
-use crate::action::{Action, Executor};
 use crate::ids::ExecutorId;
+use crate::organization::action::{Action, Executor};
+use crate::organization::resources::{Directory, Target};
 use crate::policy::Place;
-use crate::resources::{Directory, Target};
 use std::collections::BTreeSet;
 
 /// The executor settings that determine which requests it runs.

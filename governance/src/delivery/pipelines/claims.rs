@@ -1,7 +1,7 @@
 //! The claims in a pipeline job's ID token.
 
-use crate::letters::lower;
-use crate::people::CodeHost;
+use crate::organization::people::CodeHost;
+use crate::support::letters::lower;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 

@@ -3,8 +3,8 @@
 use super::commits::{Commit, CommitHistory, cut_at};
 use super::origin::{Origin, short_commit};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::ids::RequestId;
+use crate::organization::action::Action;
 use serde::{Deserialize, Serialize};
 
 /// Pages fold further commits, and messages leave them out.

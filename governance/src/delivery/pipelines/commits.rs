@@ -3,7 +3,7 @@
 //! An ID token proves the job's commit, and each commit's hash covers its parents. So a job that sends the objects
 //! can't omit, add or reword one. The list only informs: no policy, digest or claim reads it.
 
-use crate::visible::one_line;
+use crate::support::visible::one_line;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};

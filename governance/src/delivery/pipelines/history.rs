@@ -1,8 +1,8 @@
 //! A release carries every commit since the last deployment, also that of a release which was rejected.
 
 use super::Origin;
-use crate::action::Action;
-use crate::superseding::{OVERTAKING_ACTIONS, RunRank};
+use crate::organization::action::Action;
+use crate::timing::superseding::{OVERTAKING_ACTIONS, RunRank};
 
 /// A verified release, with its place in the history of its repository. No commit is read for that.
 #[derive(Clone, Debug, PartialEq, Eq)]

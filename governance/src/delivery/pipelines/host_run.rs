@@ -1,7 +1,7 @@
 //! A run as its code host lists it, and the job in it that can be re-run.
 
 use super::{RerunFailure, RerunPost};
-use crate::people::CodeHost;
+use crate::organization::people::CodeHost;
 
 /// A workflow run at GitHub, or a pipeline at GitLab.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use super::{JobClaims, Origin, RunClaims, TrustedPipeline};
 use crate::ids::MemberId;
-use crate::people::CodeHost;
-use crate::visible::one_line;
+use crate::organization::people::CodeHost;
+use crate::support::visible::one_line;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,9 @@
 
 use super::claims::{JobClaims, id};
 use super::{TrustedPipeline, gitlab_ref};
-use crate::people::CodeHost;
-use crate::superseding::{Lineage, RunRank};
-use crate::visible::one_line;
+use crate::organization::people::CodeHost;
+use crate::support::visible::one_line;
+use crate::timing::superseding::{Lineage, RunRank};
 use serde::{Deserialize, Serialize};
 
 const MAX_CHARS: usize = 255;

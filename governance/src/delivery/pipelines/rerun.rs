@@ -16,7 +16,7 @@
 //! - A round is given up if it's over 15 minutes late for a planned read, or for the end of a wait.
 
 use crate::Timestamp;
-use crate::people::CodeHost;
+use crate::organization::people::CodeHost;
 use crate::refusal::Violation;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,9 @@
 //! The input that makes a service account trust a pipeline.
 
 use super::TrustedPipeline;
-use crate::fields::{FieldErrors, required_line};
-use crate::people::CodeHost;
-use crate::visible::one_line;
+use crate::organization::people::CodeHost;
+use crate::support::fields::{FieldErrors, required_line};
+use crate::support::visible::one_line;
 use serde::{Deserialize, Serialize};
 
 /// The body of `POST /service-accounts/{id}/pipelines`. In each pattern, `*` matches any text.

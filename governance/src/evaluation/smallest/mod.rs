@@ -27,7 +27,7 @@ pub(super) use state::SearchState;
 pub use budget::SearchBudget;
 
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use super::super::matching::Matching;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::people::{Member, Requesters, Roster};
+use crate::organization::people::{Member, Requesters, Roster};
 use crate::policy::{Approval, Policy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

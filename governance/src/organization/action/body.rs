@@ -1,9 +1,9 @@
 //! Input for a custom action, as it appears in forms, REST bodies and files.
 
 use super::{Action, ActionType, CustomAction, CustomKey, Definition, Risk};
-use crate::fields::{FieldErrors, optional_text, required_line};
-use crate::letters::capital;
-use crate::scope::Scope;
+use crate::support::fields::{FieldErrors, optional_text, required_line};
+use crate::support::letters::capital;
+use crate::support::scope::Scope;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::borrow::Cow;
 use std::str::FromStr;

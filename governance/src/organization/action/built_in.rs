@@ -5,7 +5,7 @@
 
 use super::definition::{BuiltInDisplay, Definition};
 use super::{Action, ActionType, Risk};
-use crate::scope::Scope;
+use crate::support::scope::Scope;
 use std::borrow::Cow;
 
 /// A [`Definition`] with borrowed fields, so that the constants below can use struct update syntax.

@@ -1,10 +1,10 @@
 //! An organization's catalogue of built-in and custom actions.
 
 use super::{Action, ActionBody, BUILT_IN, CustomKey, Definition};
-use crate::fields::FieldError;
-use crate::nearest::nearest;
-use crate::payload::{Digest, Payload};
-use crate::shared::Shared;
+use crate::payloads::payload::{Digest, Payload};
+use crate::support::fields::FieldError;
+use crate::support::nearest::nearest;
+use crate::support::shared::Shared;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -3,7 +3,7 @@
 
 use super::built_in::BUILT_IN;
 use super::{Action, ActionType, Category, Risk};
-use crate::scope::Scope;
+use crate::support::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 

@@ -15,7 +15,7 @@ pub use custom_key::CustomKey;
 pub use definition::Definition;
 pub use presets::ready_made;
 
-use crate::permission::Permission;
+use crate::organization::permission::Permission;
 use built_in::BUILT_IN;
 use serde::{Deserialize, Serialize};
 use std::fmt;

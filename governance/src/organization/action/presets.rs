@@ -1,7 +1,7 @@
 //! Presets for commonly protected custom actions, which an organization can turn on.
 
 use super::{Action, ActionType, Definition, Risk};
-use crate::scope::Scope;
+use crate::support::scope::Scope;
 use std::borrow::Cow;
 
 /// A preset's key, name, verb and description.

@@ -1,7 +1,7 @@
 //! Static checks of a payload schema: keywords that have no effect, and references that make validation too expensive.
 
-use crate::nearest::nearest;
-use crate::visible::one_line;
+use crate::support::nearest::nearest;
+use crate::support::visible::one_line;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 

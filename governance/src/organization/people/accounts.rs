@@ -2,8 +2,8 @@
 
 use super::{Member, Permission, Roster};
 use crate::ids::MemberId;
-use crate::letters::lower;
-use crate::names;
+use crate::support::letters::lower;
+use crate::support::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

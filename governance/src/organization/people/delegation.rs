@@ -2,10 +2,10 @@
 
 use super::Roster;
 use crate::Timestamp;
-use crate::fields::FieldErrors;
 use crate::ids::{DelegationId, MemberId};
-use crate::time::day_in_words;
-use crate::zone::Tz;
+use crate::support::fields::FieldErrors;
+use crate::timing::time::day_in_words;
+use crate::timing::zone::Tz;
 use chrono::{NaiveDate, TimeDelta};
 
 const MAX_DURATION: TimeDelta = TimeDelta::days(90);

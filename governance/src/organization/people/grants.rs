@@ -1,8 +1,8 @@
-//! Applies [`crate::grants`] to people. The roster holds the grants, because they decide who approves, as teams do.
+//! Applies [`crate::organization::grants`] to people. The roster holds the grants, because they decide who approves, as teams do.
 
 use super::{Member, Permission, Roster};
-use crate::grants::{AccessByResource, AccessScope, Grantee, Insiders, Resource, ResourceAccess};
 use crate::ids::{EnvironmentId, MemberId, TeamId};
+use crate::organization::grants::{AccessByResource, AccessScope, Grantee, Insiders, Resource, ResourceAccess};
 use std::collections::BTreeSet;
 
 impl Roster {

@@ -2,10 +2,10 @@
 
 use super::gate_json::GateJson;
 use super::{Directory, Target};
-use crate::glob::matches_glob;
 use crate::ids::{ClusterId, EnvironmentId, MemberId};
-use crate::payload::Digest;
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::payloads::payload::Digest;
+use crate::support::glob::matches_glob;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,8 +4,8 @@
 //! them. But a target that refers to one keeps its names, labels and cluster, so the same policies match it.
 
 use super::{Cluster, Directory, Environment, Project, Target};
-use crate::action::Action;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
+use crate::organization::action::Action;
 
 impl Directory {
     /// Adds the deleted resources, as they were at their deletion.

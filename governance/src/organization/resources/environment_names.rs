@@ -2,7 +2,7 @@
 
 use super::{Directory, Target};
 use crate::ids::EnvironmentId;
-use crate::names;
+use crate::support::names;
 
 /// A target's environment name, and the name that it also counts as. `prod-eu` can count as `production`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,8 +1,8 @@
 //! The labels of environments and clusters, and their inheritance.
 
 use super::{Directory, Environment, Place, Target};
-use crate::labels::{EffectiveLabels, Labels};
-use crate::names;
+use crate::organization::labels::{EffectiveLabels, Labels};
+use crate::support::names;
 
 impl Directory {
     /// Replaces all labels of an environment or a cluster.

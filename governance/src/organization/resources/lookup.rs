@@ -2,8 +2,8 @@
 
 use super::{Cluster, Directory, Environment, Place, Project};
 use crate::ids::{EnvironmentId, ProjectId};
-use crate::names;
-use crate::nearest::nearest;
+use crate::support::names;
+use crate::support::nearest::nearest;
 use std::iter;
 
 /// The maximum number of `/` in a project name, such as the path of a nested group.

@@ -2,7 +2,7 @@
 
 use super::{Directory, Target};
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
-use crate::scope::Scope;
+use crate::support::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -1,12 +1,12 @@
 //! An organization's schedules, and the places that they're bound to.
 
 use super::{Directory, Place, Target};
-use crate::action::Action;
-use crate::fields::{FieldErrors, required_line};
 use crate::ids::ScheduleId;
-use crate::mode::Mode;
-use crate::names;
-use crate::schedule::Schedule;
+use crate::organization::action::Action;
+use crate::support::fields::{FieldErrors, required_line};
+use crate::support::mode::Mode;
+use crate::support::names;
+use crate::timing::schedule::Schedule;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! Advice on what to send instead of a payload whose effect is unknown. Only the requester can follow it.
 
-use crate::change_summary::ChangeSummary;
+use crate::payloads::change_summary::ChangeSummary;
 
 pub const WHOLE_FILES: &str = t!(advice.whole_files);
 pub const MORE_CONTEXT: &str = t!(advice.more_context);

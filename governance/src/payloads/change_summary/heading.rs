@@ -6,8 +6,8 @@
 //! counts the changes instead, and the dangers come first.
 
 use super::{ChangeSummary, PayloadFormat, SummaryLine};
-use crate::danger::Doubt;
-use crate::letters::capital;
+use crate::payloads::danger::Doubt;
+use crate::support::letters::capital;
 
 const MAX_NAMED_CHANGES: usize = 2;
 /// A longer change stays in the list below the heading.

@@ -1,8 +1,8 @@
 //! Picks the deployment that a release is compared with (docs/reference/releases.md, "Comparing releases").
 
-use crate::change_summary::ReleaseOutline;
-use crate::change_summary::outline::Overlap;
 use crate::ids::RequestId;
+use crate::payloads::change_summary::ReleaseOutline;
+use crate::payloads::change_summary::outline::Overlap;
 use serde::{Deserialize, Serialize};
 
 /// A release that succeeded on the target.

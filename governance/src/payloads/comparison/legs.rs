@@ -1,8 +1,8 @@
 //! Finds the legs of a matrix in reasons. Commands before 0.6.0 name their leg only there: `[eu] Fix checkout`.
 
 use super::{BaseDoubt, ChosenBase, PastRelease, choose_base};
-use crate::change_summary::ReleaseOutline;
-use crate::change_summary::outline::Overlap;
+use crate::payloads::change_summary::ReleaseOutline;
+use crate::payloads::change_summary::outline::Overlap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The prefixes of reasons that are taken for legs, each with the number of messages that it shares with another.

@@ -1,7 +1,7 @@
 //! Files, folders and a command line that an approval covers besides the payload (docs/reference/payload-digest.md).
 
 use super::{Digest, ExactJson};
-use crate::fields::FieldErrors;
+use crate::support::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
 
 const MAX_FILES: usize = 100;

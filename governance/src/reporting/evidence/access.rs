@@ -1,7 +1,7 @@
 //! The counts of the changes that passed under approved access. The changes themselves are purged with the payload.
 
 use super::Evidence;
-use crate::danger::{Danger, Dangers};
+use crate::payloads::danger::{Danger, Dangers};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -8,13 +8,13 @@ use super::{Evidence, Opening};
 use crate::Timestamp;
 use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
-use crate::grants::{AccessByResource, AccessScope};
 use crate::ids::{MemberId, TokenId};
-use crate::people::{Member, OrgRole, Permission, Requesters, Roster};
+use crate::organization::grants::{AccessByResource, AccessScope};
+use crate::organization::people::{Member, OrgRole, Permission, Requesters, Roster};
 use crate::policy::production::names_only_other_environments;
 use crate::policy::{Approval, Policy};
 use crate::request::Request;
-use crate::time::length_in_words;
+use crate::timing::time::length_in_words;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! The basis on which a request can run.
 
 use crate::evaluation::evaluate::approvals_by_others;
-use crate::people::{Requesters, Roster};
+use crate::organization::people::{Requesters, Roster};
 use crate::policy::Approval;
 use crate::request::Request;
 use serde::{Deserialize, Serialize};

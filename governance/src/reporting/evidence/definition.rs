@@ -1,6 +1,6 @@
 //! A policy's definition as events record it: the fields of a policy file, with people, teams and org roles as IDs.
 
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::{PolicyBody, Template};
 use serde_json::{Value, json};
 
@@ -16,7 +16,7 @@ pub(super) fn definition(template: &Template) -> Value {
 /// Reads a definition without its reminders, which decide nothing.
 #[cfg(feature = "report")]
 pub(crate) fn parse_definition(definition: &Value) -> Option<Template> {
-    use crate::action::{Action, Actions};
+    use crate::organization::action::{Action, Actions};
     use serde::Deserialize;
     use std::mem::take;
 

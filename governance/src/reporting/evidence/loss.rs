@@ -3,15 +3,15 @@
 use super::targets::{TargetNames, targets_in};
 use super::{Evidence, GateChange, ScheduleRules};
 use crate::Timestamp;
-use crate::action::Definition;
-use crate::analysis::replacement::{Reach, asks_as_much};
+use crate::authoring::analysis::replacement::{Reach, asks_as_much};
 use crate::evaluation::SearchBudget;
 use crate::event::PolicyRef;
 use crate::facts::Facts;
 use crate::ids::{ProjectId, ScheduleId, TemplateId};
-use crate::list::abridge;
+use crate::organization::action::Definition;
+use crate::organization::resources::{BoundSchedule, Directory, GateMode, Scope, Target};
 use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicySet, Template};
-use crate::resources::{BoundSchedule, Directory, GateMode, Scope, Target};
+use crate::support::list::abridge;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

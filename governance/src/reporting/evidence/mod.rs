@@ -36,14 +36,14 @@ pub(crate) use snapshot::Approver;
 pub use snapshot::QuorumSnapshot;
 pub(crate) use targets::TargetNames;
 
-use crate::analysis::Change;
-use crate::credentials::IssuedCredentials;
+use crate::authoring::analysis::Change;
+use crate::authoring::policy_file::Planned;
+use crate::delivery::credentials::IssuedCredentials;
+use crate::delivery::pipelines::{JobLink, Origin};
 use crate::event::EventKind;
-use crate::grants::AccessScope;
 use crate::ids::{MemberId, TokenId};
-use crate::payload::Digest;
-use crate::pipelines::{JobLink, Origin};
-use crate::policy_file::Planned;
+use crate::organization::grants::AccessScope;
+use crate::payloads::payload::Digest;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 

@@ -1,16 +1,16 @@
 //! The evidence of a request's events: what was requested, and whose approvals counted.
 
 use super::Evidence;
-use crate::action::Action;
 use crate::event::{Event, EventKind};
 use crate::facts::Facts;
 use crate::ids::{MemberId, OrgRoleId, OrganizationId, Ref, TeamId, TemplateId};
-use crate::names;
-use crate::people::Roster;
+use crate::organization::action::Action;
+use crate::organization::people::Roster;
+use crate::organization::resources::Directory;
 use crate::policy::production::{hosted_production, is_production};
 use crate::policy::{Approval, Place, Policy};
 use crate::request::{Outcome, Request, targets};
-use crate::resources::Directory;
+use crate::support::names;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;

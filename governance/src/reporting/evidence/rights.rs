@@ -3,8 +3,8 @@
 use super::{Evidence, StateChange};
 use crate::Timestamp;
 use crate::event::EventKind;
-use crate::grants::{Resource, ResourceAccess};
 use crate::ids::{MemberId, OrgRoleId, TeamId, TokenId};
+use crate::organization::grants::{Resource, ResourceAccess};
 use crate::policy::Template;
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;

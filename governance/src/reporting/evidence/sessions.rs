@@ -2,8 +2,8 @@
 
 use super::Evidence;
 use super::targets::{TargetNames, targets_in};
-use crate::resources::Directory;
-use crate::sessions::{Grant, StatedPeriod};
+use crate::organization::resources::Directory;
+use crate::support::sessions::{Grant, StatedPeriod};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

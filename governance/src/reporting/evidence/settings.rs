@@ -1,15 +1,15 @@
 //! A gate or a schedule before and after a change. With both sides in one event, the baseline needs neither.
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::changes::cluster_gate::changed_keys;
-use crate::changes::safeguards::{ProtectedTarget, Safeguard};
+use crate::authoring::changes::cluster_gate::changed_keys;
+use crate::authoring::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::facts::Facts;
 use crate::ids::{ClusterId, ScheduleId};
+use crate::organization::action::Action;
+use crate::organization::resources::{BoundSchedule, Directory, GateSettings, Place, Scope, Target};
 use crate::policy::Mode;
-use crate::resources::{BoundSchedule, Directory, GateSettings, Place, Scope, Target};
-use crate::schedule::{Schedule, Window};
-use crate::zone::Tz;
+use crate::timing::schedule::{Schedule, Window};
+use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

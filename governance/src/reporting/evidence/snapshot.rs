@@ -1,12 +1,12 @@
 //! A request's quorum as it stood when the request was claimed or ended.
 
 use crate::facts::Facts;
-use crate::grants::Insiders;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::organization::grants::Insiders;
+use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::{Approval, Place, Policy, Template};
 use crate::request::Request;
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

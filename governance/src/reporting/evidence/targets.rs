@@ -1,8 +1,8 @@
 //! The targets that an event concerns, by which the report selects it.
 
 use crate::ids::Ref;
+use crate::organization::resources::{Directory, Place, Scope, Target};
 use crate::policy::production::{hosted_production, is_production, names_production};
-use crate::resources::{Directory, Place, Scope, Target};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -3,8 +3,8 @@
 use super::history::{FinishedWait, WaitOutcome};
 use super::{Histogram, QUICK_SECONDS};
 use crate::ids::{MemberId, ProjectId, TeamId, TemplateId};
-use crate::people::Roster;
-use crate::state::Verdict;
+use crate::organization::people::Roster;
+use crate::support::state::Verdict;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

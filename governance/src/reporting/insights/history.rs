@@ -4,7 +4,7 @@ use crate::Timestamp;
 use crate::event::{EventKind, Happening};
 use crate::gate::Gate;
 use crate::ids::{MemberId, ProjectId, TemplateId};
-use crate::state::{Basis, Verdict};
+use crate::support::state::{Basis, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

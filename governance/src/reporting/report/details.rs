@@ -7,8 +7,8 @@ use super::requests::TrackedRequest;
 use super::{Report, WeakerPeriod};
 use crate::Timestamp;
 use crate::ids::BreakGlassSessionId;
-use crate::letters::capital;
-use crate::time::length_in_words;
+use crate::support::letters::capital;
+use crate::timing::time::length_in_words;
 use serde::Serialize;
 
 /// The facts that follow an exception's `why`.

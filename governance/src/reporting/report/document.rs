@@ -3,12 +3,12 @@
 use super::requests::TrackedRequest;
 use super::{CheckResult, Report, ReportRow, WeakerPeriod};
 use crate::Timestamp;
-use crate::credentials::IssuedCredentials;
-use crate::evidence::ApprovalBasis;
+use crate::delivery::credentials::IssuedCredentials;
 use crate::ids::RequestId;
-use crate::letters::capital;
-use crate::state::StateName;
-use crate::zone::Tz;
+use crate::reporting::evidence::ApprovalBasis;
+use crate::support::letters::capital;
+use crate::support::state::StateName;
+use crate::timing::zone::Tz;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

@@ -21,9 +21,9 @@ use super::exceptions::{ExceptionKind, Finding, with_others};
 use super::history::Session;
 use super::requests::TrackedRequest;
 use super::{Report, Section};
-use crate::action::{Action, Actions, Risk};
 use crate::ids::{BreakGlassSessionId, RequestId};
-use crate::letters::capital;
+use crate::organization::action::{Action, Actions, Risk};
+use crate::support::letters::capital;
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_NAMED_SUBJECTS: usize = 10;

@@ -8,12 +8,12 @@ use super::requests::TrackedRequest;
 use super::selection::Subjects;
 use super::{CheckResult, Report, WeakerPeriod};
 use crate::Timestamp;
-use crate::action::{Action, Executor};
-use crate::evidence::ApprovalBasis;
 use crate::ids::MemberId;
-use crate::letters::capital;
-use crate::list::abridge;
-use crate::zone::Tz;
+use crate::organization::action::{Action, Executor};
+use crate::reporting::evidence::ApprovalBasis;
+use crate::support::letters::capital;
+use crate::support::list::abridge;
+use crate::timing::zone::Tz;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 

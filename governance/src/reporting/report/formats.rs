@@ -1,7 +1,7 @@
 //! Writes a report as CSV, JSON or one self-contained HTML file, a row at a time.
 
 use super::{CheckResult, Report};
-use crate::evidence::ApprovalBasis;
+use crate::reporting::evidence::ApprovalBasis;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use std::io::{self, Write};

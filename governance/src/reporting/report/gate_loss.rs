@@ -2,10 +2,10 @@
 
 use super::namespaces::{Move, NamespaceTargets};
 use crate::Timestamp;
-use crate::changes::cluster_gate::{Loosening, loosenings};
-use crate::evidence::GateChange;
+use crate::authoring::changes::cluster_gate::{Loosening, loosenings};
 use crate::ids::{ClusterId, MemberId, TemplateId};
-use crate::resources::{GateMode, GateSettings};
+use crate::organization::resources::{GateMode, GateSettings};
+use crate::reporting::evidence::GateChange;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug, PartialEq)]
@@ -125,8 +125,8 @@ impl GateLoss {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::changes::safeguards::{ProtectedTarget, Safeguard};
-    use crate::resources::Target;
+    use crate::authoring::changes::safeguards::{ProtectedTarget, Safeguard};
+    use crate::organization::resources::Target;
     use crate::samples::{ANA, BO, EU_1, PRODUCTION, STAGING, noon};
     use proptest::prelude::*;
     use proptest::sample::select;

@@ -4,17 +4,17 @@ use super::places::{Attributes, Places};
 use super::removals::Removals;
 use super::setup::Setup;
 use crate::Timestamp;
-use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::event::{DelegationRef, Happening};
-use crate::evidence::{
+use crate::ids::{BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
+use crate::organization::action::Action;
+use crate::organization::grants::{AccessByResource, AccessScope};
+use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::policy::{Approval, Binding, Mode, Place, Policy, Template};
+use crate::reporting::evidence::{
     CHANGE_KINDS, Evidence, FIELD, GivenRight, ROLLING_UPGRADE_DURATION, Right, StateChange, memberships,
     parse_definition,
 };
-use crate::grants::{AccessByResource, AccessScope};
-use crate::ids::{BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
-use crate::people::{Member, OrgRole, Permission, Roster, Team};
-use crate::policy::{Approval, Binding, Mode, Place, Policy, Template};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) type PolicyVersion = (TemplateId, u32);

@@ -1,8 +1,8 @@
 //! Writes a report as one self-contained HTML file. It looks like the page, and ends with a table of all requests.
 
 use super::{Group, Line, Overview, Report, Section, Share};
-use crate::markdown;
-use crate::visible::{one_line, sanitize};
+use crate::support::markdown;
+use crate::support::visible::{one_line, sanitize};
 use std::io::{self, Write};
 
 impl Report {

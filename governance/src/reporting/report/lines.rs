@@ -8,8 +8,8 @@ use super::history::Session;
 use super::requests::TrackedRequest;
 use crate::Timestamp;
 use crate::ids::RequestId;
-use crate::list::abridge;
-use crate::state::StateName;
+use crate::support::list::abridge;
+use crate::support::state::StateName;
 
 /// The kind of a line. The bar has its parts in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -42,14 +42,14 @@ pub use rows::{CheckResult, ReportRow};
 pub use selection::Selection;
 pub use verdict::ReportStatus;
 
-use crate::action::Actions;
 use crate::audit::{ExportStream, Fault, Header, SealedEntry, UnreadableExport};
 use crate::event::Happening;
-use crate::evidence::{self, Evidence, ScheduleChange, StateChange};
 use crate::ids::RequestId;
+use crate::organization::action::Actions;
 use crate::policy::PolicyBody;
-use crate::schedule::MAX_WINDOWS;
-use crate::zone::Tz;
+use crate::reporting::evidence::{self, Evidence, ScheduleChange, StateChange};
+use crate::timing::schedule::MAX_WINDOWS;
+use crate::timing::zone::Tz;
 use entries::Entry;
 use exceptions::Finding;
 use history::History;

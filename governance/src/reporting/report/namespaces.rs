@@ -30,19 +30,19 @@
 use super::history::History;
 use super::schedule_loss::{ENDLESS, blocks};
 use crate::Timestamp;
-use crate::analysis::Change;
 use crate::audit::SealedEntry;
-use crate::changes::cluster_gate::changed_keys;
-use crate::changes::safeguards::{ProtectedTarget, Safeguard};
-use crate::erasure::ALIAS_PREFIX;
+use crate::authoring::analysis::Change;
+use crate::authoring::changes::cluster_gate::changed_keys;
+use crate::authoring::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::event::Happening;
-use crate::evidence::{Evidence, GateChange, StateChange};
-use crate::grants::Resource;
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
-use crate::labels::EffectiveLabels;
+use crate::organization::grants::Resource;
+use crate::organization::labels::EffectiveLabels;
+use crate::organization::resources::{EnvironmentNames, GateSettings, Place, Target};
 use crate::policy::Template;
 use crate::policy::labels::accepts;
-use crate::resources::{EnvironmentNames, GateSettings, Place, Target};
+use crate::reporting::erasure::ALIAS_PREFIX;
+use crate::reporting::evidence::{Evidence, GateChange, StateChange};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 

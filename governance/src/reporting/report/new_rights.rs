@@ -2,9 +2,9 @@
 //! (docs/reference/audit-format.md, "Arranged approvals"). Both depend on later events.
 
 use super::history::History;
-use crate::evidence::Right;
 use crate::ids::MemberId;
-use crate::people::Permission;
+use crate::organization::people::Permission;
+use crate::reporting::evidence::Right;
 use chrono::TimeDelta;
 
 /// A right that ends this soon can have been given for one approval. A colleague who leaves has usually had it longer.

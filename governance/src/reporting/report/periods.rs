@@ -2,12 +2,12 @@
 
 use super::selection::Subject;
 use crate::Timestamp;
-use crate::analysis::Change;
 use crate::audit::SealedEntry;
+use crate::authoring::analysis::Change;
+use crate::authoring::policy_file::Planned;
 use crate::event::Happening;
-use crate::evidence::{Evidence, Uncovered};
 use crate::ids::RequestId;
-use crate::policy_file::Planned;
+use crate::reporting::evidence::{Evidence, Uncovered};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -1,11 +1,11 @@
 //! The positions, names and labels of environments and clusters, as far as the log has them.
 
 use crate::audit::SealedEntry;
-use crate::changes::safeguards::ProtectedTarget;
+use crate::authoring::changes::safeguards::ProtectedTarget;
 use crate::event::EventKind as K;
 use crate::ids::EnvironmentId;
-use crate::labels::Labels;
-use crate::resources::{Place, Target};
+use crate::organization::labels::Labels;
+use crate::organization::resources::{Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Their target has an environment's project and its current cluster.

@@ -12,14 +12,14 @@
 use super::history::{History, PolicyVersion};
 use super::namespaces::matches_conditions;
 use crate::Timestamp;
-use crate::action::{Actions, CustomAction};
-use crate::analysis::replacement::{Reach, asks_as_much};
+use crate::authoring::analysis::replacement::{Reach, asks_as_much};
 use crate::evaluation::SearchBudget;
-use crate::evidence::Uncovered;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
+use crate::organization::action::{Actions, CustomAction};
+use crate::organization::resources::Directory;
 use crate::policy::{Place, Policy, Scope, Template};
-use crate::resources::Directory;
+use crate::reporting::evidence::Uncovered;
 use std::collections::BTreeMap;
 
 /// The limit on each comparison of two policies. Beyond it, a loss stays, and the server's verdict on a version decides.

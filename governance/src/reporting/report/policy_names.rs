@@ -3,9 +3,9 @@
 use super::history::History;
 use crate::audit::SealedEntry;
 use crate::event::Happening;
-use crate::evidence::{StateChange, parse_definition};
 use crate::ids::TemplateId;
 use crate::policy::{Binding, Mode};
+use crate::reporting::evidence::{StateChange, parse_definition};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 

@@ -3,17 +3,17 @@
 use super::history::{History, PolicyVersion};
 use super::new_rights::NeededRight;
 use crate::Timestamp;
-use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::evaluation::ApproverPool;
 use crate::evaluation::evaluate::approvals_by_others;
 use crate::event::PolicyRef;
-use crate::evidence::{ApprovalBasis, ApprovedRequest, Approver, Evidence, RecordedQuorum};
-use crate::grants::{AccessScope, Resource};
 use crate::ids::{MemberId, TokenId};
-use crate::payload::Digest;
-use crate::people::{Permission, Requesters, Roster};
+use crate::organization::action::Action;
+use crate::organization::grants::{AccessScope, Resource};
+use crate::organization::people::{Permission, Requesters, Roster};
+use crate::payloads::payload::Digest;
 use crate::policy::{Approval, Policy};
+use crate::reporting::evidence::{ApprovalBasis, ApprovedRequest, Approver, Evidence, RecordedQuorum};
 use std::collections::BTreeSet;
 
 /// The log's account of a request that is pending or approved.

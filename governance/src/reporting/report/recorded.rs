@@ -2,12 +2,12 @@
 
 use super::selection::{Selection, Subject};
 use crate::Timestamp;
-use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::event::Happening;
-use crate::evidence::Evidence;
 use crate::ids::BreakGlassSessionId;
-use crate::sessions::StatedPeriod;
+use crate::organization::action::Action;
+use crate::reporting::evidence::Evidence;
+use crate::support::sessions::StatedPeriod;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -2,12 +2,12 @@
 //! so releases match by target and repository.
 
 use crate::audit::SealedEntry;
+use crate::delivery::pipelines::ReleaseSource;
 use crate::event::Happening;
-use crate::evidence::Evidence;
 use crate::ids::{EnvironmentId, MemberId, RequestId};
-use crate::pipelines::ReleaseSource;
 use crate::policy::Approval;
-use crate::state::Verdict;
+use crate::reporting::evidence::Evidence;
+use crate::support::state::Verdict;
 use std::collections::HashMap;
 
 #[derive(Clone, Debug)]

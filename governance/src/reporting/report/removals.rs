@@ -2,9 +2,9 @@
 
 use crate::Timestamp;
 use crate::audit::SealedEntry;
-use crate::evidence::{Evidence, GivenRight, Right, StateChange};
 use crate::ids::{MemberId, OrgRoleId, TeamId, TokenId};
-use crate::people::Permission;
+use crate::organization::people::Permission;
+use crate::reporting::evidence::{Evidence, GivenRight, Right, StateChange};
 use chrono::TimeDelta;
 use std::collections::BTreeMap;
 

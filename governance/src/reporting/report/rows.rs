@@ -5,15 +5,15 @@ use super::history::Session;
 use super::requests::TrackedRequest;
 use super::selection::Subject;
 use crate::Timestamp;
-use crate::action::Action;
-use crate::credentials::IssuedCredentials;
+use crate::delivery::credentials::IssuedCredentials;
 use crate::event::Happening;
-use crate::evidence::{ApprovalBasis, Evidence};
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
-use crate::payload::Digest;
-use crate::state::StateName;
+use crate::organization::action::Action;
+use crate::payloads::payload::Digest;
+use crate::reporting::evidence::{ApprovalBasis, Evidence};
+use crate::support::state::StateName;
+use crate::timing::zone::Tz;
 use crate::wire::events::request_title;
-use crate::zone::Tz;
 use serde::Serialize;
 
 /// The report holds all its rows in memory. The log has the whole reason.

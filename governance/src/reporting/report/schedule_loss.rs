@@ -8,11 +8,11 @@
 //! times. Nothing replaces a schedule that a policy names in `during`.
 
 use crate::Timestamp;
-use crate::action::Action;
-use crate::evidence::{ScheduleChange, ScheduleRules};
 use crate::ids::ScheduleId;
-use crate::resources::Target;
-use crate::schedule::{Schedule, YEARS};
+use crate::organization::action::Action;
+use crate::organization::resources::Target;
+use crate::reporting::evidence::{ScheduleChange, ScheduleRules};
+use crate::timing::schedule::{Schedule, YEARS};
 use chrono::{Datelike, TimeDelta};
 use std::collections::BTreeSet;
 

@@ -1,16 +1,16 @@
 //! The period and the targets that a report covers.
 
 use crate::Timestamp;
-use crate::action::Action;
 use crate::audit::SealedEntry;
-use crate::evidence::{Evidence, Opening, TargetNames, parse_subject};
 use crate::ids::Ref;
-use crate::list::{abridge, join_with_conjunction};
-use crate::names;
-use crate::nearest::nearest;
+use crate::organization::action::Action;
+use crate::organization::resources::Scope;
 use crate::policy::production::{means_production, names_only_other_environments, names_production};
-use crate::resources::Scope;
-use crate::zone::Tz;
+use crate::reporting::evidence::{Evidence, Opening, TargetNames, parse_subject};
+use crate::support::list::{abridge, join_with_conjunction};
+use crate::support::names;
+use crate::support::nearest::nearest;
+use crate::timing::zone::Tz;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::sync::Arc;

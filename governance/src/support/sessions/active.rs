@@ -6,11 +6,11 @@
 
 use super::Session;
 use crate::Timestamp;
-use crate::action::Action;
-use crate::actor::Actor;
 use crate::ids::{BreakGlassSessionId, MemberId};
-use crate::people::{Permission, Roster};
-use crate::resources::{Directory, Target};
+use crate::organization::action::Action;
+use crate::organization::actor::Actor;
+use crate::organization::people::{Permission, Roster};
+use crate::organization::resources::{Directory, Target};
 
 /// An organization's break-glass sessions whose end isn't recorded yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use super::OwedReview;
 use crate::Timestamp;
-use crate::time::start_of_day;
-use crate::zone::Tz;
+use crate::timing::time::start_of_day;
+use crate::timing::zone::Tz;
 use chrono::{Datelike, TimeDelta};
 
 /// An organization's settings for break-glass.

@@ -12,9 +12,9 @@ pub use owed_review::{OwedReview, ReviewUrgency};
 pub use stated::StatedPeriod;
 
 use crate::Timestamp;
-use crate::action::Action;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
-use crate::resources::{Directory, Place, Target};
+use crate::organization::action::Action;
+use crate::organization::resources::{Directory, Place, Target};
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! Errors and warnings in a file, with their positions.
 
 use super::path::{Path, locate_item};
-use crate::fields::FieldError;
+use crate::support::fields::FieldError;
 use serde::Serialize;
 use std::fmt;
 

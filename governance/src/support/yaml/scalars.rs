@@ -1,8 +1,8 @@
 //! Lenient conversions of scalars to booleans, integers and lists.
 
 use super::tree::{Scalar, ScalarKind};
-use crate::action::Definition;
-use crate::people::parse_people_list;
+use crate::organization::action::Definition;
+use crate::organization::people::parse_people_list;
 use crate::policy::Weekday;
 
 /// Parses a boolean, including the YAML 1.1 spellings such as `yes` and `off`.

@@ -4,7 +4,7 @@
 //! first for its structure, then for the scalars' text.
 
 use super::path::Path;
-use crate::names;
+use crate::support::names;
 use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, IgnoredAny, MapAccess, SeqAccess, VariantAccess,
     Visitor,

@@ -1,9 +1,9 @@
 //! The input format for schedules in forms, REST bodies and files.
 
 use super::{Schedule, WindowBody};
-use crate::action::{Action, Actions};
-use crate::fields::{FieldErrors, optional_text, required_line};
-use crate::zone::Tz;
+use crate::organization::action::{Action, Actions};
+use crate::support::fields::{FieldErrors, optional_text, required_line};
+use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

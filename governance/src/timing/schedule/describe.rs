@@ -3,9 +3,9 @@
 use super::repeat::{DayRule, Frequency};
 use super::{HORIZON, Repeat, Schedule, Window, WindowKind, next_opening};
 use crate::Timestamp;
-use crate::action::{Action, Actions};
-use crate::list::join_with_conjunction;
-use crate::time::{day_in_words, length_in_words};
+use crate::organization::action::{Action, Actions};
+use crate::support::list::join_with_conjunction;
+use crate::timing::time::{day_in_words, length_in_words};
 use chrono::{Datelike, Month, NaiveDate, NaiveTime, TimeDelta};
 use std::collections::BTreeSet;
 

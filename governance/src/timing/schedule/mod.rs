@@ -17,8 +17,8 @@ pub use repeat::Repeat;
 pub(crate) use window::YEARS;
 pub use window::{Window, WindowBody, WindowKind, format_local, parse_local};
 
-use crate::action::Action;
-use crate::zone::Tz;
+use crate::organization::action::Action;
+use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

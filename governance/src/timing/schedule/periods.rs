@@ -2,7 +2,7 @@
 
 use super::{Schedule, WindowKind};
 use crate::Timestamp;
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use chrono::{DateTime, NaiveDateTime, Offset, TimeDelta, TimeZone};
 use std::ops::Range;
 

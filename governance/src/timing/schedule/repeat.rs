@@ -1,6 +1,6 @@
 //! Repeat rules: the part of RFC 5545's RRULE that selects whole days.
 
-use crate::zone::Tz;
+use crate::timing::zone::Tz;
 use chrono::{Datelike, NaiveDate, NaiveDateTime, Weekday};
 use std::collections::BTreeSet;
 use std::fmt;

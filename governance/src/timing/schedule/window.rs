@@ -1,9 +1,9 @@
 //! One window of a schedule, in local time.
 
 use super::Repeat;
-use crate::fields::{FieldErrors, required_line};
-use crate::time::day_in_words;
-use crate::zone::Tz;
+use crate::support::fields::{FieldErrors, required_line};
+use crate::timing::time::day_in_words;
+use crate::timing::zone::Tz;
 use chrono::{Datelike, NaiveDate, NaiveDateTime, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

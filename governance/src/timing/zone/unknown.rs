@@ -1,7 +1,7 @@
 //! The error for an unknown time zone name, with a suggested correction.
 
 use super::Tz;
-use crate::names;
+use crate::support::names;
 use std::fmt::{self, Display};
 use strsim::osa_distance;
 

@@ -14,7 +14,7 @@ pub struct StartBody {
     /// The reason for the session. Shown with every event of the session.
     pub reason: String,
     /// Keys of actions, such as `release.deploy`.
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::organization::action::Action>))]
     pub actions: Vec<String>,
     pub scope: ScopeBody,
     /// The length of the session, within the organization's limits.
@@ -75,6 +75,6 @@ pub struct FollowUpBody {
     pub owner: String,
     /// The due date, such as `2026-12-24`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
-    #[serde(deserialize_with = "crate::time::deserialize_day")]
+    #[serde(deserialize_with = "crate::timing::time::deserialize_day")]
     pub due: NaiveDate,
 }

@@ -5,18 +5,18 @@ use super::{
     SessionPayload, SessionState, SessionView, SkippedView,
 };
 use crate::Timestamp;
-use crate::action::Action;
 use crate::break_glass::{
     FollowUp, Grant, Limits, NewSession, OwedReview, ReviewUrgency, Session, SessionReviewReport,
 };
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, TokenId};
-use crate::payload::Payload;
+use crate::organization::action::Action;
+use crate::organization::resources::Directory;
+use crate::payloads::payload::Payload;
 use crate::policy::{Place, Scope};
 use crate::request::{BypassRecord, Request};
-use crate::resources::Directory;
-use crate::sessions::StatedPeriod;
+use crate::support::fields::FieldErrors;
+use crate::support::sessions::StatedPeriod;
 use crate::wire::Ref;
 use crate::wire::requests::RequestRef;
 use chrono::TimeDelta;

@@ -1,9 +1,9 @@
 //! The API types for adding to a session, and for recording one after an outage.
 
 use super::ScopeBody;
-use crate::action::Action;
 use crate::ids::BreakGlassSessionId;
-use crate::sessions::StatedPeriod;
+use crate::organization::action::Action;
+use crate::support::sessions::StatedPeriod;
 use serde::{Deserialize, Serialize};
 
 /// `POST /break-glass-sessions/{id}/additions`.

@@ -6,7 +6,7 @@ mod incidents;
 mod scope;
 mod views;
 
-pub use crate::sessions::StatedPeriod;
+pub use crate::support::sessions::StatedPeriod;
 pub use bodies::{FollowUpBody, LetThroughBody, ReviewBody, RevokeBody, StartBody};
 pub use conversions::SessionParts;
 pub use incidents::{AdditionBody, RecordBody, SessionPurpose};

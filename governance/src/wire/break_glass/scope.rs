@@ -1,9 +1,9 @@
 //! The scope of a break-glass session, as written in request bodies and files.
 
-use crate::fields::FieldErrors;
+use crate::authoring::policy_file::BindingEntry;
+use crate::organization::resources::Directory;
 use crate::policy::Place;
-use crate::policy_file::BindingEntry;
-use crate::resources::Directory;
+use crate::support::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -2,11 +2,11 @@
 
 use super::SessionPurpose;
 use crate::Timestamp;
-use crate::action::Action;
 use crate::event::PolicyRef;
 use crate::ids::{BreakGlassSessionId, FollowUpId, RequestId};
+use crate::organization::action::Action;
 use crate::policy::Scope;
-use crate::sessions::StatedPeriod;
+use crate::support::sessions::StatedPeriod;
 use crate::wire::Ref;
 use crate::wire::requests::RequestRef;
 use chrono::NaiveDate;

@@ -2,11 +2,11 @@
 
 use super::{ClusterGateBody, is_within_limit, quote};
 use crate::facts::Facts;
-use crate::fields::FieldErrors;
 use crate::ids::{ClusterId, MemberId};
-use crate::names;
-use crate::people::Roster;
-use crate::resources::{GateMode, GateSettings};
+use crate::organization::people::Roster;
+use crate::organization::resources::{GateMode, GateSettings};
+use crate::support::fields::FieldErrors;
+use crate::support::names;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 

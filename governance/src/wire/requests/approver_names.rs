@@ -5,7 +5,7 @@ use super::RequestWithContext;
 use super::conversions::{all_approvers, reviewers_and_barred};
 use crate::evaluation::ApproverPool;
 use crate::ids::MemberId;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::Policy;
 use crate::request::Request;
 use crate::wire::Ref;

@@ -1,14 +1,14 @@
 //! Request bodies for opening, reviewing, cancelling and claiming requests, and for reporting their results.
 
-use crate::action::Action;
 use crate::facts::Facts;
-use crate::fields::{FieldErrors, optional_text};
 use crate::ids::{ClaimId, RequestId};
-use crate::machine_text::{self, MAX_TEXT_CHARS};
-use crate::options::OptionsBody;
-use crate::payload::{BoundInputs, Digest, ExactJson, Payload};
+use crate::organization::action::Action;
+use crate::organization::resources::{Directory, Target};
+use crate::payloads::payload::{BoundInputs, Digest, ExactJson, Payload};
 use crate::request::{EmptyNames, Verdict};
-use crate::resources::{Directory, Target};
+use crate::support::fields::{FieldErrors, optional_text};
+use crate::support::machine_text::{self, MAX_TEXT_CHARS};
+use crate::timing::options::OptionsBody;
 use crate::wire::credentials::Credential;
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct OpenBody {
-    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
+    #[cfg_attr(feature = "openapi", schema(value_type = crate::organization::action::Action))]
     pub action: String,
     #[serde(default)]
     pub target: TargetBody,

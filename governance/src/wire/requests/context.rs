@@ -2,14 +2,14 @@
 
 use super::{PolicyChangeSummary, RequestProgress, RequestRef, RequestView, ReviewView};
 use crate::Timestamp;
-use crate::action::Action;
-use crate::comparison::Comparison;
-use crate::credentials::IssuedCredentials;
-use crate::danger::Dangers;
-use crate::evidence::ApprovalBasis;
+use crate::delivery::credentials::IssuedCredentials;
+use crate::delivery::pipelines::{CommitRange, Origin};
 use crate::ids::{MemberId, Ref, RequestId};
-use crate::pipelines::{CommitRange, Origin};
+use crate::organization::action::Action;
+use crate::payloads::comparison::Comparison;
+use crate::payloads::danger::Dangers;
 use crate::policy::PolicyMatch;
+use crate::reporting::evidence::ApprovalBasis;
 use crate::request::{Request, StateName};
 use serde::{Deserialize, Serialize};
 use std::ops::Deref;
@@ -71,7 +71,7 @@ pub struct RequestContext {
     pub access_stopped: bool,
     /// Present with `payload.doubt`: the dangers that were found or can't be ruled out. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(feature = "openapi", schema(value_type = Option<Vec<crate::danger::Danger>>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<Vec<crate::payloads::danger::Danger>>))]
     pub possible_dangers: Option<Dangers>,
     /// The approvals of a pending request. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -2,10 +2,10 @@
 
 use super::{PolicyProgress, RequestView};
 use crate::evaluation::{Finding, Rule};
-use crate::evidence::{ApprovalBasis, Approver, QuorumSnapshot};
 use crate::facts::{Facts, Settings};
 use crate::policy::PolicyMatch;
 use crate::policy::approvals::NeededApprovals;
+use crate::reporting::evidence::{ApprovalBasis, Approver, QuorumSnapshot};
 use crate::request::Request;
 
 impl RequestView {

@@ -1,8 +1,8 @@
 //! Sums up a request for a change of policies, for its row in a list.
 
-use crate::analysis::Change;
-use crate::list::abridge;
-use crate::policy_file::Planned;
+use crate::authoring::analysis::Change;
+use crate::authoring::policy_file::Planned;
+use crate::support::list::abridge;
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,11 +4,11 @@ use super::conversions::{count_outstanding_approvers, outstanding_approvers};
 use super::{PolicyProgress, Seats};
 use crate::evaluation::{ApprovalNeedCheck, ApproverPool, MissingRequirement, PolicyVerdict};
 use crate::ids::MemberId;
-use crate::list::join_with_conjunction;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::approvals::NeededApprovals;
 use crate::policy::{Approval, Policy};
 use crate::request::Request;
+use crate::support::list::join_with_conjunction;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -142,7 +142,7 @@ impl Rest {
         if self.candidate_count > MAX_NAMED_APPROVERS {
             return t!(requests.any_approver, count = self.candidate_count);
         }
-        self.candidates.sort_by_cached_key(|name| crate::names::sort_key(name));
+        self.candidates.sort_by_cached_key(|name| crate::support::names::sort_key(name));
         join_with_conjunction(&self.candidates, t!(requests.or))
     }
 }

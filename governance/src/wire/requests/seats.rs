@@ -2,7 +2,7 @@
 
 use super::progress::fewest_people;
 use crate::evaluation::{ApproverPool, MissingRequirement, PolicyVerdict};
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::{Approval, Policy};
 use crate::request::Request;
 

@@ -1,19 +1,19 @@
 //! API responses that describe a request, its policies and its reviews.
 
 use crate::Timestamp;
-use crate::action::{Action, ActionType, Risk};
-use crate::change_summary::ChangeSummary;
-use crate::danger::{Dangers, Doubt};
 use crate::evaluation::Finding;
-use crate::factor::Factor;
 use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClaimId, MemberId, RequestId};
-use crate::payload::{Digest, ExactJson, Payload};
+use crate::organization::action::{Action, ActionType, Risk};
+use crate::organization::factor::Factor;
+use crate::payloads::change_summary::ChangeSummary;
+use crate::payloads::danger::{Dangers, Doubt};
+use crate::payloads::payload::{Digest, ExactJson, Payload};
 use crate::policy::approvals::NeededApprovals;
 use crate::policy::{Mode, Scope};
 use crate::refusal::Violation;
 use crate::request::{Admission, Basis, PromotionStep, StateName, Verdict};
-use crate::start::EarliestStart;
+use crate::timing::start::EarliestStart;
 use crate::wire::Ref;
 use crate::wire::break_glass::BypassView;
 use crate::wire::delegations::Absence;
@@ -230,7 +230,7 @@ pub struct PayloadView {
     /// The dangers that were found when the request was opened. An empty list rules them out only if there is no
     /// `doubt`. They stay after the payload is removed.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::danger::Danger>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::payloads::danger::Danger>))]
     pub dangers: Dangers,
     /// The reason why there can be more dangers. Absent if the payload was read in full.
     #[serde(default, skip_serializing_if = "Option::is_none")]

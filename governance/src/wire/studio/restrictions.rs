@@ -1,11 +1,11 @@
 //! The resources, grants and bindings that decide where a draft applies and who approves, as the policy editor gets them.
 
 use crate::facts::Facts;
-use crate::grants::{Resource, ResourceAccess};
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
-use crate::labels::Labels;
+use crate::organization::grants::{Resource, ResourceAccess};
+use crate::organization::labels::Labels;
+use crate::organization::resources::{Cluster, Directory, Environment, Place, Project};
 use crate::policy::Binding;
-use crate::resources::{Cluster, Directory, Environment, Place, Project};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,13 +1,13 @@
 //! The parts of an unsaved policy, in the words of a saved policy's page.
 
 use super::EditorData;
+use crate::authoring::preview::DraftPreview;
 use crate::gate::BindingPools;
-use crate::list::abridge;
-use crate::names::sort_key;
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::organization::resources::{Directory, Scope};
 use crate::policy::protects::every_action;
-use crate::preview::DraftPreview;
-use crate::resources::{Directory, Scope};
+use crate::support::list::abridge;
+use crate::support::names::sort_key;
 use crate::{Place, Template};
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Reference implementation of eligibility and quorum (docs/reference/rules.md, section 5).
 
 use governance::ids::MemberId;
-use governance::people::Member;
+use governance::organization::people::Member;
 use governance::{Permission, Policy, Roster};
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 use chrono::{LocalResult, NaiveDate, NaiveDateTime, TimeDelta, TimeZone, Timelike};
 use governance::Timestamp;
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 
 /// Returns whether the conditions hold, ignoring labels.
 pub fn conditions_hold(conditions: &Conditions, at: Timestamp, environment: Option<&str>, zone: Tz) -> bool {

@@ -9,15 +9,16 @@ pub use policies::{any_binding, any_conditions, any_instant, any_policy};
 
 use governance::break_glass::Sessions;
 use governance::ids::{BindingId, ClusterId, EnvironmentId, MemberId, OrgRoleId, ProjectId, RequestId, TeamId};
-use governance::labels::Labels;
-use governance::people::Member;
+use governance::organization::labels::Labels;
+use governance::organization::people::Member;
+use governance::organization::resources::{Cluster, Environment, Freeze, Project};
+use governance::payloads::payload;
 use governance::policy::{Conditions, Quorum};
 use governance::request::RequestInput;
-use governance::resources::{Cluster, Environment, Freeze, Project};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{
     Action, Binding, Directory, Facts, Mode, OrgRole, Permission, Place, PolicySet, Roster, Settings, Target, Team,
-    Timestamp, payload,
+    Timestamp,
 };
 use proptest::collection::vec;
 use proptest::prelude::*;

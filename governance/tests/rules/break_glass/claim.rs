@@ -9,7 +9,7 @@ use chrono::TimeDelta;
 use governance::break_glass::Sessions;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::ClaimId;
-use governance::payload::{self, Digest};
+use governance::payloads::payload::{self, Digest};
 use governance::request::{ClaimDecision, State};
 use governance::samples::{DI, EL, EU_1, PRODUCTION, noon, policy, request_input};
 use governance::wire::break_glass::{BypassStep, BypassView};

@@ -11,7 +11,7 @@ use governance::break_glass::{
 use governance::event::{Actor, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
 use governance::samples::{BO, EL, EU_1, PRODUCTION, directory, noon};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{Action, Place};
 use std::collections::BTreeSet;
 use uuid::Uuid;

@@ -13,7 +13,7 @@ use crate::rules::fixtures::{grant, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Session, Sessions};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
-use governance::people::{Member, Roster};
+use governance::organization::people::{Member, Roster};
 use governance::samples::{EL, noon};
 use governance::{Action, Facts, Permission, Place, Timestamp};
 use uuid::Uuid;

@@ -6,7 +6,7 @@ use governance::break_glass::{FollowUp, SessionReviewReport};
 use governance::event::{Actor, Happening, MemberRef};
 use governance::ids::FollowUpId;
 use governance::samples::{ANA, BO, CY, DI, EL, noon};
-use governance::zone::Tz;
+use governance::timing::zone::Tz;
 use governance::{Facts, Permission, Refusal};
 use uuid::Uuid;
 

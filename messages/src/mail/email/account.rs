@@ -5,8 +5,8 @@ use super::layout::{EmailLayout, MAX_LINE_CHARS};
 use super::{MAX_SUBJECT_CHARS, html, text};
 use crate::brief::format_timestamp;
 use governance::Timestamp;
-use governance::visible::one_line;
-use governance::zone::Tz;
+use governance::support::visible::one_line;
+use governance::timing::zone::Tz;
 use std::net::IpAddr;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use crate::outgoing::cloud_event::page_url;
 use governance::evaluation::GroupedNeed;
 use governance::event::to_plain_text;
 use governance::request::StateName;
-use governance::visible::{one_line, sanitize};
+use governance::support::visible::{one_line, sanitize};
 
 /// The sender's name for emails that don't belong to an organization.
 pub(super) const PRODUCT_NAME: &str = "Countersign";

@@ -14,10 +14,10 @@ use governance::Timestamp;
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::MemberId;
 use governance::request::StateName;
-use governance::visible::one_line;
+use governance::support::visible::one_line;
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
-use governance::zone::Tz;
 use layout::EmailLayout;
 use uuid::Uuid;
 

@@ -9,10 +9,10 @@ use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
 use governance::Timestamp;
 use governance::evaluation::GroupedNeed;
 use governance::event::EventKind;
-use governance::visible::{cut, one_line, sanitize};
+use governance::support::visible::{cut, one_line, sanitize};
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
-use governance::zone::Tz;
 use serde_json::{Value, json};
 
 /// Slack's limits for a header, a section and a section field (Block Kit reference).

@@ -3,7 +3,7 @@
 //! Slack can't escape its formatting marks, such as `*`, so text that has them is posted as plain text. Short lines use
 //! similar characters instead, such as `∗` for `*`.
 
-use governance::visible::strip_deceptive;
+use governance::support::visible::strip_deceptive;
 
 /// Escapes text for Slack, and truncates the result to `max_chars` with an ellipsis.
 ///
@@ -159,7 +159,7 @@ mod tests {
                 prop_assert!(text.chars().count() <= max_chars, "{}", text);
                 prop_assert!(!text.contains('<') && !text.contains('>') && !text.contains("@channel"));
                 prop_assert!(!text.contains("](") && !text.contains("][") && !text.contains("]:"), "{}", text);
-                let deceives = governance::visible::find_deceptive(&text);
+                let deceives = governance::support::visible::find_deceptive(&text);
                 prop_assert!(deceives.iter().all(|at| text[*at..].starts_with('\u{200b}')), "{}", text);
                 let chars: Vec<char> = format!(" {text} ").chars().collect();
                 for near in chars.windows(3).filter(|near| matches!(near[1], '*' | '_' | '~' | '`')) {

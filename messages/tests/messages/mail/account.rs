@@ -2,7 +2,7 @@
 
 use super::BASE_URL;
 use governance::samples::noon;
-use governance::visible::find_deceptive;
+use governance::support::visible::find_deceptive;
 use messages::mail::{AccountEmail, RenderedEmail, render_account_email};
 use std::net::Ipv4Addr;
 

@@ -2,8 +2,8 @@
 
 use super::cloud_events::organization;
 use chrono::TimeDelta;
-use governance::action::Actions;
 use governance::ids::{ClaimId, ExecutionId};
+use governance::organization::action::Actions;
 use governance::samples::{directory, facts, noon, request_input, roster};
 use governance::wire::executors::ExecutorChange;
 use governance::{Payload, Request};

@@ -1,17 +1,17 @@
 //! Tests of chat messages, which are sent as Block Kit to an incoming webhook.
 
+use governance::delivery::execution::GiveUpReason;
 use governance::evaluation::GroupedNeed;
 use governance::event::{Happening, MemberRef};
-use governance::execution::GiveUpReason;
 use governance::gate::Gate;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::request::{Basis, StateName, Verdict};
 use governance::samples::{ANA, EL, noon};
+use governance::timing::zone::Tz;
 use governance::wire::Ref;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::{EventView, SessionRef};
 use governance::wire::requests::RequestRef;
-use governance::zone::Tz;
 use governance::{Action, Factor};
 use messages::brief::{PayloadBrief, RequestBrief, RequestedSession, SessionBrief};
 use messages::outgoing::slack::{DEFAULT_EVENTS, event_message, test_message};

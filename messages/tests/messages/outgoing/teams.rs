@@ -1,12 +1,12 @@
 //! Tests of the cards for Microsoft Teams.
 
 use super::slack::{event, organization, request_brief};
-use governance::danger::Assessment;
 use governance::event::Happening;
-use governance::options::RequestOptions;
+use governance::payloads::danger::Assessment;
 use governance::request::RequestInput;
 use governance::request::{Basis, StateName};
-use governance::zone::Tz;
+use governance::timing::options::RequestOptions;
+use governance::timing::zone::Tz;
 use governance::{Request, samples};
 use messages::brief::{PayloadBrief, RequestBrief, TimingBrief};
 use messages::outgoing::EventMessage;

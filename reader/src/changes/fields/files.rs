@@ -5,7 +5,7 @@ use super::super::secrets::{self, LAST_APPLIED};
 use super::super::tree::{Entry, MAX_NODES, Node};
 use super::super::yaml;
 use super::{Comparison, Context, Finding, Subject};
-use governance::danger::Dangers;
+use governance::payloads::danger::Dangers;
 
 impl Comparison<'_> {
     /// Returns `false` unless both values are files of settings, and some of those differ.

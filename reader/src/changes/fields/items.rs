@@ -9,7 +9,7 @@ use super::super::tree::Node;
 use super::listing::describe_value;
 use super::names::Step;
 use super::{Comparison, Context, Finding, Pair, secrets_in};
-use governance::danger::Dangers;
+use governance::payloads::danger::Dangers;
 
 /// The endings of keys whose items are variables or arguments, after `normalize_key`.
 const SETTINGS_KEYS: [&str; 10] =

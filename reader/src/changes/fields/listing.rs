@@ -7,7 +7,7 @@ use super::super::model::{
 use super::super::tree::{Node, Value, hash_of};
 use super::names::PendingName;
 use super::{Comparison, Context, Finding, has_secret_name, secrets_in};
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 
 /// Further fields with the same dangers and rank are only counted.
 const MAX_LISTED_FIELDS: usize = 25;

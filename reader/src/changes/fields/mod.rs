@@ -39,8 +39,8 @@ use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
 use super::sql;
 use super::tree::{COMPUTED, Node};
 use super::yaml::{self, UNKNOWN_PARENT};
-use governance::change_summary::defaults_to_one_replica;
-use governance::danger::{Danger, Dangers};
+use governance::payloads::change_summary::defaults_to_one_replica;
+use governance::payloads::danger::{Danger, Dangers};
 use listing::Subtree;
 use names::{AlikeEntries, PendingName, Step};
 

@@ -6,7 +6,7 @@ use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name
 use super::super::secrets;
 use super::super::tree::{COMPUTED, Node, Value, position};
 use super::{add_output, add_resource};
-use governance::change_summary::PayloadFormat;
+use governance::payloads::change_summary::PayloadFormat;
 
 /// A shorter sensitive value isn't looked for elsewhere in the plan, because it could be there by chance.
 const MIN_TRACED_BYTES: usize = 6;

@@ -5,8 +5,8 @@ use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, PlanSign, 
 use super::super::secrets;
 use super::attributes::{Attributes, Line, read_attributes, split_sign};
 use super::{add_output, add_resource, terragrunt};
-use governance::change_summary::{ChangeCounts, PayloadFormat};
-use governance::danger::{Danger, Dangers};
+use governance::payloads::change_summary::{ChangeCounts, PayloadFormat};
+use governance::payloads::danger::{Danger, Dangers};
 
 /// Parts of the first lines of paragraphs that the tools print around a plan.
 const MESSAGES: &[&str] = &[

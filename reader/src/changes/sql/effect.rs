@@ -14,7 +14,7 @@ use super::columns::Narrowing;
 use super::functions::is_harmless_procedure;
 use super::script::Schema;
 use super::statement::Statement;
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Effect {

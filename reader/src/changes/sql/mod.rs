@@ -28,7 +28,7 @@ mod tokens;
 use std::collections::BTreeSet;
 
 use super::model::{ChangeAction, ObjectChange, PayloadChanges, PayloadLine};
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 use script::Reading;
 use tokens::{Dialect, TokenKind, tokenize};
 

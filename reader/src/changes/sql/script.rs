@@ -17,8 +17,8 @@ use super::secrets::find_secrets;
 use super::split::{End, Splitter, with_semicolons};
 use super::statement::Statement;
 use super::tokens::{Dialect, Token, TokenKind, tokenize};
-use governance::change_summary::PayloadFormat;
-use governance::danger::{Danger, Dangers};
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::danger::{Danger, Dangers};
 
 /// After this many failures, the rest of a piece isn't parsed. Each failure can have read all of it.
 const MAX_FAILURES_PER_PIECE: usize = 8;

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::super::model::ChangeAction;
 use super::effect::Effect;
 use super::tokens::{Dialect, Token, TokenKind, tokenize};
-use governance::danger::{Danger, Dangers};
+use governance::payloads::danger::{Danger, Dangers};
 
 const MAX_NAME_WORDS: usize = 12;
 const MAX_WORDS_BEFORE_CLAUSE: usize = 3;

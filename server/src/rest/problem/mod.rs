@@ -8,8 +8,8 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use chrono::TimeDelta;
-use governance::impact::Impact;
-use governance::payload::Digest;
+use governance::authoring::impact::Impact;
+use governance::payloads::payload::Digest;
 use governance::refusal::Violation;
 use governance::wire::requests::RequestRef;
 use governance::{FieldError, FieldErrors, Refusal};
@@ -228,7 +228,7 @@ pub fn panic_response(panic: Box<dyn Any + Send>) -> Response {
 mod tests {
     use super::*;
     use governance::StateName;
-    use governance::people::Permission;
+    use governance::organization::people::Permission;
 
     #[test]
     fn every_error_maps_to_a_kind_with_the_same_status() {

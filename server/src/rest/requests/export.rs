@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use chrono::{DateTime, Utc};
 use futures::stream;
-use governance::action::ActionType;
+use governance::organization::action::ActionType;
 use serde::Deserialize;
 use service::System;
 use service::audit::export::Format;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::extract::State;
 use governance::StateName;
 use governance::ids::RequestId;
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 use governance::wire::requests::{DiscussionView, PayloadText, RequestView, RequestWithContext, WholePayload};
 use serde::Deserialize;
 use service::requests::MAX_WAIT;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use axum::http::Method;
 use governance::Action;
-use governance::action::Actions;
+use governance::organization::action::Actions;
 use serde_json::{Value, json};
 
 use super::{deployment, follow_checklist, id_of, list, request_body};

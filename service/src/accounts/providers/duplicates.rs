@@ -16,7 +16,7 @@ use crate::store::identity::scim::users::{self, StoredScimUser};
 use crate::store::identity::{logins, providers};
 use crate::store::organization::{facts, members};
 use governance::ids::{MemberId, OrganizationId};
-use governance::people::{Identifiers, Member, Roster};
+use governance::organization::people::{Identifiers, Member, Roster};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -13,9 +13,9 @@ use crate::store::organization::members;
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 use governance::ids::{MemberId, OrganizationId};
-use governance::people::{Member, Roster};
-use governance::scim::KnownGroups;
-use governance::single_sign_on::{ProviderIdentity, SignOnRules};
+use governance::organization::people::{Member, Roster};
+use governance::organization::scim::KnownGroups;
+use governance::organization::single_sign_on::{ProviderIdentity, SignOnRules};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 

@@ -9,8 +9,8 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};
-use governance::people::{Member, Roster};
-use governance::single_sign_on::Memberships;
+use governance::organization::people::{Member, Roster};
+use governance::organization::single_sign_on::Memberships;
 use std::collections::BTreeMap;
 
 /// The member fields that providers control in an organization. Each `String` is the controlling provider's name.

@@ -13,7 +13,7 @@
 //! | [`login_link`] | create a one-time login link for an owner when no provider works |
 //!
 //! Providers are configured on the server. The `server` crate talks to them and verifies their claims, which this
-//! module trusts. The decision logic is in [`governance::single_sign_on`].
+//! module trusts. The decision logic is in [`governance::organization::single_sign_on`].
 
 pub(crate) mod duplicates;
 mod groups;

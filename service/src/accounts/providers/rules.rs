@@ -12,18 +12,19 @@ use crate::store::audit::events;
 use crate::store::identity::providers;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, input};
+use governance::authoring::impact::{Impact, MemberImpact, reduces_access};
 use governance::event::{Actor, Happening};
-use governance::fields::required_line;
 use governance::ids::{MemberId, OrgRoleId};
-use governance::impact::{Impact, MemberImpact, reduces_access};
-use governance::payload::Digest;
-use governance::people::{Member, Roster};
-use governance::single_sign_on::{GroupRule, Joiners, JoiningRule, SignOnRules};
+use governance::organization::people::{Member, Roster};
+use governance::organization::single_sign_on::{GroupRule, Joiners, JoiningRule, SignOnRules};
+use governance::payloads::payload::Digest;
+use governance::support::fields::required_line;
+use governance::support::names;
 use governance::wire::Ref;
 use governance::wire::single_sign_on::{
     GroupBody, GroupView, JoiningBody, JoiningView, ProviderView, ScimView, SignOnBody, SignOnView,
 };
-use governance::{FieldErrors, Permission, names};
+use governance::{FieldErrors, Permission};
 use std::collections::BTreeMap;
 
 /// Returns the providers and the organization's rules.

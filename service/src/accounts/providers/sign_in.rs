@@ -22,8 +22,8 @@ use crate::store::organization::{facts, members, organizations};
 use crate::{Error, System, input};
 use governance::event::{Actor, Happening};
 use governance::ids::{LoginId, OrganizationId};
-use governance::people::Member;
-use governance::single_sign_on::ProviderIdentity;
+use governance::organization::people::Member;
+use governance::organization::single_sign_on::ProviderIdentity;
 use governance::{FieldErrors, Timestamp};
 use std::collections::BTreeSet;
 

@@ -16,7 +16,7 @@ use crate::{Caller, Error, System, secret};
 use governance::Permission;
 use governance::event::{Actor, Happening};
 use governance::ids::{LoginId, MemberId, OrganizationId};
-use governance::people::Roster;
+use governance::organization::people::Roster;
 use governance::wire::accounts::PasswordLink;
 
 /// Creates a password reset link for a member. The caller needs every permission that the member has, and only owners

@@ -2,8 +2,8 @@
 
 use super::metered::MeteredJson;
 use super::patterns;
-use governance::action::schema::{MAX_APPLICATIONS, multiplies_work};
-use governance::visible::one_line;
+use governance::organization::action::schema::{MAX_APPLICATIONS, multiplies_work};
+use governance::support::visible::one_line;
 use jsonschema::error::ValidationErrorKind;
 use jsonschema::paths::LocationSegment;
 use jsonschema::{PatternOptions, ValidationError, Validator};

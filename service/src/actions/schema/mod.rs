@@ -11,8 +11,8 @@ mod tests;
 
 use crate::{Error, OrInternal};
 use governance::FieldErrors;
-use governance::action::ActionBody;
-use governance::payload::Payload;
+use governance::organization::action::ActionBody;
+use governance::payloads::payload::Payload;
 use std::sync::Arc;
 use tokio::sync::{Semaphore, oneshot};
 

@@ -11,7 +11,7 @@ use crate::store::audit::log::EventCriteria;
 use crate::{Error, OrInternal};
 use governance::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use governance::policy::{Place, Scope};
-use governance::report::escape_formula;
+use governance::reporting::report::escape_formula;
 use governance::wire::events::EventView;
 use governance::wire::requests::ResourceRef;
 

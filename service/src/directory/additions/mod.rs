@@ -5,16 +5,17 @@ mod save;
 
 use crate::store::identity::service_accounts::ServiceAccountRecord;
 use crate::{System, input};
-use governance::grants::{AccessMode, ResourceAccess};
 use governance::ids::ProjectId;
-use governance::labels::Labels;
-use governance::people::Team;
+use governance::organization::grants::{AccessMode, ResourceAccess};
+use governance::organization::labels::Labels;
+use governance::organization::people::Team;
+use governance::organization::resources::{Environment, Project};
 use governance::policy::production::preset_counts_as;
-use governance::resources::{Environment, Project};
+use governance::support::names;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::grants::{AccessBody, GrantBody};
-use governance::{Facts, FieldErrors, names};
+use governance::{Facts, FieldErrors};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of environments that a project can get at once.

@@ -9,10 +9,11 @@ use crate::store::{self, MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Caller, Error, service_accounts};
 use governance::event::Happening;
 use governance::ids::ProjectId;
-use governance::resources::Directory;
+use governance::organization::resources::Directory;
+use governance::support::names;
 use governance::wire::directory::TokenScope;
 use governance::wire::grants::AccessBody;
-use governance::{Permission, Place, names};
+use governance::{Permission, Place};
 use std::collections::BTreeSet;
 
 /// A project that would take a former name past a protected policy.

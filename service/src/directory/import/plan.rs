@@ -5,10 +5,11 @@ use super::reader::{ProjectList, Row};
 use crate::directory::additions::{Additions, Grantees};
 use crate::{System, input};
 use governance::ids::{ProjectId, TeamId};
+use governance::organization::resources::{Environment, Project};
 use governance::policy::production::{PRODUCTION, means_production, not_covering, preset_counts_as};
-use governance::resources::{Environment, Project};
+use governance::support::names;
 use governance::wire::project_lists::{ImportedEnvironment, ImportedProject, ProjectImport};
-use governance::{Facts, FieldErrors, Place, names};
+use governance::{Facts, FieldErrors, Place};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The environments of a new project for which the list names none.

@@ -1,7 +1,7 @@
 //! Reads a list of projects as spreadsheets save it, and as people type it.
 
-use governance::names;
-use governance::terminal::strip_colours;
+use governance::support::names;
+use governance::support::terminal::strip_colours;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

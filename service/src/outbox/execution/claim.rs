@@ -7,11 +7,12 @@ use crate::store::outgoing::executors;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, requests};
 use crate::{Error, OrInternal, System};
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
 use governance::ids::ClaimId;
+use governance::payloads::payload;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::executors::ExecutionView;
-use governance::{Facts, Payload, Refusal, Request, StateName, payload};
+use governance::{Facts, Payload, Refusal, Request, StateName};
 use messages::outgoing::{ExecutionHandover, execution_event};
 
 /// Claims an approved request for its executor, with the same checks as any claim. Returns whether the claim succeeded.

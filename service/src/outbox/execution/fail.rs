@@ -5,7 +5,7 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, requests};
 use crate::{Error, System};
 use governance::Timestamp;
-use governance::execution::GiveUpReason;
+use governance::delivery::execution::GiveUpReason;
 
 /// Locks an unfinished execution, and fails it if `reason` returns `Some`. That reason becomes the execution's result.
 /// The executor's last response is left unchanged.

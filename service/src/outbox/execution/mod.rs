@@ -15,7 +15,7 @@ use chrono::TimeDelta;
 use claim::claim;
 use fail::fail;
 use governance::Timestamp;
-use governance::execution::{ExecutionState, GiveUpReason, SendAttemptResult};
+use governance::delivery::execution::{ExecutionState, GiveUpReason, SendAttemptResult};
 use governance::ids::{ExecutionId, ExecutorId};
 use messages::outgoing::{Format, WebhookSecret};
 use std::time::Duration;

@@ -4,7 +4,7 @@ use super::round::{Readiness, Round};
 use super::{AttemptResult, OutgoingRerun, RerunAttempt};
 use crate::reruns::{CodeHostApi, HostAccess, HostErrorKind};
 use crate::{Error, System};
-use governance::pipelines::{HostJob, JobLink, JobStatus, RerunFailure, RerunPost};
+use governance::delivery::pipelines::{HostJob, JobLink, JobStatus, RerunFailure, RerunPost};
 
 /// The newest attempt of a job, which has failed.
 struct FailedJob {

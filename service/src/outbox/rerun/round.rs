@@ -8,8 +8,8 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Reader, Tx, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
+use governance::delivery::pipelines::RerunFailure;
 use governance::ids::{OrganizationId, RequestId};
-use governance::pipelines::RerunFailure;
 use governance::request::Outcome;
 use governance::{Request, Timestamp, Violation};
 

@@ -6,7 +6,7 @@ use crate::store::requests::superseding;
 use crate::{Caller, Error};
 use governance::Timestamp;
 use governance::ids::RequestId;
-use governance::superseding::Cutoff;
+use governance::timing::superseding::Cutoff;
 
 /// Returns a sentence if break-glass or a later plan has outdated the request or its planned start has passed, and for
 /// each policy that the caller's approval as a delegate would leave without enough approvers.

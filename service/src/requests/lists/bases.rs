@@ -2,8 +2,8 @@
 
 use crate::store::requests::request_history;
 use crate::{Caller, Error, System};
-use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;
+use governance::reporting::evidence::ApprovalBasis;
 use governance::wire::directory::TokenScope;
 use std::collections::BTreeMap;
 

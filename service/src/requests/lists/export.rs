@@ -8,7 +8,7 @@ use crate::store::requests::request_history::{self, RequestHistory};
 use crate::{Caller, Error, System};
 use chrono::SecondsFormat;
 use governance::ids::MemberId;
-use governance::report::escape_formula;
+use governance::reporting::report::escape_formula;
 use governance::request::{Review, Verdict};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::request_url;

@@ -3,13 +3,14 @@
 use crate::Caller;
 use crate::store::requests::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
 use chrono::TimeDelta;
-use governance::action::{ActionType, Actions};
-use governance::evidence::{ApprovalBasis, environment_name_id};
 use governance::ids::{EnvironmentId, TemplateId};
-use governance::insights::{Age, OpenedBetween};
+use governance::organization::action::{ActionType, Actions};
+use governance::organization::resources::{Directory, Environment};
+use governance::reporting::evidence::{ApprovalBasis, environment_name_id};
+use governance::reporting::insights::{Age, OpenedBetween};
 use governance::request::{STALE_AFTER, StateName};
-use governance::resources::{Directory, Environment};
-use governance::{Facts, Place, Roster, Target, Timestamp, names};
+use governance::support::names;
+use governance::{Facts, Place, Roster, Target, Timestamp};
 use std::str::FromStr;
 
 /// A filter on the state of requests.

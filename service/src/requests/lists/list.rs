@@ -14,15 +14,16 @@ use crate::store::requests::search::{
 };
 use crate::store::requests::{self, payloads, request_history};
 use crate::{Caller, Error, OrInternal, System};
-use governance::action::ActionType;
-use governance::change_summary::ChangeSummary;
-use governance::comparison::{Comparison, Recipient};
-use governance::danger::Doubt;
 use governance::ids::RequestId;
+use governance::organization::action::ActionType;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::comparison::{Comparison, Recipient};
+use governance::payloads::danger::Doubt;
+use governance::payloads::payload;
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestContext, RequestView, RequestWithContext, Viewer};
-use governance::{Facts, Request, Roster, Timestamp, payload};
+use governance::{Facts, Request, Roster, Timestamp};
 use std::collections::BTreeMap;
 
 /// A function that builds a request's view, such as [`RequestView::new`].

@@ -5,9 +5,10 @@ use crate::store::organization::facts;
 use crate::store::requests::search::lookup_tables;
 use crate::{Caller, Error, System};
 use governance::ids::TemplateId;
-use governance::nearest::nearest;
+use governance::support::names;
+use governance::support::nearest::nearest;
 use governance::wire::directory::TokenScope;
-use governance::{Facts, FieldErrors, names};
+use governance::{Facts, FieldErrors};
 
 /// Returns a sentence for each field of the filter whose name is unknown.
 #[operation]

@@ -7,8 +7,8 @@
 use crate::store::database::idempotency::find_created;
 use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System};
-use governance::action::Actions;
-use governance::payload::Payload;
+use governance::organization::action::Actions;
+use governance::payloads::payload::Payload;
 use governance::request::ACCESS_MEDIA_TYPE;
 use governance::wire::requests::{OpenBody, PayloadBody};
 use governance::{Directory, FieldErrors, Permission};

@@ -16,8 +16,8 @@ use crate::store::Tx;
 use crate::store::organization::facts;
 use crate::store::requests::refused_attempts;
 use crate::{Caller, Error, Idempotency, System};
+use governance::delivery::pipelines::VerifiedJob;
 use governance::ids::MemberId;
-use governance::pipelines::VerifiedJob;
 use governance::{Permission, Request, Roster};
 
 /// One attempt of a job to open its request.

@@ -7,7 +7,7 @@ use crate::store::organization::facts;
 use crate::store::requests::{self, LoadedRequest, plans};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System, secret};
-use governance::pipelines::VerifiedJob;
+use governance::delivery::pipelines::VerifiedJob;
 use governance::request::{Request, RequestInput};
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView, RequestRef, check_text};
 use governance::{Action, Executor, Facts, Permission, Target, Timestamp};

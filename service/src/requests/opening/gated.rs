@@ -7,7 +7,7 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::gate::supplied_permission;
 use governance::ids::{EnvironmentId, ProjectId};
-use governance::resources::Target;
+use governance::organization::resources::Target;
 use governance::wire::policies::Gated;
 use governance::wire::requests::check_text;
 use governance::{Action, Facts, Permission, Place};

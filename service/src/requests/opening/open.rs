@@ -19,11 +19,11 @@ use crate::store::outgoing::request_jobs;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{LoadedRequest, watch};
 use crate::{Caller, Error, Idempotency, System, secret};
-use governance::change_summary::MAX_LEG_BYTES;
-use governance::comparison::Comparison;
+use governance::delivery::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob};
 use governance::gate::supplied_permission;
 use governance::ids::RequestId;
-use governance::pipelines::{COMMIT_AUTHOR_HEADER, MAX_AUTHOR_BYTES, VerifiedJob};
+use governance::payloads::change_summary::MAX_LEG_BYTES;
+use governance::payloads::comparison::Comparison;
 use governance::wire::requests::{OpenBody, RequestView, RequestWithContext};
 use governance::{Permission, Timestamp};
 

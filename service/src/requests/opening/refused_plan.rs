@@ -6,11 +6,12 @@ use super::summarize::PayloadReading;
 use crate::store::organization::facts;
 use crate::store::requests::{self, plans};
 use crate::{Caller, Error, System};
-use governance::change_summary::ChangeSummary;
-use governance::pipelines::VerifiedJob;
-use governance::superseding::{is_plan, plan_digest};
+use governance::delivery::pipelines::VerifiedJob;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::payload;
+use governance::timing::superseding::{is_plan, plan_digest};
 use governance::wire::requests::{EmptyPlanBody, check_text};
-use governance::{Permission, Request, payload};
+use governance::{Permission, Request};
 
 /// The refusal stored nothing, so this has a transaction of its own. Like an empty plan, the record needs an ID token
 /// and the right to request the action there.

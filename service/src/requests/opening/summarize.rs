@@ -2,9 +2,9 @@
 
 use crate::memory::Reservation;
 use crate::{Error, System};
-use governance::change_summary::{ChangeSummary, ReleaseImages, ReleaseOutline};
-use governance::danger::Dangers;
-use governance::payload::ExactJson;
+use governance::payloads::change_summary::{ChangeSummary, ReleaseImages, ReleaseOutline};
+use governance::payloads::danger::Dangers;
+use governance::payloads::payload::ExactJson;
 use governance::wire::requests::PayloadBody;
 use reader::read_changes;
 

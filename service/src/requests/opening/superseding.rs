@@ -6,7 +6,7 @@ use crate::store::requests::request_with_facts::{RequestWithFacts, with_newer_ru
 use crate::store::requests::{self, LoadedRequest, same_run, superseding, waits};
 use crate::store::{Reader, Tx};
 use governance::ids::OrganizationId;
-use governance::superseding::Contender;
+use governance::timing::superseding::Contender;
 use governance::{Facts, Request, StateName, Superseding, Timestamp, Violation};
 
 /// The place of a request that isn't stored yet.

@@ -2,10 +2,10 @@
 //! owner of its API token, so that no one can start a pipeline and approve its request.
 
 use crate::{Caller, Error, System};
+use governance::delivery::pipelines::{MERGE_QUEUE_BOT, VerifiedJob};
 use governance::event::TriggerRef;
-use governance::fields::required_line;
 use governance::ids::MemberId;
-use governance::pipelines::{MERGE_QUEUE_BOT, VerifiedJob};
+use governance::support::fields::required_line;
 use governance::{FieldErrors, Member, Refusal, Roster, Violation};
 
 /// The member who counts as the requester, and the member whose token opened the request.
@@ -56,7 +56,7 @@ impl RequesterAttribution {
             Some(member) => roster.find_job_starter(reported).is_some_and(|other| other.id == member.id),
             None => reported
                 .split(',')
-                .any(|reported| proved.iter().any(|name| governance::names::same(name, reported.trim()))),
+                .any(|reported| proved.iter().any(|name| governance::support::names::same(name, reported.trim()))),
         };
         let merge_queue = job.filter(|job| job.is_from_merge_queue());
         let starter_name = proved.first().map_or("", String::as_str);

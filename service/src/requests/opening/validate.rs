@@ -7,8 +7,8 @@ use crate::store::outgoing::executors;
 use crate::store::{Tx, requests};
 use crate::{Caller, Error, System};
 use governance::ids::BreakGlassSessionId;
-use governance::options::RequestOptions;
 use governance::request::Access;
+use governance::timing::options::RequestOptions;
 use governance::wire::requests::check_text;
 use governance::{Action, Executor, Facts, FieldErrors, Payload, Request, Target};
 

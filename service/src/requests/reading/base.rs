@@ -29,9 +29,9 @@ use crate::memory::Reservation;
 use crate::store::requests::comparisons::{Success, last_successes};
 use crate::store::requests::{self, payloads};
 use crate::{Error, System};
-use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease};
 use governance::ids::{EnvironmentId, RequestId};
+use governance::payloads::change_summary::ReleaseOutline;
+use governance::payloads::comparison::{BaseDoubt, ChosenBase, LegsInReasons, PastRelease};
 use reader::{PayloadChanges, read_changes};
 
 /// Most releases find their base among this many successes.

@@ -4,7 +4,7 @@ use crate::store::organization::facts;
 use crate::store::requests::{self, bound_inputs as store};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 use governance::wire::directory::TokenScope;
 
 /// Returns a request's bound inputs, which are empty for most requests. Hides the command's secrets from

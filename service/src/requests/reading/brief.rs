@@ -9,10 +9,10 @@ use crate::store::requests::{self, later_runs, other_requests, payloads, rejecti
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::Facts;
-use governance::change_summary::ChangeSummary;
-use governance::comparison::{Comparison, Recipient};
+use governance::delivery::pipelines::CommitRange;
 use governance::ids::{MemberId, OrganizationId};
-use governance::pipelines::CommitRange;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::comparison::{Comparison, Recipient};
 use governance::request::{Request, StateName};
 use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, IncludedRejection, RunView};

@@ -3,9 +3,9 @@
 use crate::Error;
 use crate::store::requests::{self, LoadedRequest, commits as store};
 use crate::store::{Reader, Tx};
-use governance::comparison::Recipient;
+use governance::delivery::pipelines::{CommitBase, CommitHistory, CommitRange, Origin};
 use governance::ids::{OrganizationId, RequestId};
-use governance::pipelines::{CommitBase, CommitHistory, CommitRange, Origin};
+use governance::payloads::comparison::Recipient;
 use governance::{Action, Facts, Request, Timestamp};
 
 /// Returns the commit of a deployment's job. Other requests list no commits.

@@ -15,11 +15,11 @@ use crate::store::requests::comparisons::{self as store, Compared, ComparisonSta
 use crate::store::requests::{self, LoadedRequest, payloads, request_history};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
-use governance::change_summary::ReleaseOutline;
-use governance::comparison::{BaseDoubt, ChosenBase, Comparison, Recipient};
+use governance::delivery::pipelines::{CommitHistory, Origin};
 use governance::ids::{OrganizationId, RequestId};
-use governance::payload::Payload;
-use governance::pipelines::{CommitHistory, Origin};
+use governance::payloads::change_summary::ReleaseOutline;
+use governance::payloads::comparison::{BaseDoubt, ChosenBase, Comparison, Recipient};
+use governance::payloads::payload::Payload;
 use governance::request::{RELEASE_ACTIONS, Request};
 use governance::{Action, Facts, Permission, Timestamp};
 use reader::has_secrets;

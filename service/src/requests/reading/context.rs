@@ -14,8 +14,8 @@ use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{issued_credentials, later_runs, other_requests, rejections, same_run, superseding};
 use crate::{Caller, Error, System};
-use governance::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::ids::{MemberId, RequestId};
+use governance::payloads::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{

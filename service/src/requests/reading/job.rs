@@ -5,7 +5,7 @@ use crate::store::outgoing::request_jobs;
 use crate::store::requests::{LoadedRequest, watch};
 use crate::{Caller, Error, System};
 use governance::Timestamp;
-use governance::pipelines::{MAX_JOB_SILENCE, POLL_RECORD_INTERVAL};
+use governance::delivery::pipelines::{MAX_JOB_SILENCE, POLL_RECORD_INTERVAL};
 use governance::wire::requests::JobView;
 
 /// Returns `None` unless the request is open, and a job with an ID token or a poll has shown that a job runs it.

@@ -10,7 +10,7 @@ use crate::store::requests::request_history::{self, RequestHistory};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::retention;
 use crate::{Caller, Error, System, executors};
-use governance::change_summary::ChangeSummary;
+use governance::payloads::change_summary::ChangeSummary;
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
 use governance::wire::privacy::PayloadRemoved;

@@ -7,7 +7,7 @@ use crate::store::database::idempotency::{find_created, record_created, retry_on
 use crate::store::outgoing::executions;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, Idempotency, System, secret};
-use governance::credentials::check_audiences;
+use governance::delivery::credentials::check_audiences;
 use governance::ids::{ClaimId, RequestId};
 use governance::request::{Access, ClaimDecision, CredentialDemand, Outcome, WrongClaimant};
 use governance::wire::credentials::Credential;

@@ -6,7 +6,7 @@ use crate::store::identity::pipeline_sessions;
 use crate::store::requests::issued_credentials;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
-use governance::credentials::{IssuedCredentials, TokenClaims};
+use governance::delivery::credentials::{IssuedCredentials, TokenClaims};
 use governance::request::CredentialDemand;
 use governance::wire::credentials::Credential;
 use governance::{Request, Timestamp};

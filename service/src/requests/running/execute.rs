@@ -17,10 +17,11 @@ use crate::store::{Tx, requests};
 use crate::{Error, System, break_glass};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
+use governance::organization::resources::{Environment, Target};
+use governance::payloads::payload;
 use governance::policy::ChangeSet;
 use governance::request::{Request, StateName};
-use governance::resources::{Environment, Target};
-use governance::{Action, Executor, Facts, Payload, Place, payload};
+use governance::{Action, Executor, Facts, Payload, Place};
 
 /// Records whether an approved request has to wait. If it doesn't and Countersign is its executor, runs it.
 #[boxed]

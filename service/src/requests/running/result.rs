@@ -4,7 +4,7 @@ use crate::requests::transition::apply_transition;
 use crate::store::outgoing::executions;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::machine_text::{Truncation, storable};
+use governance::support::machine_text::{Truncation, storable};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestView, ResultBody, ResultStatus};
 use governance::{Permission, Refusal};

@@ -6,7 +6,7 @@ use crate::store::outgoing::executions;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{LoadedRequest, queue};
 use crate::{Caller, Error, System};
-use governance::execution::{ExecutionProgress, ExecutionState};
+use governance::delivery::execution::{ExecutionProgress, ExecutionState};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;

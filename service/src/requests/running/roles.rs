@@ -8,7 +8,7 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, issued_credentials};
 use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System};
-use governance::credentials::IssuedCredentials;
+use governance::delivery::credentials::IssuedCredentials;
 use governance::event::Actor;
 use governance::ids::{OrganizationId, RequestId};
 use governance::wire::credentials::Credential;

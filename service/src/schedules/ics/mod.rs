@@ -10,10 +10,10 @@ use calcard::icalendar::{
 use calcard::{Entry, Parser};
 use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
 use governance::Timestamp;
-use governance::schedule::{MAX_WINDOWS, Repeat, WindowBody, WindowKind, format_local};
-use governance::visible::one_line;
+use governance::support::visible::one_line;
+use governance::timing::schedule::{MAX_WINDOWS, Repeat, WindowBody, WindowKind, format_local};
+use governance::timing::zone::Tz;
 use governance::wire::schedules::ImportedWindows;
-use governance::zone::Tz;
 use std::collections::BTreeMap;
 use times::{EventTime, Zones};
 

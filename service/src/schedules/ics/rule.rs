@@ -7,8 +7,8 @@ use calcard::icalendar::{
     ICalendarWeekday,
 };
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
-use governance::schedule::Repeat;
-use governance::zone::Tz;
+use governance::timing::schedule::Repeat;
+use governance::timing::zone::Tz;
 
 fn written_rule(event: &ICalendarComponent) -> Option<&ICalendarRecurrenceRule> {
     match event.property(&P::Rrule)?.values.first()? {

@@ -6,9 +6,9 @@ use calcard::icalendar::timezone::TzResolver;
 use calcard::icalendar::{ICalendar, ICalendarComponent, ICalendarEntry, ICalendarProperty as P, ICalendarValue};
 use chrono::{DurationRound, FixedOffset, NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone};
 use governance::Timestamp;
-use governance::schedule::HORIZON;
-use governance::visible::one_line;
-use governance::zone::{Tz, offset_in_words};
+use governance::support::visible::one_line;
+use governance::timing::schedule::HORIZON;
+use governance::timing::zone::{Tz, offset_in_words};
 
 /// No window is this long, and adding it to a time can't overflow.
 const MAX_LENGTH: TimeDelta = TimeDelta::days(1000 * 366);

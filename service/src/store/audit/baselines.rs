@@ -6,8 +6,8 @@ use crate::store::entities::events::Column as E;
 use crate::store::entities::organizations::{Column as O, Entity as Organizations};
 use crate::store::requests::search::containing;
 use governance::Timestamp;
-use governance::evidence;
 use governance::ids::OrganizationId;
+use governance::reporting::evidence;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter};
 

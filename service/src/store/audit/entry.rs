@@ -3,7 +3,7 @@
 use crate::store::entities::events;
 use governance::audit::{Fault, FaultKind, Hash, Row, Seal, SealedEntry, UniqueValue};
 use governance::ids::{ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId, RequestId, TokenId};
-use governance::resources::Target;
+use governance::organization::resources::Target;
 use serde::Deserialize;
 
 /// The JSON in an event's `happening` column.

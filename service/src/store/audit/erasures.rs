@@ -20,13 +20,13 @@ use crate::store::{Tx, cluster_gates};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
-use governance::erasure::{ERASED_TEXT, Person};
+use governance::delivery::pipelines::VerifiedJob;
 use governance::event::{EventKind, Happening};
 use governance::ids::{EventId, LoginId, MemberId, OrganizationId};
-use governance::names;
-use governance::people::{Member, Roster};
-use governance::pipelines::VerifiedJob;
+use governance::organization::people::{Member, Roster};
+use governance::reporting::erasure::{ERASED_TEXT, Person};
 use governance::request::State;
+use governance::support::names;
 use sea_orm::sea_query::{CaseStatement, Expr, ExprTrait, LockType, Query};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, FromQueryResult, IntoActiveModel,

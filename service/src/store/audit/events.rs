@@ -12,10 +12,10 @@ use chrono::SubsecRound;
 use governance::Timestamp;
 use governance::audit::Hash;
 use governance::event::{Actor, Event, Happening};
-use governance::evidence::{self, Evidence};
 use governance::ids::{EventId, MemberId, OrganizationId};
+use governance::organization::resources::{Cluster, Directory, Environment, Project, Target};
 use governance::policy::Place;
-use governance::resources::{Cluster, Directory, Environment, Project, Target};
+use governance::reporting::evidence::{self, Evidence};
 use sea_orm::sea_query::{Expr, Query, SubQueryStatement};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, IntoActiveModel, Order, QueryFilter,

@@ -1,5 +1,5 @@
 //! Stores the rights that members give, and points out the first approval that needs each
-//! ([`governance::evidence::ArrangedApproval`]).
+//! ([`governance::reporting::evidence::ArrangedApproval`]).
 
 use crate::Error;
 use crate::store::database::json;
@@ -9,8 +9,8 @@ use crate::store::organization::first_approval;
 use crate::store::requests::search::{containing, likely};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::event::EventKind;
-use governance::evidence::{ArrangedApproval, Evidence, GivenRight, RECENT_RIGHT_DURATION};
 use governance::ids::OrganizationId;
+use governance::reporting::evidence::{ArrangedApproval, Evidence, GivenRight, RECENT_RIGHT_DURATION};
 use governance::request::Outcome;
 use governance::{Facts, Request, Timestamp};
 use sea_orm::sea_query::Expr;

@@ -6,8 +6,8 @@ use crate::store::database::json;
 use crate::store::entities::gate_records::{Column as C, Entity, Model};
 use admission::Passed;
 use governance::Timestamp;
-use governance::danger::Dangers;
 use governance::ids::RequestId;
+use governance::payloads::danger::Dangers;
 use governance::wire::cluster_gates::PassedChange;
 use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 

@@ -8,9 +8,9 @@ use crate::store::entities::{account_links, executions, gate_permits, setup_link
 use crate::store::{Reader, Tx, requests};
 use crate::{Error, OrInternal};
 use chrono::DateTime;
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
+use governance::delivery::restore::Restore;
 use governance::ids::{OrganizationId, RequestId};
-use governance::restore::Restore;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{

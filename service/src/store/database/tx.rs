@@ -9,8 +9,8 @@ use crate::store::organization::facts::{Snapshot, snapshot, snapshot_for_change}
 use crate::store::{ChangeNotifier, OpaqueArc, SecretKeys, Store, TxConnection};
 use crate::{Caller, Error};
 use governance::Permission;
-use governance::evidence::Evidence;
 use governance::ids::OrganizationId;
+use governance::reporting::evidence::Evidence;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};

@@ -6,8 +6,8 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::pipeline_sessions;
 use governance::Timestamp;
+use governance::delivery::pipelines::VerifiedJob;
 use governance::ids::{OrganizationId, TokenId};
-use governance::pipelines::VerifiedJob;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 

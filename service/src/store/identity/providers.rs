@@ -6,7 +6,7 @@ use crate::store::database::json;
 use crate::store::entities::{members, provider_links, sign_on_rules};
 use governance::Timestamp;
 use governance::ids::{LoginId, MemberId, OrganizationId};
-use governance::single_sign_on::SignOnRules;
+use governance::organization::single_sign_on::SignOnRules;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Set};
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,8 +5,8 @@ use crate::store::database::json;
 use crate::store::entities::actions::{self as rows, Column as C};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
-use governance::action::{Action, Actions, CustomAction, Definition};
 use governance::ids::OrganizationId;
+use governance::organization::action::{Action, Actions, CustomAction, Definition};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 

@@ -6,7 +6,7 @@ use crate::store::entities::delegations::{self as rows, Column as C};
 use chrono::NaiveDate;
 use governance::Timestamp;
 use governance::ids::{DelegationId, MemberId, OrganizationId};
-use governance::people::Delegation;
+use governance::organization::people::Delegation;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 

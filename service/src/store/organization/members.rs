@@ -7,8 +7,8 @@ use crate::store::entities::{member_roles, members, organizations, team_members}
 use governance::CodeHost;
 use governance::Timestamp;
 use governance::ids::{LoginId, MemberId, OrgRoleId, OrganizationId, TeamId};
-use governance::names::sort_key;
-use governance::people::Member;
+use governance::organization::people::Member;
+use governance::support::names::sort_key;
 use governance::wire::accounts::{Membership, OrganizationRef};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, JoinType, QueryFilter, QuerySelect, Set};

@@ -6,7 +6,7 @@ use crate::store::entities::{org_roles, teams};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::Permission;
 use governance::ids::{OrgRoleId, OrganizationId, TeamId};
-use governance::people::{OrgRole, Team};
+use governance::organization::people::{OrgRole, Team};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 

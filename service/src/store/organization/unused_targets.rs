@@ -4,7 +4,7 @@ use crate::Error;
 use crate::store::entities::{clusters, environments};
 use crate::store::{Reader, Tx};
 use governance::Target;
-use governance::grants::Resource;
+use governance::organization::grants::Resource;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use std::collections::BTreeSet;

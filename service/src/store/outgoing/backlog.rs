@@ -7,7 +7,7 @@ use crate::store::entities::{
     account_mails, claims, deliveries, executions, mails, request_jobs, slack_messages, webhooks,
 };
 use governance::Timestamp;
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
 use sea_orm::sea_query::{Expr, ExprTrait, Func, Order};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
 

@@ -7,7 +7,7 @@ use crate::store::database::json;
 use crate::store::entities::executors as rows;
 use crate::store::organization::facts::snapshot;
 use crate::{Error, OrInternal};
-use governance::execution::{self, ExecutorRoute};
+use governance::delivery::execution::{self, ExecutorRoute};
 use governance::ids::{ClusterId, ExecutorId, OrganizationId, ProjectId};
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;

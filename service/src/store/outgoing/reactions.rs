@@ -21,8 +21,8 @@ use crate::store::Tx;
 use crate::store::requests::{LoadedRequest, overtaking, waits};
 use governance::Facts;
 use governance::event::Event;
-use governance::evidence::Evidence;
 use governance::ids::{EventId, OrganizationId};
+use governance::reporting::evidence::Evidence;
 use governance::request::{Outcome, State, StateName};
 
 /// Reacts to events that were just appended to the audit log, from `first_sequence` on.

@@ -10,7 +10,7 @@ use crate::{Error, OrInternal};
 use governance::ids::{
     BindingId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId,
 };
-use governance::payload::Payload;
+use governance::payloads::payload::Payload;
 use governance::policy::{Binding, ChangeSet, Mode, Place, Template};
 use governance::{Action, Timestamp};
 use sea_orm::sea_query::Expr;

@@ -6,13 +6,13 @@ use crate::store::database::json;
 use crate::store::entities::{events, request_policies, requests};
 use crate::store::organization::actions;
 use crate::{Error, OrInternal};
-use governance::danger::Assessment;
+use governance::authoring::replay::{DecisionTimes, PastEnforcement, PastRequest};
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
+use governance::organization::resources::Target;
+use governance::payloads::danger::Assessment;
 use governance::policy::PolicyMatch;
-use governance::replay::{DecisionTimes, PastEnforcement, PastRequest};
-use governance::resources::Target;
 use governance::{Action, Timestamp};
 use sea_orm::sea_query::{Expr, Func, Query, SelectStatement, SimpleExpr};
 use sea_orm::{

@@ -6,7 +6,7 @@ use crate::store::entities::schedule_versions::{self as rows, Column as C};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId, ScheduleId};
-use governance::resources::BoundSchedule;
+use governance::organization::resources::BoundSchedule;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 

@@ -132,5 +132,5 @@ async fn last_artifact(
         .order_by_desc(C::Number);
     // Requests without a payload share one digest, which names no artifact.
     let last: Option<String> = query.into_tuple().one(&**tx).await?;
-    Ok(last.filter(|artifact| *artifact != governance::payload::digest(None).to_string()))
+    Ok(last.filter(|artifact| *artifact != governance::payloads::payload::digest(None).to_string()))
 }

@@ -5,7 +5,7 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::bound_inputs as rows;
 use governance::ids::RequestId;
-use governance::payload::BoundInputs;
+use governance::payloads::payload::BoundInputs;
 use sea_orm::{EntityTrait, Set};
 
 /// Stores a request's bound inputs, unless they are empty.

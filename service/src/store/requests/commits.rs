@@ -4,8 +4,8 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::change_summaries::{Column as C, Entity};
+use governance::delivery::pipelines::CommitRange;
 use governance::ids::RequestId;
-use governance::pipelines::CommitRange;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect, Select};
 

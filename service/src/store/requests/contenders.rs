@@ -7,10 +7,10 @@ use crate::store::entities::request_origins;
 use crate::store::entities::requests::{Column as C, Entity, Model};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
+use governance::delivery::pipelines::Origin;
 use governance::ids::{OrganizationId, RequestId};
-use governance::pipelines::Origin;
 use governance::request::State;
-use governance::superseding::{Contender, Lineage, RunRank};
+use governance::timing::superseding::{Contender, Lineage, RunRank};
 use sea_orm::sea_query::{Expr, JoinType, Query};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryResult, QuerySelect,

@@ -8,7 +8,7 @@ use crate::store::entities::requests::{self as rows, Column as C};
 use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::ids::RequestId;
-use governance::queue::{ExecutorTurn, QueuePosition};
+use governance::timing::queue::{ExecutorTurn, QueuePosition};
 use governance::{Facts, Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, JoinType, QueryFilter, QuerySelect};

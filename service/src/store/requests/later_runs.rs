@@ -8,10 +8,10 @@ use crate::store::entities::change_summaries;
 use crate::store::entities::events::{self, Column as E};
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::{Reader, Tx};
-use governance::change_summary::ReleaseOutline;
-use governance::comparison::Comparison;
 use governance::event::EventKind;
 use governance::ids::{EnvironmentId, OrganizationId, RequestId};
+use governance::payloads::change_summary::ReleaseOutline;
+use governance::payloads::comparison::Comparison;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, SubQueryStatement, UnionType};
 use sea_orm::{

@@ -51,18 +51,18 @@ use super::outgoing::notifications::OutcomeActors;
 use super::outgoing::reactions;
 use super::{Reader, Tx};
 use crate::{Error, OrInternal};
-use governance::action::Definition;
-use governance::change_summary::ChangeSummary;
-use governance::danger::Assessment;
 use governance::event::{EventKind, Happening};
-use governance::evidence::Evidence;
 use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TokenId,
 };
-use governance::payload::{Digest, Payload};
-use governance::queue::QueuePosition;
+use governance::organization::action::Definition;
+use governance::organization::resources::Target;
+use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::danger::Assessment;
+use governance::payloads::payload::{Digest, Payload};
+use governance::reporting::evidence::Evidence;
 use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
-use governance::resources::Target;
+use governance::timing::queue::QueuePosition;
 use governance::{Action, Facts, Place, Timestamp};
 pub use neighbours::select_with_probes;
 use related::{RelatedRowHints, RequestRelations};

@@ -77,7 +77,7 @@ pub fn select_with_probes() -> SelectStatement {
         format!("{is_open} AND change_summaries.base_id IS NOT NULL AND change_summaries.compare_at IS NULL");
     let is_not_compared = format!("{is_open} AND change_summaries.is_release AND change_summaries.base_id IS NULL");
     let has_artifact =
-        format!("COALESCE(requests.artifact, requests.digest) <> '{}'", governance::payload::digest(None));
+        format!("COALESCE(requests.artifact, requests.digest) <> '{}'", governance::payloads::payload::digest(None));
     for (name, applies, probe) in [
         ("no_newer_run", only_runs_outdate.as_str(), NEWER_RUN),
         ("no_runs_since_base", is_compared.as_str(), format!("{RUNS_SINCE_BASE} OR {HAS_PASSED_SINCE_BASE}").as_str()),

@@ -4,9 +4,9 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{change_summaries, payloads, requests};
-use governance::change_summary::{ChangeSummary, ReleaseOutline};
-use governance::comparison::Comparison;
 use governance::ids::{OrganizationId, RequestId};
+use governance::payloads::change_summary::{ChangeSummary, ReleaseOutline};
+use governance::payloads::comparison::Comparison;
 use sea_orm::sea_query::{Expr, Func};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryResult, QuerySelect,

@@ -7,7 +7,7 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::requests::{Column as C, Entity};
 use governance::ids::{OrganizationId, RequestId};
-use governance::superseding::{Contender, Lineage};
+use governance::timing::superseding::{Contender, Lineage};
 use governance::wire::requests::RequestRef;
 use governance::{Action, Request, StateName, Target, Timestamp};
 use sea_orm::sea_query::Expr;

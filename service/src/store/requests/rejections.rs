@@ -7,7 +7,7 @@ use crate::store::database::json;
 use crate::store::entities::request_origins;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Reader, Tx};
-use governance::pipelines::ReleaseSource;
+use governance::delivery::pipelines::ReleaseSource;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryResult};

@@ -8,9 +8,9 @@ use crate::store::database::cache::open_requests::{CachedRequest, with_open_requ
 use crate::store::database::json;
 use crate::store::entities::{change_summaries, environments, events, payloads, requests};
 use crate::store::{Reader, Tx};
-use governance::change_summary::ReleaseImages;
 use governance::event::EventKind;
 use governance::ids::{EnvironmentId, ProjectId, RequestId};
+use governance::payloads::change_summary::ReleaseImages;
 use governance::{Action, StateName, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{

@@ -8,7 +8,7 @@ use crate::Error;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::{Reader, Tx};
 use governance::ids::OrganizationId;
-use governance::superseding::Lineage;
+use governance::timing::superseding::Lineage;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 

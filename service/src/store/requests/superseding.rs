@@ -1,5 +1,5 @@
 //! Queries for requests with the same action and target, among which a newer one supersedes older ones. The rules are
-//! in [`governance::superseding`].
+//! in [`governance::timing::superseding`].
 
 use super::contenders::{self, RIVAL, rival_supersedes, with_rival};
 use super::search::likely;
@@ -9,7 +9,7 @@ use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
-use governance::superseding::{Contender, Cutoff, Lineage};
+use governance::timing::superseding::{Contender, Cutoff, Lineage};
 use governance::wire::requests::RequestRef;
 use governance::{Superseding, Timestamp};
 use sea_orm::sea_query::{Expr, JoinType, Order, Query, SelectStatement, SubQueryStatement, UnionType};

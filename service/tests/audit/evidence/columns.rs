@@ -7,7 +7,7 @@ use crate::organization::resource_access::approve;
 use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::Mode;
-use governance::report::ReportFormat;
+use governance::reporting::report::ReportFormat;
 use serde_json::json;
 use service::directory::erasure;
 use service::requests::{self, Submission};

@@ -6,7 +6,7 @@ use crate::requests::releases::run;
 use crate::support::{PASSWORD, SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{BindingId, EnvironmentId, MemberId, RequestId, TemplateId};
-use governance::report::{Report, ReportFormat, Selection};
+use governance::reporting::report::{Report, ReportFormat, Selection};
 use serde_json::{Value, json};
 use service::accounts::{invitations, login};
 use service::directory::Consent;

@@ -5,7 +5,7 @@ use super::{body, written};
 use crate::organization::resource_access::{approve, restricted_to, set};
 use crate::requests::releases::run;
 use chrono::TimeDelta;
-use governance::report::{Line, Report, ReportFormat, Standing};
+use governance::reporting::report::{Line, Report, ReportFormat, Standing};
 use serde_json::json;
 use service::accounts::recovery;
 use service::service_accounts;

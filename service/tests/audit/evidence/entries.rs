@@ -7,7 +7,7 @@ use crate::organization::resource_access::{approve, open};
 use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::ids::{BreakGlassSessionId, TemplateId};
-use governance::report::{Report, ReportFormat, ReportStatus, Standing};
+use governance::reporting::report::{Report, ReportFormat, ReportStatus, Standing};
 use governance::wire::policies::Gated;
 use serde_json::{Value, json};
 use service::accounts::recovery;

@@ -7,7 +7,7 @@ use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
 use chrono::TimeDelta;
 use governance::audit::{Checkpoint, ExportStream, Hash, Header, Line, SealedEntry, SigningKey, Writer, link};
 use governance::ids::RequestId;
-use governance::report::{CheckResult, Report, ReportFormat, ReportStream, Selection};
+use governance::reporting::report::{CheckResult, Report, ReportFormat, ReportStream, Selection};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
 use service::{Caller, System, bindings, policies};

@@ -3,7 +3,7 @@
 use super::company::{Company, exception_fields, needs_team};
 use super::undo::{at, closing};
 use super::{body, export};
-use governance::report::ReportStatus;
+use governance::reporting::report::ReportStatus;
 use serde_json::json;
 use service::audit::{self, AuditFilter};
 use service::page::PageRequest;

@@ -2,9 +2,9 @@
 
 use super::{body, confirmed, row, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
-use governance::evidence::ApprovalBasis;
 use governance::ids::{RequestId, TemplateId};
-use governance::report::{CheckResult, ReportFormat};
+use governance::reporting::evidence::ApprovalBasis;
+use governance::reporting::report::{CheckResult, ReportFormat};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};

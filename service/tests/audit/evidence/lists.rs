@@ -3,8 +3,8 @@
 use super::{body, row};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
 use chrono::TimeDelta;
-use governance::evidence::{ApprovalBasis, environment_name_id};
 use governance::ids::RequestId;
+use governance::reporting::evidence::{ApprovalBasis, environment_name_id};
 use governance::samples::noon;
 use serde_json::json;
 use service::page::PageRequest;

@@ -2,7 +2,7 @@
 
 use super::{body, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
-use governance::report::ReportFormat;
+use governance::reporting::report::ReportFormat;
 use governance::samples::noon;
 use governance::{Mode, Permission};
 use serde_json::json;

@@ -5,7 +5,7 @@ use super::company::{Company, WEAKER, needs_team};
 use super::undo::{at, closing, periods};
 use chrono::TimeDelta;
 use governance::Mode;
-use governance::report::ReportStatus;
+use governance::reporting::report::ReportStatus;
 use governance::samples::noon;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;

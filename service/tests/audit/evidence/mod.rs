@@ -18,7 +18,7 @@ mod undo;
 use crate::break_glass::BreakGlassFixture;
 use governance::ids::{RequestId, TemplateId};
 use governance::policy::PolicyBody;
-use governance::report::{Report, ReportFormat, ReportRow, Selection};
+use governance::reporting::report::{Report, ReportFormat, ReportRow, Selection};
 use governance::wire::requests::RequestView;
 use governance::{Digest, samples};
 use serde::de::DeserializeOwned;

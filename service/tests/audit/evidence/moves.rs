@@ -7,7 +7,7 @@ use crate::organization::resource_access;
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::ids::TemplateId;
-use governance::report::ReportFormat;
+use governance::reporting::report::ReportFormat;
 use serde_json::{Value, json};
 use service::directory::Consent;
 use service::directory::{clusters, environments, erasure};

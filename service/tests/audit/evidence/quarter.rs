@@ -4,7 +4,7 @@ use super::company::{ARRANGED, Company, WEAKER, exception_fields, needs_team};
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::ids::{BindingId, EnvironmentId, ProjectId};
-use governance::report::ReportStatus;
+use governance::reporting::report::ReportStatus;
 use serde_json::json;
 use service::accounts::recovery;
 use service::{bindings, policies, requests};

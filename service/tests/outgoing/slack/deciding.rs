@@ -2,7 +2,7 @@
 
 use super::{assert_refused, deployment, workspace};
 use chrono::TimeDelta;
-use governance::payload::{BoundFile, BoundInputs, Digest};
+use governance::payloads::payload::{BoundFile, BoundInputs, Digest};
 use governance::request::{ReviewChannel, StateName, Verdict};
 use governance::wire::delegations::DelegationBody;
 use governance::wire::directory::MessageSettings;

@@ -4,7 +4,7 @@ use super::{Workspace, confirm_link, connect, workspace};
 use crate::support::{error_text, field_error, link_secret, password};
 use chrono::TimeDelta;
 use governance::Permission;
-use governance::scim::User;
+use governance::organization::scim::User;
 use governance::wire::privacy::ErasureBody;
 use governance::wire::single_sign_on::ScimBody;
 use messages::slack_app::{SlackTransport, Unreachable};

@@ -175,7 +175,7 @@ async fn access_names_no_artifact_that_staging_first_could_count() {
     let payload = json!({ "mediaType": ACCESS_MEDIA_TYPE, "text": text });
     let request: governance::wire::requests::OpenBody =
         body(json!({ "action": ROLE, "target": { "environment": "api/production" }, "payload": payload }));
-    let options = governance::options::OptionsBody { artifact: Some("1.2".to_owned()), ..Default::default() };
+    let options = governance::timing::options::OptionsBody { artifact: Some("1.2".to_owned()), ..Default::default() };
     let refused =
         requests::open(scene.system(), &scene.cast.cy, requests::Submission::new(request.with_options(options)), None)
             .await;
@@ -314,7 +314,7 @@ async fn report_lists_who_had_access_until_it_ended() {
     let report = audit::report(scene.system(), &scene.cast.di, Default::default()).await.unwrap().report;
     let row = report.rows().find(|row| row.id == id).unwrap();
     assert_eq!(row.access_until, Some(start + TimeDelta::minutes(7)));
-    assert_eq!(row.check, governance::report::CheckResult::Passed);
+    assert_eq!(row.check, governance::reporting::report::CheckResult::Passed);
     let (cells, _) = report.access_section().unwrap().rows.next().unwrap();
     assert!(cells[0].contains(ROLE) && cells[1] == "Cy" && cells[4] == "Ana", "{cells:?}");
 }

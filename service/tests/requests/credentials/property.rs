@@ -3,9 +3,9 @@
 use super::Scene;
 use crate::organization::resource_access::{approve, body};
 use crate::support::world_with_cast;
-use governance::evidence::ApprovalBasis;
 use governance::ids::RequestId;
-use governance::report::CheckResult;
+use governance::reporting::evidence::ApprovalBasis;
+use governance::reporting::report::CheckResult;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};

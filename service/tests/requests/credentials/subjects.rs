@@ -2,8 +2,8 @@
 
 use super::Scene;
 use crate::organization::resource_access::{approve, body};
-use governance::credentials::TokenClaims;
-use governance::report::ReportFormat;
+use governance::delivery::credentials::TokenClaims;
+use governance::reporting::report::ReportFormat;
 use governance::{Action, Digest, Mode};
 use serde_json::json;
 use service::directory::Consent;

@@ -5,7 +5,7 @@ use super::stacks::{plan, production, show, with_terraform};
 use crate::organization::resource_access::{approve, body, restricted_to, set, violation};
 use crate::support::field_error;
 use governance::StateName;
-use governance::report::Selection;
+use governance::reporting::report::Selection;
 use governance::wire::requests::EmptyPlanView;
 use serde_json::json;
 use service::page::PageRequest;

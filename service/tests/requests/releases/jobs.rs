@@ -3,7 +3,7 @@
 use super::{Releases, manifests, request_body};
 use crate::organization::resource_access::body;
 use chrono::TimeDelta;
-use governance::pipelines::JobClaims;
+use governance::delivery::pipelines::JobClaims;
 use governance::wire::requests::{EmptyPlanView, RequestView, RequestWithContext};
 use serde_json::{Value, json};
 use service::accounts::code_hosts;

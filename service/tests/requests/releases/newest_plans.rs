@@ -6,7 +6,7 @@ use super::{Releases, run};
 use crate::organization::resource_access::{approve, body, restricted_to, set, violation};
 use chrono::TimeDelta;
 use governance::StateName;
-use governance::report::Selection;
+use governance::reporting::report::Selection;
 use governance::wire::requests::{RequestView, RequestWithContext};
 use serde_json::json;
 use service::page::PageRequest;

@@ -5,7 +5,7 @@ use super::{Releases, run};
 use crate::organization::resource_access::body;
 use chrono::TimeDelta;
 use governance::ids::RequestId;
-use governance::superseding::Contender;
+use governance::timing::superseding::Contender;
 use governance::{StateName, Superseding};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;

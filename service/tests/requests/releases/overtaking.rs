@@ -108,8 +108,10 @@ async fn overtaken_request_counts_as_decided_except_in_rest() {
     assert_eq!(scene.listed(StatusFilter::Pending, false).await, [older]);
     assert_eq!(scene.listed(StatusFilter::Decided, false).await, [newer]);
     assert_eq!(requests::counts(system, &scene.cast.el).await.unwrap(), requests::InboxCounts::default());
-    let pending =
-        insights::show(system, &scene.cast.di, governance::insights::Period::Week, None).await.unwrap().pending;
+    let pending = insights::show(system, &scene.cast.di, governance::reporting::insights::Period::Week, None)
+        .await
+        .unwrap()
+        .pending;
     assert!(pending.iter().all(|age| age.count == 0), "{pending:?}");
 }
 

@@ -3,7 +3,7 @@
 use super::jobs::{release, release_of_leg};
 use super::{Releases, run};
 use crate::organization::resource_access::{approve, body};
-use governance::report::Selection;
+use governance::reporting::report::Selection;
 use governance::wire::requests::RequestView;
 use serde_json::json;
 use service::requests::Submission;

@@ -3,9 +3,9 @@
 use super::{approve, deploy, january, open_in, policy, protect, run, show_at, violations, weekend_freeze};
 use crate::break_glass::one_hour_session;
 use crate::support::{World, world_with_cast};
-use governance::options::OptionsBody;
-use governance::policy_file::PolicyFile;
+use governance::authoring::policy_file::PolicyFile;
 use governance::request::Verdict;
+use governance::timing::options::OptionsBody;
 use governance::wire::requests::ResultStatus::Succeeded;
 use governance::wire::requests::ReviewBody;
 use governance::{Gate, Refusal, StateName};

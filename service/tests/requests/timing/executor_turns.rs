@@ -4,7 +4,7 @@ use super::order::{MIGRATE, execute};
 use super::{approve, artifact, create_executor, open_in, policy, protect};
 use crate::break_glass::one_hour_session;
 use crate::support::{SampleOrganization, World, world_with_cast};
-use governance::execution::Report::{Failed, Succeeded};
+use governance::delivery::execution::Report::{Failed, Succeeded};
 use governance::wire::requests::RequestView;
 use serde_json::json;
 use service::outbox::{Executions, Outbox};

@@ -13,10 +13,10 @@ mod staging;
 mod waits;
 
 use crate::support::{SampleOrganization, World};
+use governance::authoring::policy_file::PolicyFile;
 use governance::ids::RequestId;
-use governance::options::OptionsBody;
-use governance::policy_file::PolicyFile;
 use governance::request::Verdict;
+use governance::timing::options::OptionsBody;
 use governance::wire::executors::ExecutorBody;
 use governance::wire::requests::{ClaimBody, OpenBody, RequestView, ResultBody, ResultStatus, ReviewBody};
 use governance::{Refusal, Timestamp};

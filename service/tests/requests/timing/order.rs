@@ -6,8 +6,8 @@ use super::{
 use crate::break_glass::one_hour_session;
 use crate::support::{SampleOrganization, World, link_secret, world_with_cast};
 use governance::StateName;
-use governance::execution::Report;
-use governance::options::OptionsBody;
+use governance::delivery::execution::Report;
+use governance::timing::options::OptionsBody;
 use governance::wire::executors::CallbackBody;
 use governance::wire::requests::ResultStatus::{Failed, Succeeded};
 use governance::wire::requests::{ClaimBody, RequestView, ResultBody};

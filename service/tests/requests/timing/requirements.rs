@@ -3,7 +3,7 @@
 use super::{approve, artifact, deploy, january, open_in, policy, protect, run, show_at, violations};
 use crate::support::{World, world_with_cast};
 use governance::StateName;
-use governance::options::OptionsBody;
+use governance::timing::options::OptionsBody;
 use governance::wire::requests::ResultStatus::{self, Failed, Succeeded};
 use serde_json::json;
 use service::page::PageRequest;

@@ -5,7 +5,7 @@ use crate::break_glass::{expect_active, one_hour_session};
 use crate::cluster_gates::{capture, protected_gate};
 use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use chrono::TimeDelta;
-use governance::report::Selection;
+use governance::reporting::report::Selection;
 use governance::wire::break_glass::LetThroughBody;
 use governance::wire::requests::ResultStatus::Succeeded;
 use governance::{Refusal, StateName};

@@ -2,8 +2,8 @@
 
 use super::{approve, deploy, january, policy, protect, weekend_freeze};
 use crate::support::{error_text, world_with_cast};
-use governance::options::OptionsBody;
-use governance::policy_file::PolicyFile;
+use governance::authoring::policy_file::PolicyFile;
+use governance::timing::options::OptionsBody;
 use governance::wire::policies::Gated;
 use governance::wire::schedules::SaveScheduleBody;
 use serde_json::{Value, json};

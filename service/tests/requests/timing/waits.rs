@@ -6,7 +6,7 @@ use super::{
 use crate::break_glass::one_hour_session;
 use crate::support::{World, world_with_cast};
 use governance::StateName;
-use governance::options::OptionsBody;
+use governance::timing::options::OptionsBody;
 use governance::wire::requests::ResultStatus::Succeeded;
 use governance::wire::requests::TargetBody;
 use serde_json::json;

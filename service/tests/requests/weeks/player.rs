@@ -5,11 +5,11 @@ use super::promises::{BrokenPromise, Kept, Model, OWNER, StagingRun, Tracked, pr
 use super::story::{Access, Job, Kind, Rules, Start, Step, Story, Weekend};
 use crate::support::{SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
-use governance::execution::Report;
+use governance::delivery::execution::Report;
 use governance::ids::{ClaimId, RequestId};
-use governance::options::OptionsBody;
-use governance::report::Selection;
+use governance::reporting::report::Selection;
 use governance::request::Verdict;
+use governance::timing::options::OptionsBody;
 use governance::wire::break_glass::LetThroughBody;
 use governance::wire::directory::MemberBody;
 use governance::wire::executors::CallbackBody;

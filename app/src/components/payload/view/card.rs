@@ -1,8 +1,8 @@
 //! The card that shows a request's payload.
 
 use governance::StateName;
-use governance::change_summary::PayloadFormat;
-use governance::payload::Digest;
+use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::payload::Digest;
 use leptos::prelude::*;
 use words::view;
 

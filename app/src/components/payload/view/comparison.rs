@@ -1,6 +1,6 @@
 //! The summary of a release's changes since the last deployment: "1.0.0 → 1.1.0. No other setting changed."
 
-use governance::comparison::Comparison;
+use governance::payloads::comparison::Comparison;
 use leptos::prelude::*;
 use words::view;
 

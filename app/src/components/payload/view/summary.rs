@@ -1,9 +1,9 @@
 //! The summary of a payload's changes, with its dangers first.
 
-use governance::change_summary::{ChangeSummary, Heading, PayloadFormat, SummaryLine, without_advice};
-use governance::comparison::Comparison;
-use governance::danger::{Danger, Doubt};
 use governance::ids::RequestId;
+use governance::payloads::change_summary::{ChangeSummary, Heading, PayloadFormat, SummaryLine, without_advice};
+use governance::payloads::comparison::Comparison;
+use governance::payloads::danger::{Danger, Doubt};
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use reader::LineKind;

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use governance::action::{Actions, Definition, Risk};
-use governance::danger::Danger;
-use governance::names::sort_key;
+use governance::organization::action::{Actions, Definition, Risk};
+use governance::payloads::danger::Danger;
 use governance::policy::presets::recovery_action_keys;
 use governance::policy::protects::every_action_but;
 use governance::policy::{PolicyBody, Weekday};
-use governance::{Action, Member, OrgRole, Roster, Scope, Team, names};
+use governance::support::names;
+use governance::support::names::sort_key;
+use governance::{Action, Member, OrgRole, Roster, Scope, Team};
 
 use super::super::scope::capital;
 use crate::actions;

@@ -1,7 +1,8 @@
 //! The editor's fields for the environments that a policy applies to.
 
+use governance::Scope;
 use governance::policy::describe_environments;
-use governance::{Scope, names};
+use governance::support::names;
 use leptos::prelude::*;
 use words::view;
 

@@ -18,8 +18,8 @@ mod times;
 mod timing;
 
 use governance::ids::TemplateId;
-use governance::names::sort_key;
 use governance::policy::PolicyBody;
+use governance::support::names::sort_key;
 use governance::wire::comparisons::ComparisonView;
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;

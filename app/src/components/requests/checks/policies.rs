@@ -1,6 +1,6 @@
 //! The folded line that all policies of a request share, and the check that one has a newer version.
 
-use governance::markdown::strip_markdown;
+use governance::support::markdown::strip_markdown;
 use governance::wire::requests::PolicyProgress;
 use leptos::prelude::*;
 use words::view;

@@ -1,7 +1,7 @@
 //! The strip's step with the other environments in which the release has succeeded, and the checks where it has failed.
 
 use governance::ids::RequestId;
-use governance::letters::capital;
+use governance::support::letters::capital;
 use governance::wire::requests::RunView;
 use governance::{StateName, Timestamp};
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! The strip's step that says when an open request runs, and what starts it.
 
 use chrono::TimeDelta;
-use governance::letters::capital;
+use governance::support::letters::capital;
 use governance::{Executor, Timestamp, Violation};
 use leptos::prelude::*;
 use words::view;

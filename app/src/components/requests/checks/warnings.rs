@@ -1,7 +1,7 @@
 //! The checks that give an approver or the requester a reason to look again.
 
 use governance::ids::BreakGlassSessionId;
-use governance::markdown::strip_markdown;
+use governance::support::markdown::strip_markdown;
 use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, RequestRef, ReviewView};
 use leptos::prelude::*;

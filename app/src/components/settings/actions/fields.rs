@@ -1,8 +1,8 @@
 //! The form fields of a custom action.
 
 use governance::Scope;
-use governance::action::{ActionBody, ActionType, Risk};
-use governance::letters::capital;
+use governance::organization::action::{ActionBody, ActionType, Risk};
+use governance::support::letters::capital;
 use leptos::prelude::*;
 use words::view;
 

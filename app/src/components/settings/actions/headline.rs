@@ -1,6 +1,6 @@
 //! Previews the headline of requests for a custom action.
 
-use governance::action::ActionBody;
+use governance::organization::action::ActionBody;
 use leptos::prelude::*;
 use words::view;
 

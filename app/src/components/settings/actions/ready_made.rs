@@ -1,6 +1,6 @@
 //! The catalog of ready-made actions that an organization can enable.
 
-use governance::action::{Actions, Definition, ready_made};
+use governance::organization::action::{Actions, Definition, ready_made};
 use leptos::prelude::*;
 use words::view;
 

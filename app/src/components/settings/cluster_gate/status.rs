@@ -2,7 +2,7 @@
 
 use governance::Timestamp;
 use governance::ids::ClusterId;
-use governance::resources::{GATE_TOLERANCES, GateMode, RELEASE_TOLERANCES, SYNC_TOLERANCES};
+use governance::organization::resources::{GATE_TOLERANCES, GateMode, RELEASE_TOLERANCES, SYNC_TOLERANCES};
 use leptos::prelude::*;
 use service::cluster_gates::GateState;
 use words::view;

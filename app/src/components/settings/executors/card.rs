@@ -1,7 +1,7 @@
 //! The "Runs" section on the settings page of a project or cluster.
 
 use governance::Place;
-use governance::execution::DEFAULT_LIMIT_MINUTES;
+use governance::delivery::execution::DEFAULT_LIMIT_MINUTES;
 use governance::wire::executors::{ExecutionRow, ExecutorChange, ExecutorView};
 use leptos::prelude::*;
 use words::view;

@@ -1,6 +1,6 @@
 //! The status badge of an execution, and the table of an executor's recent executions.
 
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
 use governance::wire::executors::{ExecutionRow, ExecutionView};
 use leptos::prelude::*;
 use words::view;

@@ -1,6 +1,6 @@
 //! The form fields of an executor.
 
-use governance::action::Definition;
+use governance::organization::action::Definition;
 use governance::wire::executors::ExecutorChange;
 use governance::{Category, Executor};
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! Loads the data of the request page, and renders its payloads off the async executor.
 
-use governance::change_summary::PayloadFormat;
 use governance::ids::{MemberId, RequestId};
+use governance::payloads::change_summary::PayloadFormat;
 use governance::request::Access;
 use governance::wire::cluster_gates::PassedChanges;
 use governance::{Action, Permission};

@@ -1,7 +1,7 @@
 //! The forms at the end of a request's page, and the errors of all its forms.
 
 use governance::StateName;
-use governance::comparison::Comparison;
+use governance::payloads::comparison::Comparison;
 use leptos::prelude::*;
 use words::view;
 

@@ -1,7 +1,7 @@
 //! `/settings/actions/{key}`: one action.
 
-use governance::action::ActionBody;
-use governance::letters::capital;
+use governance::organization::action::ActionBody;
+use governance::support::letters::capital;
 use governance::wire::Ref;
 use governance::wire::actions::ActionView;
 use governance::{Action, Executor, Permission, Scope};

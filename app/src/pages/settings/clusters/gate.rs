@@ -2,7 +2,7 @@
 
 use governance::Permission;
 use governance::ids::ClusterId;
-use governance::resources::GateMode;
+use governance::organization::resources::GateMode;
 use governance::wire::cluster_gates::ClusterGateView;
 use governance::wire::directory::ClusterView;
 use governance::wire::requests::RequestView;

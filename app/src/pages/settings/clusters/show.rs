@@ -1,7 +1,7 @@
 //! `/settings/clusters/{id}`: one cluster.
 
 use governance::ids::ClusterId;
-use governance::labels::Labels;
+use governance::organization::labels::Labels;
 use governance::wire::Ref;
 use governance::wire::cluster_gates::ClusterGateView;
 use governance::wire::directory::{ClusterBody, ClusterView};

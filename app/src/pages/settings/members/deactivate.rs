@@ -1,8 +1,8 @@
 //! `/settings/members/{id}/deactivate`: confirms a member's deactivation.
 
 use governance::Permission;
+use governance::authoring::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::ids::MemberId;
-use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::wire::directory::{MemberView, TokenView};
 use leptos::prelude::*;
 use service::directory::{duplicates, members};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use governance::Permission;
-use governance::erasure::is_erased;
 use governance::ids::MemberId;
+use governance::reporting::erasure::is_erased;
 use governance::wire::Ref;
 use governance::wire::delegations::DelegationView;
 use governance::wire::directory::{MemberView, OrgRoleView, TokenView};

@@ -2,7 +2,7 @@
 
 use governance::Permission;
 use governance::ids::OrgRoleId;
-use governance::people::OWNER;
+use governance::organization::people::OWNER;
 use governance::wire::directory::{OrgRoleBody, OrgRoleView};
 use leptos::prelude::*;
 use service::directory::org_roles;

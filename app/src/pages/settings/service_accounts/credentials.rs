@@ -1,7 +1,7 @@
 //! `/settings/service-accounts/{id}/credentials`: the trust to paste into the systems that a job deploys to.
 
 use governance::Action;
-use governance::analysis::Protection;
+use governance::authoring::analysis::Protection;
 use governance::ids::MemberId;
 use leptos::prelude::*;
 use service::credentials::{self, CredentialTrust};

@@ -1,8 +1,8 @@
 //! `/settings/service-accounts/ids`: the GitHub or GitLab id that each name had in the first ID token that used it. A
 //! name can pass to a stranger, so jobs with another id under that name are refused until the id is reset.
 
-use governance::letters::lower;
-use governance::pipelines::NameKind;
+use governance::delivery::pipelines::NameKind;
+use governance::support::letters::lower;
 use governance::wire::service_accounts::CodeHostIdView;
 use leptos::either::Either;
 use leptos::prelude::*;

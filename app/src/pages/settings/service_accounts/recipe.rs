@@ -2,11 +2,11 @@
 
 use crate::components::settings::cluster_gate::gate_path;
 use governance::CodeHost;
+use governance::delivery::pipelines::TrustedPipeline;
 use governance::ids::{ClusterId, TokenId};
-use governance::names;
-use governance::pipelines::TrustedPipeline;
+use governance::organization::resources::GateMode;
 use governance::policy::production::production_names;
-use governance::resources::GateMode;
+use governance::support::names;
 use governance::wire::directory::{EnvironmentView, TokenView};
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;

@@ -1,7 +1,7 @@
 //! `/settings/webhooks`: the list of webhooks.
 
 use governance::Permission;
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 use leptos::prelude::*;
 use messages::webhooks::WebhookView;
 use service::webhooks;

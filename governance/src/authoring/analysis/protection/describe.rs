@@ -4,13 +4,13 @@ use super::timeline::to_instant;
 use super::{ApprovalNeed, BoundPolicy, Gap, Opening, Profile, Protection, ProtectionAnalysis, Situation};
 use crate::evaluation::{feasibility, smallest_within};
 use crate::ids::Ref;
-use crate::list::join_with_conjunction;
-use crate::names::sort_key;
-use crate::people::Roster;
+use crate::organization::people::Roster;
 use crate::policy::approvals::NeededApprovals;
 use crate::policy::approvers::eligible;
 use crate::policy::{Mode, Policy, Week, Weekday};
-use crate::start::EarliestStart;
+use crate::support::list::join_with_conjunction;
+use crate::support::names::sort_key;
+use crate::timing::start::EarliestStart;
 use std::collections::BTreeSet;
 
 impl ProtectionAnalysis<'_> {

@@ -2,8 +2,8 @@
 
 use crate::Timestamp;
 use crate::policy::{Week, Weekday};
-use crate::schedule::{Period, Schedule, split_at_clock_changes};
-use crate::zone::Tz;
+use crate::timing::schedule::{Period, Schedule, split_at_clock_changes};
+use crate::timing::zone::Tz;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -3,7 +3,7 @@
 use crate::Timestamp;
 use crate::ids::{Ref, TemplateId};
 use crate::policy::Mode;
-use crate::start::EarliestStart;
+use crate::timing::start::EarliestStart;
 use serde::{Deserialize, Serialize};
 
 /// Whether a request needs the approval of someone other than its requester.

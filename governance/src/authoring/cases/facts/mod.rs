@@ -8,8 +8,8 @@ mod sessions;
 use super::DocumentIssue;
 use super::file::TestDocument;
 use crate::facts::{Facts, Settings};
+use crate::organization::resources::Directory;
 use crate::policy::PolicySet;
-use crate::resources::Directory;
 use uuid::Uuid;
 
 /// Returns a document's facts and warnings. Invalid entries are added to `errors` and left out of the facts.
@@ -46,5 +46,5 @@ pub(super) fn unknown_cluster(text: &str, directory: &Directory) -> String {
 
 /// Formats a "not found" message that lists the known names.
 pub(super) fn not_found_message(noun: &str, text: &str, known: impl Iterator<Item = String>) -> String {
-    crate::policy_file::lookup_error(SOURCE_NAME, noun, text, known)
+    crate::authoring::policy_file::lookup_error(SOURCE_NAME, noun, text, known)
 }

@@ -1,10 +1,10 @@
 //! Builds the roster of a policy test document. Teams and org roles are created implicitly when they're named.
 
 use super::sequential_id;
-use crate::cases::file::TestDocument;
+use crate::authoring::cases::file::TestDocument;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::names;
-use crate::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::support::names;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 

@@ -1,16 +1,16 @@
 //! Builds the policies, schedules and bindings of a policy test document.
 
 use super::{SOURCE_NAME, not_found_message, sequential_id};
-use crate::cases::DocumentIssue;
-use crate::cases::file::TestDocument;
-use crate::fields::FieldErrors;
+use crate::authoring::cases::DocumentIssue;
+use crate::authoring::cases::file::TestDocument;
+use crate::authoring::policy_file::DeclaredSchedules;
 use crate::ids::{BindingId, TemplateId};
-use crate::names;
-use crate::people::Roster;
+use crate::organization::people::Roster;
+use crate::organization::resources::{BoundSchedule, Directory};
 use crate::policy::{Binding, Policy};
-use crate::policy_file::DeclaredSchedules;
-use crate::resources::{BoundSchedule, Directory};
-use crate::yaml::Path;
+use crate::support::fields::FieldErrors;
+use crate::support::names;
+use crate::support::yaml::Path;
 
 /// Policies by name. An invalid policy is listed as `None`, so that its bindings don't cause more errors.
 pub(super) type NamedPolicies<'a> = Vec<(&'a str, Option<Policy>)>;

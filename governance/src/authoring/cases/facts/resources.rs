@@ -2,17 +2,17 @@
 
 use super::{not_found_message, sequential_id};
 use crate::Timestamp;
-use crate::action::{Actions, CustomAction};
-use crate::cases::DocumentIssue;
-use crate::cases::file::TestDocument;
-use crate::fields::FieldErrors;
-use crate::grants::Resource;
+use crate::authoring::cases::DocumentIssue;
+use crate::authoring::cases::file::TestDocument;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
-use crate::labels::{self, Labels};
-use crate::names;
-use crate::people::Roster;
-use crate::resources::{Cluster, Directory, Environment, Freeze, Project};
-use crate::yaml::Path;
+use crate::organization::action::{Actions, CustomAction};
+use crate::organization::grants::Resource;
+use crate::organization::labels::{self, Labels};
+use crate::organization::people::Roster;
+use crate::organization::resources::{Cluster, Directory, Environment, Freeze, Project};
+use crate::support::fields::FieldErrors;
+use crate::support::names;
+use crate::support::yaml::Path;
 use uuid::Uuid;
 
 pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> Directory {

@@ -1,13 +1,13 @@
 //! Builds the break-glass sessions of a policy test document.
 
 use super::{SOURCE_NAME, not_found_message};
+use crate::authoring::cases::DocumentIssue;
+use crate::authoring::cases::file::{SessionEntry, TestDocument};
 use crate::break_glass::{Grant, Session, Sessions};
-use crate::cases::DocumentIssue;
-use crate::cases::file::{SessionEntry, TestDocument};
 use crate::ids::{BreakGlassSessionId, RequestId};
-use crate::people::Roster;
-use crate::resources::Directory;
-use crate::yaml::Path;
+use crate::organization::people::Roster;
+use crate::organization::resources::Directory;
+use crate::support::yaml::Path;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

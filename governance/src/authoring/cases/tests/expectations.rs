@@ -1,7 +1,7 @@
 //! Tests for how policy test files check expectations and report failures.
 
 use super::*;
-use crate::cases::{Difference, ReportValue};
+use crate::authoring::cases::{Difference, ReportValue};
 
 /// Asserts that the file's only case fails on exactly one key, with these values and an explanation that contains
 /// `fragment`.

@@ -13,7 +13,7 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, secret, tokens};
 use governance::event::Happening;
 use governance::ids::OrganizationId;
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::single_sign_on::{ScimBody, ScimToken, ScimView};
 use governance::{FieldErrors, Permission, Roster};

@@ -8,7 +8,7 @@ use crate::store::identity::scim::groups::{self, GroupUserSelection};
 use crate::store::identity::scim::{removals, users};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
-use governance::scim::Group;
+use governance::organization::scim::Group;
 use uuid::Uuid;
 
 /// Returns the matching groups, oldest first.

@@ -21,8 +21,8 @@ use crate::{Error, System};
 use governance::Member;
 use governance::event::{Actor, Happening};
 use governance::ids::{MemberId, OrganizationId};
-use governance::people::Identifiers;
-use governance::scim::User;
+use governance::organization::people::Identifiers;
+use governance::organization::scim::User;
 use std::collections::BTreeSet;
 
 /// Saves a SCIM user, and creates, updates or deactivates its member to match.

@@ -4,7 +4,7 @@ use super::{Client, Lookup, Resource, ScimTransaction, member, removal};
 use crate::directory::grants;
 use crate::store::identity::scim::users::{self, StoredScimUser};
 use crate::{Error, System, input};
-use governance::scim::User;
+use governance::organization::scim::User;
 use uuid::Uuid;
 
 /// Returns the matching users, oldest first.

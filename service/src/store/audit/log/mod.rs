@@ -23,8 +23,8 @@ use governance::event::{EventKind, Happening};
 use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId, RequestId,
 };
-use governance::people::Roster;
-use governance::resources::Target;
+use governance::organization::people::Roster;
+use governance::organization::resources::Target;
 use governance::wire::Ref;
 use governance::wire::events::{EventView, SessionRef};
 use governance::wire::live::LiveEvent;

@@ -8,7 +8,7 @@ use crate::store::entities::schedule_versions;
 use crate::store::requests::search::{containing, likely};
 use governance::event::EventKind as K;
 use governance::ids::OrganizationId;
-use governance::resources::{Environment, Target};
+use governance::organization::resources::{Environment, Target};
 use governance::wire::events::EventView;
 use governance::{Facts, Place};
 use sea_orm::sea_query::Expr;

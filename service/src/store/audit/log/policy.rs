@@ -9,7 +9,7 @@ use crate::store::policies::{self, PolicyRecord};
 use crate::store::requests::search::{containing, likely};
 use governance::event::EventKind;
 use governance::ids::OrganizationId;
-use governance::people::Roster;
+use governance::organization::people::Roster;
 use governance::wire::events::EventView;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait};
 

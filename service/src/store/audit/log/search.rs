@@ -18,7 +18,7 @@ use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
-use governance::resources::Target;
+use governance::organization::resources::Target;
 use sea_orm::sea_query::{Asterisk, Expr, ExprTrait, Order, Query, SelectStatement, UnionType};
 use sea_orm::{ColumnTrait, Condition, Iterable};
 

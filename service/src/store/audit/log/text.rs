@@ -5,10 +5,10 @@ use super::{Cursor, EventCriteria, EventViewPage, build_views};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::organization::facts;
-use governance::evidence;
 use governance::ids::OrganizationId;
-use governance::names::search_key;
-use governance::people::Roster;
+use governance::organization::people::Roster;
+use governance::reporting::evidence;
+use governance::support::names::search_key;
 use governance::wire::events::EventView;
 use serde_json::Value;
 

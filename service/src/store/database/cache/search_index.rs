@@ -12,7 +12,7 @@ use crate::store::entities::requests::{self, Column as C};
 use crate::store::organization::facts::snapshot;
 use crate::store::requests::find_by_number;
 use governance::ids::{OrganizationId, RequestId};
-use governance::names;
+use governance::support::names;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use std::collections::VecDeque;

@@ -5,7 +5,8 @@ pub mod groups;
 pub mod removals;
 pub mod users;
 
-use governance::{Timestamp, names};
+use governance::Timestamp;
+use governance::support::names;
 use sea_orm::{ColumnTrait, Condition};
 use uuid::Uuid;
 

@@ -8,8 +8,8 @@ use crate::store::entities::scim_users::{Column as C, Entity, Model};
 use crate::store::entities::{members, scim_connections, scim_members};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use governance::ids::{LoginId, MemberId};
-use governance::names;
-use governance::scim::User;
+use governance::organization::scim::User;
+use governance::support::names;
 use sea_orm::sea_query::{Expr, ExprTrait, Func, IntoCondition, OnConflict};
 use sea_orm::{
     ColumnTrait, EntityTrait, IntoActiveModel, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,

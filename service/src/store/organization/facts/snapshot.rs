@@ -17,7 +17,7 @@ use crate::{Caller, Error};
 use governance::break_glass::Session;
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{MemberId, OrganizationId, TokenId};
-use governance::names::sort_key;
+use governance::support::names::sort_key;
 use governance::{Directory, PolicySet, Roster, Shared, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -6,7 +6,7 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::outgoing::lease;
 use governance::Timestamp;
-use governance::execution::ExecutionState;
+use governance::delivery::execution::ExecutionState;
 use governance::ids::{ExecutionId, ExecutorId, OrganizationId, RequestId};
 use sea_orm::sea_query::ExprTrait;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};

@@ -20,7 +20,7 @@ use crate::store::entities::executions as rows;
 use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::execution::{ExecutionProgress, ExecutionState, GiveUpReason};
+use governance::delivery::execution::{ExecutionProgress, ExecutionState, GiveUpReason};
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, OrganizationId, RequestId};
 use rows::Column as C;
 

@@ -7,7 +7,7 @@ use crate::store::requests::from_rows;
 use crate::store::{Reader, Tx};
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::audience::CHANGES_MEMBERSHIP;
+use governance::delivery::audience::CHANGES_MEMBERSHIP;
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{MemberId, NotificationId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};

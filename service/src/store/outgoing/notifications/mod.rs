@@ -31,7 +31,7 @@ use crate::blocking::blocking_if_many_members;
 use crate::store::entities::{events, notifications};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
-use governance::audience::{Attention, AwaitedApprovers, PlannedNotification, audience};
+use governance::delivery::audience::{Attention, AwaitedApprovers, PlannedNotification, audience};
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
 use governance::request::{Outcome, Request, StateName};

@@ -5,7 +5,7 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::notifications::{Column, Entity};
-use governance::audience::Attention;
+use governance::delivery::audience::Attention;
 use governance::event::NotificationKind;
 use governance::ids::MemberId;
 use governance::{Facts, Request, Timestamp};

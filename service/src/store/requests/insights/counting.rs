@@ -9,7 +9,7 @@ use crate::{Error, OrInternal};
 use chrono::NaiveDate;
 use governance::event::EventKind;
 use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId};
-use governance::insights::{
+use governance::reporting::insights::{
     Counts, FinishedWait, HISTORY_EVENT_KINDS, HistoryEvent, QUICK_SECONDS, WaitOutcome, approvals, teams,
 };
 use governance::{Roster, Timestamp};

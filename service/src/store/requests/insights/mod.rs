@@ -18,7 +18,7 @@ use crate::store::entities::{
 use chrono::NaiveDate;
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
-use governance::insights::{Counts, Span};
+use governance::reporting::insights::{Counts, Span};
 use sea_orm::sea_query::{Expr, Order, Query};
 use sea_orm::{
     ColumnTrait, Condition, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Select,

@@ -6,7 +6,7 @@ use crate::store::entities::{
     claims, co_requesters, pending_policies, request_places, request_policies, requests, reviews,
 };
 use governance::ids::{OrganizationId, TemplateId};
-use governance::insights::OpenedBetween;
+use governance::reporting::insights::OpenedBetween;
 use governance::request::StateName;
 use governance::{Action, Gate, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait, IntoCondition, LikeExpr, Query, SelectStatement, SubQueryStatement};

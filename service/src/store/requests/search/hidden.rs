@@ -5,8 +5,8 @@ use super::conditions::{containing, correlated_exists, joins_request, likely, se
 use crate::store::entities::requests::Column as C;
 use crate::store::entities::{policies, policy_versions, request_policies, reviews};
 use governance::Action;
-use governance::grants::Resource;
 use governance::ids::OrganizationId;
+use governance::organization::grants::Resource;
 use governance::request::ReadLimit;
 use sea_orm::sea_query::{ExprTrait, Query, SelectStatement};
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect, QueryTrait};

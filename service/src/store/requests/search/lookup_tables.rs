@@ -4,11 +4,11 @@
 use crate::store::Tx;
 use crate::store::entities::{pending_policies, request_places, request_policies};
 use crate::{Error, OrInternal};
-use governance::evidence::{environment_name_id, environment_names};
 use governance::ids::{OrganizationId, TemplateId};
+use governance::organization::resources::Directory;
 use governance::policy::Place;
+use governance::reporting::evidence::{environment_name_id, environment_names};
 use governance::request::{Request, StateName};
-use governance::resources::Directory;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 use std::collections::BTreeSet;
 use uuid::Uuid;

@@ -1,6 +1,6 @@
 //! The sort orders and pagination cursors of request lists.
 
-use governance::action::Risk;
+use governance::organization::action::Risk;
 use std::fmt;
 use std::str::FromStr;
 

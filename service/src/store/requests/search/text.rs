@@ -6,8 +6,9 @@
 
 use super::conditions::containing;
 use crate::store::entities::requests::{self, Column as C};
+use governance::Action;
 use governance::ids::MemberId;
-use governance::{Action, names};
+use governance::support::names;
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ColumnTrait, Condition};
 

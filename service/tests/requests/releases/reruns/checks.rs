@@ -2,7 +2,7 @@
 
 use super::Scene;
 use governance::CodeHost;
-use governance::pipelines::JobStatus;
+use governance::delivery::pipelines::JobStatus;
 use service::outbox::{Outbox, Reruns};
 use service::reruns::HostError;
 

@@ -5,7 +5,7 @@ use crate::break_glass::one_hour_session;
 use crate::organization::resource_access::body;
 use crate::support::mails::lease_mails;
 use governance::CodeHost;
-use governance::pipelines::{HostJob, JobStatus};
+use governance::delivery::pipelines::{HostJob, JobStatus};
 use governance::wire::break_glass::LetThroughBody;
 use serde_json::json;
 use service::reruns::HostError;

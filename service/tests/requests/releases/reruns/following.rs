@@ -4,7 +4,7 @@ use super::super::run;
 use super::Scene;
 use chrono::TimeDelta;
 use governance::CodeHost;
-use governance::pipelines::{HostJob, JobStatus};
+use governance::delivery::pipelines::{HostJob, JobStatus};
 use service::reruns::HostError;
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! A code host with one run, whose jobs the test ends.
 
-use governance::pipelines::{HostJob, HostRun, JobStatus, Origin};
+use governance::delivery::pipelines::{HostJob, HostRun, JobStatus, Origin};
 use secrecy::ExposeSecret;
 use service::reruns::{CodeHostApi, HostAccess, HostAccount, HostError};
 use std::sync::{Mutex, MutexGuard};

@@ -14,7 +14,7 @@ use super::jobs::{Job, release};
 use crate::organization::resource_access::{approve, body};
 use chrono::TimeDelta;
 use governance::CodeHost;
-use governance::pipelines::{HostJob, JobStatus};
+use governance::delivery::pipelines::{HostJob, JobStatus};
 use governance::wire::requests::{JobView, RequestView};
 use host::{ACCOUNT_ID, FakeHost};
 use serde_json::{Value, json};

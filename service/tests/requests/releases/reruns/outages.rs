@@ -5,7 +5,7 @@ use super::super::run;
 use super::Scene;
 use chrono::TimeDelta;
 use governance::CodeHost;
-use governance::pipelines::{HostJob, JobStatus};
+use governance::delivery::pipelines::{HostJob, JobStatus};
 use serde_json::json;
 
 async fn assert_left_to_people(scene: &Scene) {

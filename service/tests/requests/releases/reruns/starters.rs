@@ -4,7 +4,7 @@ use super::super::jobs::release;
 use super::Scene;
 use crate::organization::resource_access::{approve, body};
 use governance::CodeHost;
-use governance::pipelines::{HostJob, JobStatus};
+use governance::delivery::pipelines::{HostJob, JobStatus};
 use governance::wire::requests::RequestView;
 use serde_json::{Value, json};
 use service::Error;

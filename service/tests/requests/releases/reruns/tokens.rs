@@ -3,7 +3,7 @@
 use super::Scene;
 use crate::support::field_error;
 use governance::CodeHost;
-use governance::pipelines::JobStatus;
+use governance::delivery::pipelines::JobStatus;
 use service::audit::{self, AuditFilter};
 use service::page::PageRequest;
 use service::reruns::{self, HostError};

@@ -139,7 +139,7 @@ export async function signIn(page: Page, login: { email: string; password: strin
 const FORMS_SENT_BY_SCRIPTS = [
   "requests/foresee",
   "schedules/preview",
-  "policies/studio",
+  "policies/editor-facts",
   "policies/draw",
   "policies/compare",
   "policies/replay",

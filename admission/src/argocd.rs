@@ -10,7 +10,7 @@ use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::sync_history::SyncHistory;
 use crate::update;
-use governance::organization::resources::GateSettings;
+use governance::organization::resources::ClusterGateSettings;
 use governance::{Action, Digest, Timestamp};
 use serde_json::{Value, json};
 
@@ -38,7 +38,7 @@ pub struct ArgoCdAccounts {
 
 impl ArgoCdAccounts {
     /// Returns the accounts of a standard installation in the gate's namespace for Argo CD.
-    pub fn for_gate(settings: &GateSettings) -> Self {
+    pub fn for_gate(settings: &ClusterGateSettings) -> Self {
         Self {
             namespace: settings.argocd_namespace.clone(),
             set_controller: settings.argocd_account("argocd-applicationset-controller"),

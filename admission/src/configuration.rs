@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use governance::gate::is_guarded;
 use governance::ids::ClusterId;
-use governance::organization::resources::{GateMode, GateSettings};
+use governance::organization::resources::{ClusterGateMode, ClusterGateSettings};
 use governance::{Digest, Facts, FieldErrors};
 use serde_json::{Value, json};
 use url::Url;
@@ -113,7 +113,7 @@ fn has_certificates(pem: &str) -> bool {
 /// The webhooks for a gate's settings, and for what is protected in its cluster.
 #[derive(Clone, Debug)]
 pub struct Configuration<'a> {
-    settings: &'a GateSettings,
+    settings: &'a ClusterGateSettings,
     /// A CEL expression for the calls that fail closed. `None` if all webhooks of the gate fail in the same way.
     is_guarded: Option<String>,
 }
@@ -128,10 +128,10 @@ pub enum Outdated {
 }
 
 impl<'a> Configuration<'a> {
-    pub fn new(settings: &'a GateSettings, cluster: ClusterId, facts: &Facts) -> Self {
+    pub fn new(settings: &'a ClusterGateSettings, cluster: ClusterId, facts: &Facts) -> Self {
         let describe = || {
-            let has_guarded = facts.directory.gate_targets(cluster).iter().any(|target| is_guarded(facts, target));
-            let is_guarded = |namespace: &str| is_guarded(facts, &facts.directory.namespace_target(cluster, namespace));
+            let has_guarded = facts.resources.gate_targets(cluster).iter().any(|target| is_guarded(facts, target));
+            let is_guarded = |namespace: &str| is_guarded(facts, &facts.resources.namespace_target(cluster, namespace));
             let elsewhere = is_guarded("");
             let others = Vec::from_iter(settings.namespaces.keys().filter(|name| is_guarded(name) != elsewhere));
             let negation = if elsewhere { "!" } else { "" };
@@ -142,7 +142,10 @@ impl<'a> Configuration<'a> {
                 json!(others)
             )
         };
-        Self { settings, is_guarded: (settings.has_tolerances && settings.mode == GateMode::Enforce).then(describe) }
+        Self {
+            settings,
+            is_guarded: (settings.has_tolerances && settings.mode == ClusterGateMode::Enforce).then(describe),
+        }
     }
 
     /// Returns a short hash of all that the configuration takes from Countersign. The cluster sends it with each call,
@@ -194,7 +197,7 @@ enum Failure {
     PassSoon,
 }
 
-fn webhooks(settings: &GateSettings, is_guarded: Option<&str>) -> Vec<Value> {
+fn webhooks(settings: &ClusterGateSettings, is_guarded: Option<&str>) -> Vec<Value> {
     let is_trusted = format!(
         "{} || (has(request.userInfo.groups) && request.userInfo.groups.exists(name, {}))",
         is_listed("request.userInfo.username", settings.all_trusted_users()),
@@ -278,9 +281,9 @@ fn webhook(
     rule: &Value,
     conditions: &[(&str, String)],
     failure: Failure,
-    settings: &GateSettings,
+    settings: &ClusterGateSettings,
 ) -> Value {
-    let failure = if settings.mode == GateMode::Enforce { failure } else { Failure::PassSoon };
+    let failure = if settings.mode == ClusterGateMode::Enforce { failure } else { Failure::PassSoon };
     let conditions = conditions.iter().map(|(name, expression)| json!({ "name": name, "expression": expression }));
     let exempt =
         json!({ "key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": settings.exempt_namespaces });

@@ -10,12 +10,12 @@ use crate::sync_notes::{MAX_LISTED_OBJECTS, object_name, sync_notes};
 use crate::{argocd, helm};
 use governance::gate::CLUSTER_ACTIONS;
 use governance::ids::ClusterId;
-use governance::organization::resources::GateSettings;
+use governance::organization::resources::ClusterGateSettings;
 use governance::payloads::change_summary::{ChangeSummary, SummaryLine};
 use governance::payloads::danger::{Danger, Doubt};
 use governance::support::visible::one_line;
 use governance::wire::requests::MAX_PAYLOAD_BYTES;
-use governance::{Action, Directory, Payload, Target};
+use governance::{Action, Payload, Resources, Target};
 use reader::read_changes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -63,17 +63,17 @@ pub struct Proposal {
 impl Change {
     /// Returns the targets of the change, which the gate of `cluster` received. If an Application's destination is
     /// unknown, that is an obstacle, and every target is possible.
-    pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> (BTreeSet<Target>, Option<Obstacle>) {
-        let at = |namespace: &str| directory.namespace_target(cluster, namespace);
+    pub fn targets(&self, cluster: ClusterId, resources: &Resources) -> (BTreeSet<Target>, Option<Obstacle>) {
+        let at = |namespace: &str| resources.namespace_target(cluster, namespace);
         let mut targets = BTreeSet::from([at(&self.object.namespace)]);
-        targets.extend(self.release().into_iter().flat_map(|release| release.targets(cluster, directory)));
+        targets.extend(self.release().into_iter().flat_map(|release| release.targets(cluster, resources)));
         let unread = self.obstacle.filter(|obstacle| obstacle.is_unread());
         let is_unread_release = unread.is_some() && helm::is_release(self) && self.operation != Operation::Delete;
         let deletes_definition = self.is("apiextensions.k8s.io", "customresourcedefinitions")
             && self.actions.contains(&Action::ResourceDelete);
         if is_unread_release || deletes_definition {
             // Its objects, or its custom resources, can be in any namespace.
-            targets.extend(directory.gate_targets(cluster));
+            targets.extend(resources.gate_targets(cluster));
         }
         if matches!(self.tool, Some(Tool::ArgoCd(_))) && self.actions.len() == 1 {
             targets.clear();
@@ -83,8 +83,8 @@ impl Change {
         let further = argocd::further_namespaces(self);
         for application in applications.filter(|application| !application.is_null()) {
             let destination = &application["spec"]["destination"];
-            let Some(destination) = find_destination(destination, further.as_deref(), cluster, directory) else {
-                let all = directory.clusters().flat_map(|any| directory.gate_targets(any.id));
+            let Some(destination) = find_destination(destination, further.as_deref(), cluster, resources) else {
+                let all = resources.clusters().flat_map(|any| resources.gate_targets(any.id));
                 return (all.collect(), unread.or(Some(Obstacle::UnknownDestination)));
             };
             targets.extend(destination);
@@ -120,18 +120,18 @@ pub(crate) fn find_destination(
     destination: &Value,
     further: Option<&[&str]>,
     own: ClusterId,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Option<BTreeSet<Target>> {
     let names = ["name", "server"].map(|key| text(destination, &[key]).trim_end_matches('/'));
     let name = names.into_iter().find(|name| !name.is_empty())?;
-    let cluster = if OWN_CLUSTER.contains(&name) { own } else { directory.find_cluster(name)?.id };
-    let at = |namespace| directory.namespace_target(cluster, namespace);
-    let stops_hooks = |gate: &&GateSettings| {
-        directory.gate(own).is_none_or(|own| !own.sees_hooks() || (gate.sees_hooks() && gate.mode >= own.mode))
+    let cluster = if OWN_CLUSTER.contains(&name) { own } else { resources.find_cluster(name)?.id };
+    let at = |namespace| resources.namespace_target(cluster, namespace);
+    let stops_hooks = |gate: &&ClusterGateSettings| {
+        resources.gate(own).is_none_or(|own| !own.sees_hooks() || (gate.sees_hooks() && gate.mode >= own.mode))
     };
-    Some(match directory.gate(cluster).filter(stops_hooks).and(further) {
+    Some(match resources.gate(cluster).filter(stops_hooks).and(further) {
         Some(further) => further.iter().copied().chain([text(destination, &["namespace"])]).map(at).collect(),
-        None => directory.gate_targets(cluster),
+        None => resources.gate_targets(cluster),
     })
 }
 
@@ -148,12 +148,12 @@ pub(crate) fn namespace_of<'a>(object: &'a Value, default: &'a str) -> &'a str {
 
 impl Release {
     /// Returns the targets of the release's record, and of the objects that it applies or deletes.
-    pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> BTreeSet<Target> {
+    pub fn targets(&self, cluster: ClusterId, resources: &Resources) -> BTreeSet<Target> {
         let namespaces = self.all_objects().chain(self.dropped.objects()).map(|object| self.namespace_of(object));
         let namespaces = namespaces.chain([self.namespace.as_str()]);
-        let everywhere = self.deletes_definition().then(|| directory.gate_targets(cluster));
+        let everywhere = self.deletes_definition().then(|| resources.gate_targets(cluster));
         namespaces
-            .map(|name| directory.namespace_target(cluster, name))
+            .map(|name| resources.namespace_target(cluster, name))
             .chain(everywhere.into_iter().flatten())
             .collect()
     }

@@ -12,7 +12,7 @@ use crate::proposal::{find_destination, namespace_of};
 use crate::removals::DEFINITION_KIND;
 use crate::sync_notes::object_name;
 use governance::ids::ClusterId;
-use governance::{Directory, Target};
+use governance::{Resources, Target};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -47,9 +47,9 @@ impl<'a> SyncPlan<'a> {
     }
 
     /// Returns `None` if the Application's destination is unknown. `cluster` is the one whose gate was asked.
-    pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> Option<BTreeSet<Target>> {
+    pub fn targets(&self, cluster: ClusterId, resources: &Resources) -> Option<BTreeSet<Target>> {
         let destination = &self.change.new["spec"]["destination"];
-        find_destination(destination, self.namespaces().as_deref(), cluster, directory)
+        find_destination(destination, self.namespaces().as_deref(), cluster, resources)
     }
 
     /// Returns `None` if the sync can reach any namespace.

@@ -113,7 +113,7 @@ fn unreadable_event_is_shown_as_an_error_with_its_number() {
 
 #[test]
 fn unsigned_log_shows_the_reason_for_every_verification_status() {
-    let fault = Fault { sequence: 7, kind: FaultKind::Edited, says: "#7 is not what was recorded".to_owned() };
+    let fault = Fault { sequence: 7, kind: FaultKind::Edited, description: "#7 is not what was recorded".to_owned() };
     for (status, fault) in [
         (VerificationStatus::Unverified, None),
         (VerificationStatus::Intact, None),
@@ -207,7 +207,7 @@ fn event_shows_seconds_id_and_hash_for_comparison_with_an_export() {
 
 #[test]
 fn broken_log_shows_a_warning_a_link_to_the_fault_and_advice() {
-    let fault = Fault { sequence: 7, kind: FaultKind::Edited, says: "#7 is not what was recorded".to_owned() };
+    let fault = Fault { sequence: 7, kind: FaultKind::Edited, description: "#7 is not what was recorded".to_owned() };
     let known = VerificationView {
         status: VerificationStatus::Broken,
         count: 9,

@@ -40,7 +40,7 @@ fn session(state: SessionState, debt: Debt) -> SessionView {
         reason: "Checkout is **down**".into(),
         actions: vec![Action::ReleaseDeploy],
         scope: Vec::new(),
-        scope_says: "api / production".into(),
+        scope_description: "api / production".into(),
         tokens: Vec::new(),
         request: RequestId(Uuid::from_u128(42)),
         started_at: noon() - TimeDelta::minutes(10),

@@ -9,7 +9,7 @@ use app::components::settings::executors::{ExecutionSection, ExecutionSectionDat
 use app::moment::Moment;
 use chrono::TimeDelta;
 use governance::delivery::execution::{ExecutionState as S, GiveUpReason};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, MemberId};
 use governance::request::Request;
 use governance::samples::{API, EL, facts, noon, request_input};
@@ -177,22 +177,22 @@ fn failed_execution_shows_the_last_response_and_the_verbatim_report() {
     assert!(card.contains("<dd>The receiver answered 202.</dd>"), "{card}");
 }
 
-fn event(happening: &Happening) -> EventView {
+fn event(detail: &EventDetail) -> EventView {
     EventView {
         id: Uuid::from_u128(4),
         sequence: 7,
         at: noon(),
         actor: None,
         token: None,
-        kind: Some(happening.kind()),
+        kind: Some(detail.kind()),
         subject: "#42 release.deploy to api / production".into(),
         request: None,
         session: None,
         resource: None,
-        sentence: happening.sentence(),
-        text: happening.text().map(str::to_owned),
+        sentence: detail.sentence(),
+        text: detail.text().map(str::to_owned),
         prominent: false,
-        detail: serde_json::to_value(happening).unwrap()["detail"].clone(),
+        detail: serde_json::to_value(detail).unwrap()["detail"].clone(),
         hash: String::new(),
     }
 }
@@ -202,7 +202,7 @@ fn executor_timeout_is_not_shown_as_a_report_from_the_executor() {
     let why = GiveUpReason::Unreported { minutes: 30 };
     let executor = Some("project api".to_owned());
     let failed =
-        |given_up| event(&Happening::RequestFailed { detail: why.message(), executor: executor.clone(), given_up });
+        |given_up| event(&EventDetail::RequestFailed { detail: why.message(), executor: executor.clone(), given_up });
     assert_eq!(given_up_message(&[failed(None)]), None);
     let gave_up = given_up_message(&[failed(Some(why))]);
     let expected =
@@ -229,13 +229,14 @@ fn executor_timeout_is_not_shown_as_a_report_from_the_executor() {
 
 #[test]
 fn timeline_distinguishes_executor_reports_from_giving_up() {
-    let render = |happening: Happening| html(|| view! { <EventItem event=event(&happening) moment=moment() /> });
+    let render = |detail: EventDetail| html(|| view! { <EventItem event=event(&detail) moment=moment() /> });
     let executor = Some("project api".to_owned());
-    let succeeded = render(Happening::RequestSucceeded { detail: "**3** pods".into(), executor: executor.clone() });
+    let succeeded = render(EventDetail::RequestSucceeded { detail: "**3** pods".into(), executor: executor.clone() });
     assert!(succeeded.contains("<strong>The executor of project api</strong> reported success"), "{succeeded}");
     assert!(succeeded.contains("**3** pods"), "{succeeded}");
-    let failed =
-        |given_up| render(Happening::RequestFailed { detail: "too late".into(), executor: executor.clone(), given_up });
+    let failed = |given_up| {
+        render(EventDetail::RequestFailed { detail: "too late".into(), executor: executor.clone(), given_up })
+    };
     let (reported, late) = (failed(None), failed(Some(GiveUpReason::Unreported { minutes: 30 })));
     assert!(reported.contains("<strong>The executor of project api</strong> reported failure"), "{reported}");
     let expected = "<strong>Countersign</strong> gave up waiting for the executor of project api after 30 minutes";

@@ -2,13 +2,13 @@
 
 use crate::html::html;
 use app::AppError;
+use app::components::editor::{EDITOR_FIELD_LABELS, EditorPreview, PolicyPreviewCards};
 use app::components::policies::editor::{
     EditedVersion, NewPolicyDefaults, PickerSuggestion, PolicyEditor, PolicyEditorOptions,
 };
 use app::components::policies::{
     BindingTable, FindingNotices, FindingsSummary, InfeasibleNotice, PolicyList, PolicySummary, VersionComparisonCard,
 };
-use app::components::studio::{EDITOR_FIELD_LABELS, EditorPreview, PolicyPreviewCards};
 use app::form::FormState;
 use app::kit::Choice;
 use governance::authoring::analysis::{Change, PolicyFinding, PolicyFlaw, compare};
@@ -21,8 +21,8 @@ use governance::policy::{Mode, PolicyBody};
 use governance::samples::{ANA, PRODUCTION, SRE, facts, noon, production_gate_body};
 use governance::wire::Ref;
 use governance::wire::comparisons::ComparisonView;
+use governance::wire::editor::{Draft, EditorData};
 use governance::wire::policies::{BindingView, PolicyView};
-use governance::wire::studio::{Draft, EditorData};
 use governance::{Scope, Timestamp, Violation};
 use leptos::prelude::*;
 use service::policies::PendingChange;
@@ -52,7 +52,8 @@ fn policy() -> PolicyView {
         saved_by: Ref::new(Uuid::from_u128(4), "Di"),
         body: production_gate_body(),
         reminders_say: None,
-        quorum_says: "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead".to_owned(),
+        quorum_description: "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead"
+            .to_owned(),
         conditions_say: "always".to_owned(),
         approvers_say: "Everyone who can review requests (5 members)".to_owned(),
         bindings: vec![binding(Mode::Observe)],
@@ -202,14 +203,14 @@ fn editor_shows_findings_before_a_new_policy_is_saved() {
         code: PolicyFlaw::UnknownEnvironment,
         policy: Ref::new(Uuid::from_u128(1), "Gate"),
         other: None,
-        says: "No environment is named Pre-prod.".to_owned(),
+        description: "No environment is named Pre-prod.".to_owned(),
         advice: "Did you mean Pré-prod?".to_owned(),
     };
     let comparison = Some(ComparisonView {
         from: 0,
         to: None,
         change: Change::Same,
-        says: String::new(),
+        description: String::new(),
         weaker: None,
         stronger: None,
         fields: Vec::new(),
@@ -278,7 +279,7 @@ fn policy_list_links_a_pending_change_to_its_request() {
         policy: policy().id,
         request: RequestId(Uuid::from_u128(47)),
         number: 47,
-        says: "Bind to api / production".to_owned(),
+        description: "Bind to api / production".to_owned(),
     };
     let unbound = PolicyView { bindings: Vec::new(), ..policy() };
     let list = html(|| {
@@ -399,7 +400,7 @@ fn finding(code: PolicyFlaw, other: Option<&str>) -> PolicyFinding {
         code,
         policy: Ref::new(Uuid::from_u128(101), "Production Deploy Gate"),
         other: other.map(|name| Ref::new(Uuid::from_u128(102), name)),
-        says: "Strict applies everywhere this one does, and requires at least as much.".to_owned(),
+        description: "Strict applies everywhere this one does, and requires at least as much.".to_owned(),
         advice: "Archive it, or require something that Strict doesn't.".to_owned(),
     }
 }

@@ -81,7 +81,7 @@ fn replay() -> ReplayView {
     };
     let group = |difference: Difference, count, requests| ReplayGroup {
         difference,
-        says: difference.description().to_owned(),
+        description: difference.description().to_owned(),
         count,
         extra_approvals: None,
         requests,

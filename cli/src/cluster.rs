@@ -4,11 +4,11 @@ use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{BOLD, DIM, YELLOW};
 use crate::{Streams, exit, value_or_status};
 use clap::Subcommand;
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::support::names;
 use governance::wire::cluster_gates::{ConnectionBody, ConnectionView};
 use governance::wire::directory::ClusterView;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use std::io;
 
 /// The arguments of `cluster`.
@@ -49,7 +49,7 @@ pub fn run(Args { command: Command::Connect(args) }: &Args, streams: &mut Stream
         Ok(connected) => connected,
         Err(status) => return Ok(status),
     };
-    if let Gated::Pending { request, number } = connection.change {
+    if let ChangeOutcome::Pending { request, number } = connection.change {
         let (waiting, url) =
             (t!(common.waiting_for_approval, number), client.page_url(&format!("/approvals/{request}")));
         writeln!(streams.err, "{YELLOW}{waiting}{YELLOW:#}: {BOLD}{url}{BOLD:#}\n{}", t!(clusters.pending))?;
@@ -58,8 +58,8 @@ pub fn run(Args { command: Command::Connect(args) }: &Args, streams: &mut Stream
     streams.out.write_all(connection.configuration.unwrap_or_default().as_bytes())?;
     let (page, cluster) = (client.page_url(&format!("/settings/clusters/{}/gate", cluster.id)), cluster.slug);
     let state = match connection.mode {
-        GateMode::Enforce => t!(clusters.enforcing, cluster, page),
-        GateMode::Observe | GateMode::Off => t!(clusters.observing, cluster, page),
+        ClusterGateMode::Enforce => t!(clusters.enforcing, cluster, page),
+        ClusterGateMode::Observe | ClusterGateMode::Off => t!(clusters.observing, cluster, page),
     };
     writeln!(streams.err, "{state}\n{DIM}{}{DIM:#}", t!(clusters.limits))?;
     if connection.token.is_some() {

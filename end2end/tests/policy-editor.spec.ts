@@ -14,7 +14,7 @@ const previewButton = (page: Page) => page.getByRole("button", { name: "Preview"
 const activeIsland = (page: Page) => page.locator("[data-drawn]");
 
 const WASM_URL = "**/*.wasm";
-const EDITOR_WASM_URL = /studio.*\.wasm$/;
+const EDITOR_WASM_URL = /draft_preview.*\.wasm$/;
 const PREVIEW_URL = "**/forms/policies/draw";
 const OUTDATED_MESSAGE = "This preview shows your last valid changes.";
 const NOT_UPDATED_MESSAGE = "This preview is out of date. Press Preview to update it.";

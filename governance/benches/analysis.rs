@@ -17,7 +17,7 @@ use governance::organization::action::{ActionBody, Actions};
 use governance::organization::resources::{Cluster, Environment, Project};
 use governance::policy::{Approvers, Hours, PolicyBody, Quorum, Weekday};
 use governance::samples::noon;
-use governance::{Binding, Directory, Facts, Mode, Place, Policy, PolicySet};
+use governance::{Binding, Facts, Mode, Place, Policy, PolicySet, Resources};
 use organization::{ROLES, TEAMS, fastest_run, id, policy, pseudo_random, role, roster, team};
 use std::collections::BTreeSet;
 
@@ -26,8 +26,8 @@ const CLUSTERS: u64 = 10;
 const POLICIES: u64 = 50;
 const ACTIONS: u64 = 200;
 
-/// Builds a directory with a staging and a production environment per project. Clusters host half of them.
-fn directory() -> Directory {
+/// Builds resources with a staging and a production environment per project. Clusters host half of them.
+fn resources() -> Resources {
     let project = |number| Project {
         id: ProjectId(id(5, number)),
         slug: format!("project-{number}"),
@@ -53,7 +53,7 @@ fn directory() -> Directory {
         labels: Default::default(),
         gate: None,
     };
-    Directory::new((0..PROJECTS).map(project), (0..2 * PROJECTS).map(environment), (0..CLUSTERS).map(cluster))
+    Resources::new((0..PROJECTS).map(project), (0..2 * PROJECTS).map(environment), (0..CLUSTERS).map(cluster))
 }
 
 fn quorum(approvals: u32, distinct: u32, teams: &[u64], roles: &[u64]) -> Quorum {
@@ -101,7 +101,7 @@ fn build_facts(policy: fn(u64) -> Policy) -> Facts {
         mode: Mode::Enforce,
     });
     let policies = PolicySet { bindings: bindings.collect(), policies }.into();
-    Facts { roster: roster(), directory: directory(), policies, ..Facts::default() }
+    Facts { roster: roster(), resources: resources(), policies, ..Facts::default() }
 }
 
 /// Builds custom actions with a mix of target kinds.
@@ -127,7 +127,7 @@ fn with_custom_actions(facts: &Facts) -> Facts {
         let template = &mut policy.template;
         if number.is_multiple_of(2) { template.actions = half } else { template.except_actions = half }
     }
-    Facts { directory: facts.directory.clone().with_actions(actions), ..facts }
+    Facts { resources: facts.resources.clone().with_actions(actions), ..facts }
 }
 
 fn main() {
@@ -169,7 +169,7 @@ fn main() {
         let draft = DraftPreview::new(
             &body,
             &custom_facts.roster,
-            custom_facts.directory.actions(),
+            custom_facts.resources.actions(),
             custom_facts.settings.timezone,
             noon(),
         );

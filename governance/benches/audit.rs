@@ -56,7 +56,7 @@ fn entries(facts: &Facts) -> impl Iterator<Item = SealedEntry> {
         if sequence == 1 {
             evidence.prepend_changes(Evidence::baseline(facts).remove(0));
         }
-        let mut detail = json!(event.happening)["detail"].take();
+        let mut detail = json!(event.detail)["detail"].take();
         if !evidence.is_empty() {
             detail["evidence"] = json!(evidence);
         }
@@ -67,7 +67,7 @@ fn entries(facts: &Facts) -> impl Iterator<Item = SealedEntry> {
             at: event_time(sequence),
             actor: event.actor.member_id(),
             token: None,
-            kind: event.happening.kind().key().to_owned(),
+            kind: event.detail.kind().key().to_owned(),
             subject: event.subject,
             target: event.target,
             request: event.request,

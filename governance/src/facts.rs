@@ -1,7 +1,7 @@
 //! A snapshot of one organization's state, which is the input to every decision.
 
 use crate::organization::people::Roster;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::PolicySet;
 use crate::support::sessions::{Limits, Sessions};
 use crate::support::shared::Shared;
@@ -74,7 +74,7 @@ pub struct Facts {
     /// The people: members, teams and roles.
     pub roster: Roster,
     /// The places and actions: projects, environments and clusters, with their freezes and schedules.
-    pub directory: Directory,
+    pub resources: Resources,
     /// The current versions of all unarchived policies, and their bindings.
     pub policies: Shared<PolicySet>,
     /// The break-glass sessions whose end isn't recorded yet.

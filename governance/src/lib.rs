@@ -39,8 +39,8 @@
 //! ```
 //!
 //! - The [`Roster`] in the facts has an organization's people: its members, teams and roles.
-//! - The [`Directory`] has what they act on: its projects, environments, clusters and actions.
-//! - A [`Happening`](event::Happening) is the content of an event, such as "approved", without who and when.
+//! - The [`Resources`] has what they act on: its projects, environments, clusters and actions.
+//! - A [`EventDetail`](event::EventDetail) is the content of an event, such as "approved", without who and when.
 //!
 //! # The core
 //!
@@ -122,7 +122,7 @@ pub use gate::{Gate, GateDecision};
 pub use organization::action::{Action, ActionType, Category, Executor, Risk};
 pub use organization::factor::{Confirmation, Factor};
 pub use organization::people::{CodeHost, Member, OrgRole, Permission, Requesters, Roster, ServiceAccount, Team};
-pub use organization::resources::{Cluster, Directory, Environment, Project, Target};
+pub use organization::resources::{Cluster, Environment, Project, Resources, Target};
 pub use payloads::payload::{Digest, Payload};
 pub use policy::{Binding, Mode, Place, Policy, PolicySet, Scope, Template};
 pub use refusal::{Refusal, Violation};

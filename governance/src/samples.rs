@@ -4,7 +4,7 @@
 use crate::break_glass::Sessions;
 use crate::ids::{BindingId, ClusterId, EnvironmentId, MemberId, OrgRoleId, ProjectId, RequestId, TeamId, TemplateId};
 use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
-use crate::organization::resources::{Cluster, Directory, Environment, Project, Target};
+use crate::organization::resources::{Cluster, Environment, Project, Resources, Target};
 use crate::policy::draft::QuorumBody;
 use crate::policy::{Binding, Conditions, Mode, Place, Policy, PolicyBody, PolicySet, Quorum, Scope, Template};
 use crate::request::RequestInput;
@@ -82,7 +82,7 @@ pub fn roster() -> Roster {
 }
 
 /// Returns the sample project, its environments and the cluster.
-pub fn directory() -> Directory {
+pub fn resources() -> Resources {
     let environment = |id, name: &str, cluster| Environment {
         id,
         project: API,
@@ -93,7 +93,7 @@ pub fn directory() -> Directory {
         labels: Default::default(),
         counts_as: None,
     };
-    Directory::new(
+    Resources::new(
         [Project { id: API, slug: "api".into(), name: "API".into(), aliases: Vec::new() }],
         [environment(STAGING, "staging", None), environment(PRODUCTION, "production", Some(EU_1))],
         [Cluster {
@@ -180,7 +180,7 @@ pub fn facts_with(policies: impl IntoIterator<Item = (Policy, Place)>) -> Facts 
     Facts {
         settings: Settings::default(),
         roster: roster(),
-        directory: directory(),
+        resources: resources(),
         policies: set.into(),
         sessions: Sessions::default(),
     }

@@ -69,14 +69,14 @@ async fn stream_sends_counts_then_events_and_resumes_after_reconnect() {
     assert_eq!((numbers.events.len(), numbers.counts.waiting), (0, 0));
     open_request(&site, &owner, "api").await;
     let (_, news) = next_update(&mut stream).await.unwrap();
-    assert!(news.events[0].says.starts_with("Di opened the request"), "{news:?}");
+    assert!(news.events[0].description.starts_with("Di opened the request"), "{news:?}");
     drop(stream);
 
     open_request(&site, &owner, "web").await;
     // `Last-Event-ID` takes precedence over the `since` parameter that the page was rendered with.
     let (_, mut stream) = subscribe(&site, &cookie, "/live?since=999999", Some(&first)).await;
     let (_, missed) = next_update(&mut stream).await.unwrap();
-    let opened = missed.events.iter().filter(|event| event.says.contains("opened")).count();
+    let opened = missed.events.iter().filter(|event| event.description.contains("opened")).count();
     assert_eq!(opened, 2, "{missed:?}");
 }
 

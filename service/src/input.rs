@@ -2,7 +2,7 @@
 
 use email_address::{EmailAddress, Options};
 use governance::organization::labels::{self, Labels};
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::support::fields::{self, required_line};
 use governance::timing::zone::Tz;
 use governance::{FieldErrors, Place};
@@ -87,10 +87,10 @@ pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &s
 }
 
 /// Validates the labels of an environment or a cluster. `None` keeps the current labels.
-pub fn labels(errors: &mut FieldErrors, place: Place, requested: Option<&Labels>, directory: &Directory) -> Labels {
+pub fn labels(errors: &mut FieldErrors, place: Place, requested: Option<&Labels>, resources: &Resources) -> Labels {
     match requested {
         Some(requested) => labels::validate(errors, "labels", requested),
-        None => directory.labels(place).clone(),
+        None => resources.labels(place).clone(),
     }
 }
 

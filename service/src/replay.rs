@@ -38,7 +38,7 @@ pub async fn replay_policy(
     let days = validate_days(body.days)?;
     let (version, template) = match (&body.policy, body.version) {
         (Some(_), Some(_)) => return Err(Error::field("version", t!(policies.version_or_draft))),
-        (Some(draft), None) => (None, draft.check_for_save(&facts.roster, facts.directory.actions())?),
+        (Some(draft), None) => (None, draft.check_for_save(&facts.roster, facts.resources.actions())?),
         (None, requested) => {
             let requested = requested.unwrap_or(stored.current.version);
             let saved = policies::find_version(&tx, id, requested).await.map_err(|error| match error {
@@ -71,10 +71,10 @@ pub async fn replay_draft(system: &System, caller: &Caller, body: &DraftReplayBo
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let days = validate_days(body.days)?;
-    let template = body.policy.check_for_save(&facts.roster, facts.directory.actions())?;
+    let template = body.policy.check_for_save(&facts.roster, facts.resources.actions())?;
     let places = match &body.places {
         Some(requested_places) => resolve_places(requested_places, &template, &facts)?,
-        None => Place::all(template.scope, &facts.directory),
+        None => Place::all(template.scope, &facts.resources),
     };
     let policy = Policy { id: TemplateId(Uuid::nil()), version: 0, template };
     let run = ReplayJob { policy, version: None, stored_id: None, places, observed: 0, days };
@@ -113,7 +113,7 @@ fn resolve_places(requested: &[PlaceBody], template: &Template, facts: &Facts) -
     let mut errors = FieldErrors::default();
     let mut found = BTreeSet::new();
     for (index, body) in requested.iter().enumerate() {
-        match resolve_place(body, &facts.directory) {
+        match resolve_place(body, &facts.resources) {
             Ok(place) if place.scope() == template.scope => {
                 found.insert(place);
             }
@@ -183,7 +183,7 @@ impl ReplayJob {
             until,
             name: run.policy.template.name.clone(),
             version: run.version,
-            places: run.places.iter().map(|place| place.name(&facts.directory)).collect(),
+            places: run.places.iter().map(|place| place.name(&facts.resources)).collect(),
             observed: run.observed,
             requests: tally.seen,
             gone: tally.gone,
@@ -206,7 +206,7 @@ async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) ->
         &governance::authoring::replay::DifferenceGroup,
     )| ReplayGroup {
         difference: *difference,
-        says: group.describe(*difference),
+        description: group.describe(*difference),
         extra_approvals: group.extra_approvals,
         count: group.count,
         requests: (group.listed.iter())

@@ -9,7 +9,7 @@ use crate::store::requests::retention as store;
 use crate::{Caller, Error, OrInternal, System};
 use chrono::Months;
 use governance::audit::{Hash, SignedPayloads};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::RequestId;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::directory::TokenScope;
@@ -38,8 +38,8 @@ pub async fn change(system: &System, caller: &Caller, retention: Retention) -> R
         store::save_settings(&tx, caller.organization, after).await?;
         let name = organizations::reference(&tx, caller.organization).await?.name;
         let change = t!(directory.changed_retention, after = after.describe(), before = before.describe());
-        let happening = Happening::OrganizationChanged { change };
-        events::record(&tx, system, caller, t!(subjects.organization, name), happening).await?;
+        let detail = EventDetail::OrganizationChanged { change };
+        events::record(&tx, system, caller, t!(subjects.organization, name), detail).await?;
     }
     tx.commit().await?;
     Ok(after)
@@ -139,9 +139,9 @@ pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Er
     organizations::lock(&tx, organization.id).await?;
     let count = store::purge_payloads(&tx, &ids, *months, system.now()).await?;
     if count > 0 {
-        let happening = Happening::PayloadsRemoved { count, months: *months };
+        let detail = EventDetail::PayloadsRemoved { count, months: *months };
         let subject = t!(subjects.organization, name = organization.name);
-        events::record_as(&tx, system, organization.id, Actor::System, subject, happening).await?;
+        events::record_as(&tx, system, organization.id, Actor::System, subject, detail).await?;
     }
     tx.commit().await?;
     system.store.empty_write_ahead_log().await;

@@ -37,7 +37,7 @@ pub async fn simulate(
     authorize(&tx, caller).await?;
     // Ignore break-glass sessions: the current ones don't apply to a simulated time.
     let mut facts = Facts { sessions: Sessions::default(), ..facts::load(&tx, caller.organization).await? };
-    if let Ok(action) = facts.directory.actions().find(&body.action) {
+    if let Ok(action) = facts.resources.actions().find(&body.action) {
         facts = facts::add_deleted_for(&tx, caller.organization, action, facts).await?;
     }
     drop(tx);

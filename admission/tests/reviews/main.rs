@@ -14,7 +14,7 @@ mod secrets;
 mod tolerances;
 
 use admission::{Allowance, ArgoCdAccounts, Change, Classified, Context, Review, SecretKey};
-use governance::organization::resources::GateSettings;
+use governance::organization::resources::ClusterGateSettings;
 use serde_json::Value;
 use std::fs;
 use std::path::PathBuf;
@@ -61,7 +61,7 @@ fn classify_with(review: &Value, has_tolerances: bool) -> Classified {
         &review,
         Context {
             secret_key: &KEY,
-            argocd: &ArgoCdAccounts::for_gate(&GateSettings::default()),
+            argocd: &ArgoCdAccounts::for_gate(&ClusterGateSettings::default()),
             allowance: &Allowance::new(MAX_BYTES),
             has_tolerances,
             has_release_tolerances: has_tolerances,

@@ -36,7 +36,7 @@ pub fn AppLayout(
     let alarm = viewer.audit_fault.clone().map(|fault| {
         view! {
             <Notice tone=Tone::Danger title=t!(frame.audit_broken_title, sequence = fault.sequence)>
-                <p>{fault.says} ". " <a class="link" href="/audit">{t!(frame.audit_broken_link)}</a></p>
+                <p>{fault.description} ". " <a class="link" href="/audit">{t!(frame.audit_broken_link)}</a></p>
             </Notice>
         }
     });

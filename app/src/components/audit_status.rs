@@ -53,7 +53,7 @@ pub fn AuditStatus(verification: VerificationView, moment: Moment) -> impl IntoV
             view! {
                 <Notice tone=Tone::Danger title=t!(audit.broken_title, number = sequence)>
                     <div class="grid gap-2">
-                        <p>{fault.says} "." {found} " " {verified_range}</p>
+                        <p>{fault.description} "." {found} " " {verified_range}</p>
                         <p class="font-semibold">{t!(audit.advice_title)}</p>
                         <ol class="list-decimal ps-5 grid gap-1">
                             <li><a class="link" href=event_href>{t!(audit.advice_check, number = sequence)}</a></li>

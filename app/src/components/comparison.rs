@@ -11,7 +11,7 @@ use crate::kit::{Fact, Facts, Notice, Tone};
 /// Shows the change in strength, example requests that demonstrate it, and the analysis findings for the new version.
 #[component]
 pub fn StrengthComparison(comparison: ComparisonView) -> impl IntoView {
-    let ComparisonView { change, says, weaker, stronger, fields, findings, .. } = comparison;
+    let ComparisonView { change, description, weaker, stronger, fields, findings, .. } = comparison;
     let (tone, title) = match change {
         Change::Same => (Tone::Neutral, t!(policies.comparison_same)),
         Change::Weaker => (Tone::Warn, t!(policies.comparison_weaker)),
@@ -20,19 +20,19 @@ pub fn StrengthComparison(comparison: ComparisonView) -> impl IntoView {
         Change::Undecided => (Tone::Warn, t!(policies.comparison_undecided)),
     };
     let both = change == Change::Both;
-    let example = |word: &'static str, says: String| {
-        view! { <li>{both.then(|| view! { <strong>{word}": "</strong> })}{says}</li> }
+    let example = |word: &'static str, description: String| {
+        view! { <li>{both.then(|| view! { <strong>{word}": "</strong> })}{description}</li> }
     };
     let examples: Vec<_> = weaker
-        .map(|one| example(t!(policies.example_weaker), one.says))
+        .map(|one| example(t!(policies.example_weaker), one.description))
         .into_iter()
-        .chain(stronger.map(|one| example(t!(policies.example_stronger), one.says)))
+        .chain(stronger.map(|one| example(t!(policies.example_stronger), one.description)))
         .collect();
     let examples = (!examples.is_empty()).then(|| view! { <ul>{examples}</ul> });
     let strength = (!fields.is_empty()).then(|| {
         view! {
             <Notice tone title>
-                <p>{says}</p>
+                <p>{description}</p>
                 {examples}
             </Notice>
         }
@@ -49,7 +49,7 @@ fn DraftFindings(findings: Vec<PolicyFinding>) -> impl IntoView {
     let notices = findings.into_iter().map(|finding| {
         view! {
             <Notice tone=Tone::Warn title=finding.code.title()>
-                <p>{finding.says} " " {finding.advice}</p>
+                <p>{finding.description} " " {finding.advice}</p>
             </Notice>
         }
     });

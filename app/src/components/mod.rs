@@ -12,6 +12,7 @@ pub mod break_glass;
 pub mod comparison;
 #[cfg(feature = "ssr")]
 pub(crate) mod datalist;
+pub mod editor;
 #[cfg(feature = "ssr")]
 pub mod events;
 #[cfg(feature = "ssr")]
@@ -48,7 +49,6 @@ pub mod settings;
 pub mod shell;
 #[cfg(feature = "ssr")]
 pub mod simulations;
-pub mod studio;
 #[cfg(feature = "ssr")]
 pub mod zones;
 

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use governance::ids::RequestId;
 use governance::request::Verdict;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use leptos::prelude::*;
 use leptos::server_fn::ServerFn;
 use serde::{Deserialize, Serialize};
@@ -126,11 +126,13 @@ pub fn redirect_with_draft(path: &str, draft: String) {
 
 /// Redirects to `page` after an action that can require approval. The page shows `notice` if the action ran, or links
 /// to the pending request (`?waits=…`).
-pub fn redirect_after_gate(outcome: &Gated, page: &str, notice: &str) {
+pub fn redirect_after_gate(outcome: &ChangeOutcome, page: &str, notice: &str) {
     let separator = if page.contains('?') { '&' } else { '?' };
     match outcome {
-        Gated::Done { .. } => redirect_with_notice(page, notice),
-        Gated::Pending { request, .. } => redirect_with_notice(&format!("{page}{separator}waits={request}"), ""),
+        ChangeOutcome::Done { .. } => redirect_with_notice(page, notice),
+        ChangeOutcome::Pending { request, .. } => {
+            redirect_with_notice(&format!("{page}{separator}waits={request}"), "")
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use governance::support::names::sort_key;
-use governance::wire::studio::{EditorData, StudioFacts};
+use governance::wire::editor::{EditorData, EditorFacts};
 use governance::{Roster, Timestamp};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -12,7 +12,7 @@ use leptos::web_sys::js_sys::Date;
 
 use super::dom::fetch_text;
 use super::name_picker::MEMBERS_DATALIST_ID;
-use crate::components::studio::EditorPreview;
+use crate::components::editor::EditorPreview;
 use crate::form;
 use crate::server_functions::policies::editor_facts::LoadEditorFacts;
 use crate::server_functions::policies::form::PolicyForm;
@@ -53,7 +53,7 @@ fn suggest_members(roster: &Roster) -> Option<()> {
 
 /// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_editor_facts` also encodes
 /// arguments and decodes refusals, which would make the wasm larger.
-async fn load() -> Option<StudioFacts> {
+async fn load() -> Option<EditorFacts> {
     // The server's base path, if its public URL has one.
     let base = document().document_element().and_then(|page| page.get_attribute("data-base")).unwrap_or_default();
     let post = RequestInit::new();
@@ -64,14 +64,14 @@ async fn load() -> Option<StudioFacts> {
 /// The organization's facts, converted to the types that policy evaluation uses.
 pub(super) struct PreviewContext {
     data: EditorData,
-    facts: StudioFacts,
+    facts: EditorFacts,
     /// The browser's clock when the facts arrived, in milliseconds. Only elapsed time is used, because the clock can be
     /// wrong.
     fetched_at_ms: f64,
 }
 
 impl PreviewContext {
-    fn new(facts: StudioFacts) -> Self {
+    fn new(facts: EditorFacts) -> Self {
         Self { data: facts.to_editor_data(), facts, fetched_at_ms: Date::now() }
     }
 

@@ -11,7 +11,7 @@ use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::Element;
 
 use super::dom::find;
-use crate::components::studio::{EDITOR_FIELD_LABELS, message_with_labels};
+use crate::components::editor::{EDITOR_FIELD_LABELS, message_with_labels};
 use crate::form::form_state::{field_message, summary_message};
 use crate::kit::error_summary::default_title;
 

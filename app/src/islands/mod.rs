@@ -16,6 +16,7 @@ pub mod audit_timeline;
 pub mod choice_filter;
 pub mod decision;
 mod dom;
+pub mod editor;
 pub mod export_verifier;
 mod facts;
 mod inline_errors;
@@ -23,7 +24,6 @@ pub mod list_keys;
 pub mod name_picker;
 pub(crate) mod off_hours;
 pub mod selection;
-pub mod studio;
 
 use leptos::prelude::*;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use governance::FieldErrors;
 use governance::ids::{ClusterId, RequestId};
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::support::visible::one_line;
 use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateInput};
 use leptos::prelude::*;
@@ -28,8 +28,8 @@ pub struct SeenUserChoice {
 #[server(endpoint = "cluster-gates/update")]
 pub async fn update_gate(
     id: ClusterId,
-    mode: GateMode,
-    #[server(rename = "shownMode")] shown_mode: GateMode,
+    mode: ClusterGateMode,
+    #[server(rename = "shownMode")] shown_mode: ClusterGateMode,
     #[server(default)] tolerances: bool,
     #[server(default)] seen: BTreeMap<String, SeenUserChoice>,
     #[server(default)] namespaces: String,

@@ -2,7 +2,7 @@
 
 use governance::ids::ProjectId;
 use governance::wire::directory::ProjectBody;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::project_lists::ProjectListBody;
 use leptos::prelude::*;
 use service::Idempotency;
@@ -92,10 +92,10 @@ pub async fn update_project(
 /// Deletes a project with its environments and bindings, immediately or after approval if a policy requires it.
 #[server(endpoint = "projects/delete")]
 pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) -> Result<(), AppError> {
-    let gated = service::requests::gated::delete_project(&system()?, &caller().await?, id, &reason).await?;
-    match gated {
-        Gated::Done { .. } => form::redirect_with_notice("/environments", t!(projects.deleted)),
-        Gated::Pending { request, .. } => {
+    let outcome = service::requests::gated::delete_project(&system()?, &caller().await?, id, &reason).await?;
+    match outcome {
+        ChangeOutcome::Done { .. } => form::redirect_with_notice("/environments", t!(projects.deleted)),
+        ChangeOutcome::Pending { request, .. } => {
             form::redirect_with_notice(&format!("/settings/projects/{id}?waits={request}"), "")
         }
     }

@@ -23,7 +23,7 @@ pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dy
     writeln!(
         out,
         "  {}",
-        t!(break_glass.covers, actions = join_names(&actions), scope = sanitize(&session.scope_says))
+        t!(break_glass.covers, actions = join_names(&actions), scope = sanitize(&session.scope_description))
     )?;
     if !session.tokens.is_empty() {
         let tokens: Vec<String> = session.tokens.iter().map(|token| sanitize(&token.name)).collect();

@@ -7,7 +7,7 @@ use crate::output::{BOLD, DIM, GREEN, OutputFormat, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::Digest;
 use governance::authoring::policy_file::Plan;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde::Serialize;
 use std::io;
 
@@ -43,7 +43,7 @@ struct ApplyResult {
     plan: Plan,
     /// Whether the changes were applied or need approval.
     #[serde(flatten)]
-    gated: Gated,
+    outcome: ChangeOutcome,
     /// The URL of the request, if the changes need approval.
     #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
@@ -63,18 +63,20 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         plan::print_plan(&plan, streams.out)?;
         plan::print_warnings(&plan, streams.err)?;
     }
-    let gated = match sources.value_or_status(apply_plan(args, &sources, &plan, &client), streams)? {
-        Ok(gated) => gated,
+    let outcome = match sources.value_or_status(apply_plan(args, &sources, &plan, &client), streams)? {
+        Ok(outcome) => outcome,
         Err(status) => return Ok(status),
     };
-    let pending = match &gated {
-        Gated::Done { .. } => None,
-        Gated::Pending { request, number } => Some((client.page_url(&format!("/approvals/{request}")), *number)),
+    let pending = match &outcome {
+        ChangeOutcome::Done { .. } => None,
+        ChangeOutcome::Pending { request, number } => {
+            Some((client.page_url(&format!("/approvals/{request}")), *number))
+        }
     };
     let status = if pending.is_some() { exit::PENDING } else { exit::SUCCESS };
     match (args.output, pending) {
         (OutputFormat::Json, pending) => {
-            write_json(streams.out, &ApplyResult { plan, gated, url: pending.map(|(url, _)| url) })?
+            write_json(streams.out, &ApplyResult { plan, outcome, url: pending.map(|(url, _)| url) })?
         }
         (OutputFormat::Human, Some((url, number))) => {
             writeln!(
@@ -91,7 +93,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 /// Applies the files. Sends the digest of the state that was planned against, so that only the planned changes apply.
-fn apply_plan(args: &Args, sources: &PolicySources, plan: &Plan, client: &Client) -> Result<Gated, CliFailure> {
+fn apply_plan(args: &Args, sources: &PolicySources, plan: &Plan, client: &Client) -> Result<ChangeOutcome, CliFailure> {
     let base = args.base.unwrap_or(plan.base).to_string();
     let prune = args.prune.to_string();
     let confirm = args.confirm.map(|confirm| confirm.to_string());

@@ -4,7 +4,7 @@ use crate::client::{Client, ServerArgs, present_params};
 use crate::output::{BOLD, GREEN, OutputFormat, RED, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::authoring::analysis::ApprovalNeed;
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::support::visible::sanitize;
 use governance::wire::coverage::{CoverageItem, CoverageView};
 use std::io::{self, Write};
@@ -68,9 +68,9 @@ fn print_table(CoverageView { action, items, .. }: &CoverageView, out: &mut dyn 
             ApprovalNeed::Sometimes => YELLOW,
             ApprovalNeed::Never => RED,
         };
-        let gap = protection.gap.iter().map(|gap| gap.says.as_str());
+        let gap = protection.gap.iter().map(|gap| gap.description.as_str());
         let frozen = protection.frozen.as_ref().map(|_| t!(policies.frozen));
-        let gate = gate.filter(|mode| *mode != GateMode::Enforce).map(|_| t!(policies.gate_not_enforced));
+        let gate = gate.filter(|mode| *mode != ClusterGateMode::Enforce).map(|_| t!(policies.gate_not_enforced));
         let notes: Vec<&str> = frozen
             .into_iter()
             .chain(gate)

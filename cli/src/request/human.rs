@@ -88,7 +88,7 @@ pub(super) fn print_with(
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
     request.context.progress.iter().try_for_each(|progress| print_progress(progress, &request.policies, out))?;
     if let Some(finish) = request.finish.as_ref().filter(|finish| !finish.members.is_empty()) {
-        writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)))?;
+        writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = sanitize(&finish.description)))?;
     }
     print_warnings(request, out)?;
     further.checks.iter().try_for_each(|line| writeln!(out, "  {line}"))?;
@@ -180,7 +180,7 @@ fn print_options(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
             .map(|ticket| t!(requests.ticket, ticket = ticket.url.as_ref().unwrap_or(&ticket.reference))),
     );
     lines.extend(request.artifact.as_ref().map(|artifact| t!(requests.artifact, artifact)));
-    lines.extend(request.promotion.iter().filter(|step| step.met).map(|step| format!("✓ {}", step.says)));
+    lines.extend(request.promotion.iter().filter(|step| step.met).map(|step| format!("✓ {}", step.description)));
     lines.extend(start_notice(request).filter(|_| request.state == StateName::Pending));
     lines.iter().try_for_each(|line| writeln!(out, "  {DIM}{}{DIM:#}", sanitize(line)))
 }

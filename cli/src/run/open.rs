@@ -167,7 +167,7 @@ impl RunContext<'_> {
         }
         let finish = finish.as_ref().filter(|finish| !finish.members.is_empty());
         if let (StateName::Pending, Some(finish)) = (state, finish) {
-            self.progress.log(&t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)));
+            self.progress.log(&t!(requests.can_be_approved_by, approvers = sanitize(&finish.description)));
         }
         if let Some(notice) = token_not_covered_notice(&request) {
             self.progress.log(&format!("{YELLOW}{notice}{YELLOW:#}"));

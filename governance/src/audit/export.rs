@@ -76,7 +76,11 @@ pub struct Writer {
 enum NonEventLine<'a> {
     Omitted(&'a OmittedEvents),
     Checkpoint(&'a Checkpoint),
-    Unreadable { sequence: u64, says: &'a str },
+    Unreadable {
+        sequence: u64,
+        #[serde(rename = "says")]
+        description: &'a str,
+    },
 }
 
 impl Writer {
@@ -118,7 +122,7 @@ impl Writer {
     /// number. A verifier treats this line as a fault, but people can still read the lines after it.
     pub fn unreadable(&mut self, sequence: u64, message: &str) {
         self.flush_omitted();
-        self.write_line(to_json(&NonEventLine::Unreadable { sequence, says: message }));
+        self.write_line(to_json(&NonEventLine::Unreadable { sequence, description: message }));
     }
 
     /// Writes the checkpoint of the last written or omitted event.

@@ -6,18 +6,19 @@ use std::fmt;
 /// The first fault in a log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[error("{says}")]
+#[error("{description}")]
 pub struct Fault {
     /// The number of the first affected event.
     pub sequence: u64,
     pub kind: FaultKind,
     /// A human-readable message, without a final period.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
 }
 
 impl Fault {
     pub(super) fn new(sequence: u64, kind: FaultKind, message: impl Into<String>) -> Self {
-        Self { sequence, kind, says: message.into() }
+        Self { sequence, kind, description: message.into() }
     }
 
     /// Creates the fault for a log that lacks all events from `missing` onward. `reason` follows a colon in the

@@ -44,10 +44,10 @@ impl OmittedEvents {
 
 /// The error for text that isn't a valid export line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{says}")]
+#[error("{description}")]
 pub struct BadLine {
     /// The error message.
-    pub says: String,
+    pub description: String,
     /// Whether the line is truncated.
     pub cut: bool,
 }
@@ -85,7 +85,8 @@ struct ReportedDefect {
     #[serde(rename = "sequence")]
     _sequence: u64,
     /// The server's description of the defect.
-    says: String,
+    #[serde(rename = "says")]
+    description: String,
 }
 
 #[derive(Deserialize)]
@@ -96,8 +97,8 @@ impl Line {
     /// Parses a line, with or without its trailing newline. Rejects duplicate keys.
     pub fn read(text: &[u8]) -> Result<Self, BadLine> {
         let raw: RawLine = serde_json::from_slice(text)
-            .map_err(|error| BadLine { says: error.to_string(), cut: error.is_eof() && !text.is_empty() })?;
-        raw.into_line().map_err(|says| BadLine { says, cut: false })
+            .map_err(|error| BadLine { description: error.to_string(), cut: error.is_eof() && !text.is_empty() })?;
+        raw.into_line().map_err(|description| BadLine { description, cut: false })
     }
 }
 
@@ -105,7 +106,7 @@ impl RawLine {
     fn into_line(self) -> Result<Line, String> {
         let has_no_event_fields = !self.has_event_fields();
         match self {
-            Self { unreadable: Some(defect), .. } => Err(defect.says),
+            Self { unreadable: Some(defect), .. } => Err(defect.description),
             Self { omitted: None, checkpoint: None, .. } => self.into_event(),
             Self { omitted: Some(omitted_events), checkpoint: None, .. } if has_no_event_fields => {
                 omitted_events.validate().map(Line::Omitted)

@@ -33,7 +33,8 @@ pub struct Finding {
     /// Whether the check passed.
     pub holds: bool,
     /// A description of the result.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// The nested checks that explain the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(no_recursion))]
@@ -43,7 +44,7 @@ pub struct Finding {
 impl Finding {
     /// Creates a finding without nested findings.
     pub fn new(rule: Rule, holds: bool, message: impl Into<String>) -> Self {
-        Self { rule, holds, says: message.into(), because: Vec::new() }
+        Self { rule, holds, description: message.into(), because: Vec::new() }
     }
 
     /// Appends nested findings that explain this one.

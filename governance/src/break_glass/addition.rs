@@ -29,9 +29,9 @@ impl Session {
         at: Timestamp,
     ) -> Option<SessionTransition> {
         self.grant = Some(wider).filter(|wider| *wider == wider.with(&self.grant))?;
-        let happening = self.start_happening(reason, number, &facts.directory);
+        let detail = self.start_detail(reason, number, &facts.resources);
         let holder = facts.roster.member_name(self.holder);
         let actor = Actor::member(self.holder);
-        Some(SessionTransition::new(self, holder, actor, at, happening))
+        Some(SessionTransition::new(self, holder, actor, at, detail))
     }
 }

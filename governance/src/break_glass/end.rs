@@ -2,7 +2,7 @@
 
 use super::{Session, SessionEnd, SessionTransition, is_holder_authorized};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::people::{Permission, Roster};
@@ -37,9 +37,9 @@ impl Session {
         self.check_can_revoke(by, &facts.roster, at)?;
         let because = because.trim().to_owned();
         self.end = Some(SessionEnd::new(at, Some((by, because.clone())), facts));
-        let happening = Happening::BreakGlassRevoked { because, seconds: self.length().num_seconds() };
+        let detail = EventDetail::BreakGlassRevoked { because, seconds: self.length().num_seconds() };
         let holder = facts.roster.member_name(self.holder).to_owned();
-        Ok(SessionTransition::new(self, &holder, Actor::member(by), at, happening))
+        Ok(SessionTransition::new(self, &holder, Actor::member(by), at, detail))
     }
 
     /// Ends the session if its holder was deactivated or lost the permission ([`is_holder_authorized`]), so that it
@@ -62,8 +62,8 @@ impl Session {
             Some(_) => format!("{holder} lost the permission {}", Permission::BreakGlassInitiate.key()),
         };
         self.end = Some(SessionEnd::new(at, by.member_id().map(|by| (by, because.clone())), facts));
-        let happening = Happening::BreakGlassRevoked { because, seconds: self.length().num_seconds() };
-        Some(SessionTransition::new(self, &holder, by, at, happening))
+        let detail = EventDetail::BreakGlassRevoked { because, seconds: self.length().num_seconds() };
+        Some(SessionTransition::new(self, &holder, by, at, detail))
     }
 
     /// Ends a session from before a restore at `restored_at`, because someone might have ended it after the backup.
@@ -79,9 +79,9 @@ impl Session {
         }
         self.end = Some(SessionEnd::new(at, None, facts));
         let because = t!(events.ended_by_restore).to_owned();
-        let happening = Happening::BreakGlassRevoked { because, seconds: self.length().num_seconds() };
+        let detail = EventDetail::BreakGlassRevoked { because, seconds: self.length().num_seconds() };
         let holder = facts.roster.member_name(self.holder).to_owned();
-        Some(SessionTransition::new(self, &holder, Actor::System, at, happening))
+        Some(SessionTransition::new(self, &holder, Actor::System, at, detail))
     }
 
     /// Records the session's expiry. The end time is `ends_at`, even if this is called later. Returns `None` if the
@@ -91,8 +91,8 @@ impl Session {
             return None;
         }
         self.end = Some(SessionEnd::new(self.ends_at, None, facts));
-        let happening = Happening::BreakGlassExpired { seconds: self.length().num_seconds() };
+        let detail = EventDetail::BreakGlassExpired { seconds: self.length().num_seconds() };
         let holder = facts.roster.member_name(self.holder).to_owned();
-        Some(SessionTransition::new(self, &holder, Actor::System, at, happening))
+        Some(SessionTransition::new(self, &holder, Actor::System, at, detail))
     }
 }

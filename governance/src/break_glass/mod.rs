@@ -22,16 +22,16 @@ pub use review::{FollowUp, SessionReviewReport};
 pub use start::NewSession;
 
 use crate::Timestamp;
-use crate::event::{Actor, Event, Happening};
+use crate::event::{Actor, Event, EventDetail};
 use crate::ids::MemberId;
 
 /// Returns the member that an event concerns: the holder for a session's end or review, or a follow-up's owner.
-const fn affected_member(session: &Session, happening: &Happening) -> Option<MemberId> {
-    match happening {
-        Happening::BreakGlassRevoked { .. }
-        | Happening::BreakGlassExpired { .. }
-        | Happening::BreakGlassReviewed { .. } => Some(session.holder),
-        Happening::FollowUpAsked { owner, .. } | Happening::FollowUpOverdue { owner, .. } => Some(owner.id),
+const fn affected_member(session: &Session, detail: &EventDetail) -> Option<MemberId> {
+    match detail {
+        EventDetail::BreakGlassRevoked { .. }
+        | EventDetail::BreakGlassExpired { .. }
+        | EventDetail::BreakGlassReviewed { .. } => Some(session.holder),
+        EventDetail::FollowUpAsked { owner, .. } | EventDetail::FollowUpOverdue { owner, .. } => Some(owner.id),
         _ => None,
     }
 }
@@ -46,11 +46,11 @@ pub struct SessionTransition {
 }
 
 impl SessionTransition {
-    fn new(session: Session, holder: &str, actor: Actor, at: Timestamp, happening: Happening) -> Self {
-        Self { session, events: Vec::new() }.with_event(holder, actor, at, happening)
+    fn new(session: Session, holder: &str, actor: Actor, at: Timestamp, detail: EventDetail) -> Self {
+        Self { session, events: Vec::new() }.with_event(holder, actor, at, detail)
     }
 
-    fn with_event(mut self, holder: &str, actor: Actor, at: Timestamp, happening: Happening) -> Self {
+    fn with_event(mut self, holder: &str, actor: Actor, at: Timestamp, detail: EventDetail) -> Self {
         self.events.push(Event {
             at,
             actor,
@@ -58,8 +58,8 @@ impl SessionTransition {
             session: Some(self.session.id),
             target: None,
             subject: Session::subject(holder),
-            concerns: affected_member(&self.session, &happening),
-            happening,
+            concerns: affected_member(&self.session, &detail),
+            detail,
         });
         self
     }

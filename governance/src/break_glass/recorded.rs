@@ -2,7 +2,7 @@
 
 use super::{Grant, Session, SessionEnd, SessionTransition};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::support::fields::FieldErrors;
@@ -43,9 +43,9 @@ impl Session {
     ) -> SessionTransition {
         let end = Some(SessionEnd { at, revoked: None, review_due: at + facts.settings.break_glass.review_due });
         let session = Self { id, holder, request, grant, reason: reason.to_owned(), started_at: at, ends_at: at, end };
-        let started = session.start_happening(reason, number, &facts.directory);
+        let started = session.start_detail(reason, number, &facts.resources);
         let name = facts.roster.member_name(holder);
         let step = SessionTransition::new(session, name, Actor::member(holder), at, started);
-        step.with_event(name, Actor::System, at, Happening::BreakGlassExpired { seconds: 0 })
+        step.with_event(name, Actor::System, at, EventDetail::BreakGlassExpired { seconds: 0 })
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Session, SessionTransition};
 use crate::Timestamp;
-use crate::event::{Actor, Happening, MemberRef};
+use crate::event::{Actor, EventDetail, MemberRef};
 use crate::ids::{FollowUpId, MemberId};
 use crate::organization::people::{Permission, Roster};
 use crate::refusal::Refusal;
@@ -100,20 +100,20 @@ impl Session {
         at: Timestamp,
     ) -> Result<SessionTransition, Refusal> {
         self.check_can_review(by, reviewed, roster, at)?;
-        let happening = Happening::BreakGlassReviewed {
+        let detail = EventDetail::BreakGlassReviewed {
             account: report.account.clone(),
             justified: report.justified,
             follow_ups: report.follow_ups.iter().map(|follow_up| follow_up.what.clone()).collect(),
         };
         let holder = roster.member_name(self.holder).to_owned();
-        let step = SessionTransition::new(self, &holder, Actor::member(by), at, happening);
+        let step = SessionTransition::new(self, &holder, Actor::member(by), at, detail);
         let add_follow_up = |step: SessionTransition, follow_up: &FollowUp| {
-            let happening = Happening::FollowUpAsked {
+            let detail = EventDetail::FollowUpAsked {
                 what: follow_up.what.clone(),
                 owner: follow_up.owner_ref(roster),
                 due: follow_up.due,
             };
-            step.with_event(&holder, Actor::member(by), at, happening)
+            step.with_event(&holder, Actor::member(by), at, detail)
         };
         Ok(report.follow_ups.iter().fold(step, add_follow_up))
     }
@@ -130,13 +130,13 @@ impl Session {
         if !follow_up.is_overdue(today) {
             return None;
         }
-        let happening = Happening::FollowUpOverdue {
+        let detail = EventDetail::FollowUpOverdue {
             what: follow_up.what.clone(),
             owner: follow_up.owner_ref(roster),
             due: follow_up.due,
         };
         let holder = roster.member_name(self.holder).to_owned();
-        Some(SessionTransition::new(self, &holder, Actor::System, at, happening))
+        Some(SessionTransition::new(self, &holder, Actor::System, at, detail))
     }
 
     /// Marks a follow-up as done, if [`FollowUp::check_can_complete`] allows it.
@@ -149,18 +149,18 @@ impl Session {
     ) -> Result<SessionTransition, Refusal> {
         follow_up.check_can_complete(by, roster)?;
         follow_up.done = Some((at, by));
-        let happening = Happening::FollowUpDone {
+        let detail = EventDetail::FollowUpDone {
             what: follow_up.what.clone(),
             owner: Some(follow_up.owner_ref(roster)),
             due: Some(follow_up.due),
         };
         let holder = roster.member_name(self.holder).to_owned();
-        Ok(SessionTransition::new(self, &holder, Actor::member(by), at, happening))
+        Ok(SessionTransition::new(self, &holder, Actor::member(by), at, detail))
     }
 
     /// Records a reminder that the session's review is due soon or overdue.
-    pub fn remind(self, happening: Happening, roster: &Roster, at: Timestamp) -> SessionTransition {
+    pub fn remind(self, detail: EventDetail, roster: &Roster, at: Timestamp) -> SessionTransition {
         let holder = roster.member_name(self.holder).to_owned();
-        SessionTransition::new(self, &holder, Actor::System, at, happening)
+        SessionTransition::new(self, &holder, Actor::System, at, detail)
     }
 }

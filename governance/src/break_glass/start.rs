@@ -2,10 +2,10 @@
 
 use super::{Grant, Limits, Session, SessionHistory, SessionTransition};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::organization::action::Action;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::support::fields::FieldErrors;
 use chrono::TimeDelta;
 
@@ -49,7 +49,7 @@ impl NewSession {
         (request, number): (RequestId, u64),
         reason: &str,
         (past, limits): (&SessionHistory, &Limits),
-        directory: &Directory,
+        resources: &Resources,
         at: Timestamp,
     ) -> SessionTransition {
         let (member, name) = holder;
@@ -64,24 +64,24 @@ impl NewSession {
             ends_at,
             end: None,
         };
-        let happening = session.start_happening(reason, number, directory);
-        let step = SessionTransition::new(session, name, Actor::member(member), at, happening);
+        let detail = session.start_detail(reason, number, resources);
+        let step = SessionTransition::new(session, name, Actor::member(member), at, detail);
         if !limits.is_frequent_use(past) {
             return step;
         }
         let count = past.this_month + 1;
         let limit = limits.a_month;
-        step.with_event(name, Actor::System, at, Happening::BreakGlassFrequent { count, limit })
+        step.with_event(name, Actor::System, at, EventDetail::BreakGlassFrequent { count, limit })
     }
 }
 
 impl Session {
     /// `number` is that of the request which asked for the session's grant.
-    pub(super) fn start_happening(&self, reason: &str, number: u64, directory: &Directory) -> Happening {
-        Happening::BreakGlassStarted {
+    pub(super) fn start_detail(&self, reason: &str, number: u64, resources: &Resources) -> EventDetail {
+        EventDetail::BreakGlassStarted {
             reason: reason.to_owned(),
             actions: self.grant.actions.clone(),
-            scope: self.grant.describe_scope(directory),
+            scope: self.grant.describe_scope(resources),
             tokens: self.grant.tokens.len() as u64,
             until: self.ends_at,
             number,

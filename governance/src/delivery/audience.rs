@@ -19,7 +19,7 @@ pub use channels::is_routine_step;
 pub use reason::why_notified;
 
 use crate::Timestamp;
-use crate::event::{EventKind, Happening, NotificationKind};
+use crate::event::{EventDetail, EventKind, NotificationKind};
 use crate::facts::Settings;
 use crate::ids::MemberId;
 use crate::organization::people::Roster;
@@ -28,10 +28,12 @@ use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether an event notifies all pending approvers again, including those who were already notified.
-const fn renotifies_approvers(happening: &Happening) -> bool {
-    match happening {
-        Happening::RequestReopened { .. } | Happening::RequestNudged { .. } | Happening::RequestReminded { .. } => true,
-        Happening::RequestReevaluated { unconfirmed, .. } => !unconfirmed.is_empty(),
+const fn renotifies_approvers(detail: &EventDetail) -> bool {
+    match detail {
+        EventDetail::RequestReopened { .. }
+        | EventDetail::RequestNudged { .. }
+        | EventDetail::RequestReminded { .. } => true,
+        EventDetail::RequestReevaluated { unconfirmed, .. } => !unconfirmed.is_empty(),
         _ => false,
     }
 }
@@ -86,7 +88,7 @@ pub fn audience(
     let co_requester = roster.co_requester(after.id).filter(|id| before.is_some() && after.is_readable_by(*id, roster));
     let involved: BTreeSet<MemberId> =
         reviewers.chain([after.requester]).chain(co_requester).filter(should_notify).collect();
-    let again = outcome.events().iter().position(|event| renotifies_approvers(&event.happening));
+    let again = outcome.events().iter().position(|event| renotifies_approvers(&event.detail));
     let is_unchanged = |before: &Request| {
         before.state.name() == after.state.name() && before.reviews == after.reviews && before.matched == after.matched
     };
@@ -99,13 +101,13 @@ pub fn audience(
     let mut news = BTreeMap::new();
     let mut to_others = Vec::new();
     for (event, happened) in outcome.events().iter().enumerate() {
-        if let (Happening::RequestWaiting { .. }, None) = (&happened.happening, before.and_then(|before| before.wait)) {
+        if let (EventDetail::RequestWaiting { .. }, None) = (&happened.detail, before.and_then(|before| before.wait)) {
             let watchers = after.cool_off_watchers(roster, happened.at).into_iter();
             let to = watchers.filter(|id| should_notify(id) && !involved.contains(id)).collect();
             to_others.push(PlannedNotification { kind: NotificationKind::Decided, event, to });
         }
         let Some(kind) = NotificationKind::for_event(happened, after.state.name()) else { continue };
-        if let Happening::RequestEscalated { team, .. } = &happened.happening {
+        if let EventDetail::RequestEscalated { team, .. } = &happened.detail {
             let reminded =
                 |id: &MemberId| waiting.as_ref().is_some_and(|waiting| waiting.again && waiting.on.contains(id));
             // Skip members who get a reminder from the same outcome.

@@ -29,14 +29,14 @@ pub struct ApproverSlot {
     pub different_teams: bool,
     /// A description such as "Ana", "Ana or Bo", "one of Ana, Bo or Cy", "one of SRE", "one tech-lead" or "any 2 of
     /// Ana, Bo and 14 others".
-    pub says: String,
+    pub description: String,
 }
 
 impl ApproverSuggestion {
     /// Describes all slots: "Ana, one of SRE, and one tech-lead". Empty if there are none. If someone could
     /// fill several slots, it adds that they can't fill more than one.
     pub fn describe(&self) -> String {
-        let mut parts: Vec<&str> = self.slots.iter().map(|slot| slot.says.as_str()).collect();
+        let mut parts: Vec<&str> = self.slots.iter().map(|slot| slot.description.as_str()).collect();
         let Some(last) = parts.pop() else { return String::new() };
         let is_list = |part: &str| {
             [t!(evaluation.spaced_and), t!(evaluation.spaced_or), ","].iter().any(|joint| part.contains(joint))
@@ -101,7 +101,7 @@ impl SlotBuilder<'_> {
                 None => slots.extend(single_slots),
             }
         }
-        slots.sort_by(|a, b| (a.from.len(), &a.says).cmp(&(b.from.len(), &b.says)));
+        slots.sort_by(|a, b| (a.from.len(), &a.description).cmp(&(b.from.len(), &b.description)));
         slots
     }
 
@@ -188,7 +188,7 @@ impl SlotBuilder<'_> {
         let mut from: Vec<MemberId> = from.into_iter().collect();
         from.sort_by_cached_key(|id| (sort_key(self.roster.member_name(*id)), *id));
         let name = |id: &MemberId| self.roster.member_name(*id);
-        let says = match (from.as_slice(), team_or_role) {
+        let description = match (from.as_slice(), team_or_role) {
             ([one], _) => name(one).to_owned(),
             ([one, two], _) if count == 1 => t!(evaluation.one_or_other, first = name(one), second = name(two)),
             ([one, two, three], _) if count == 1 => {
@@ -213,6 +213,6 @@ impl SlotBuilder<'_> {
                 t!(evaluation.any_of, count, names, teams = different)
             }
         };
-        ApproverSlot { count, from, different_teams, says }
+        ApproverSlot { count, from, different_teams, description }
     }
 }

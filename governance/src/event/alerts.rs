@@ -68,7 +68,7 @@ impl Alert {
 /// delegation. The actor is included only as a party of a delegation.
 pub fn affected_members(event: &Event, roster: &Roster) -> BTreeSet<MemberId> {
     let other = event.concerns.filter(|member| event.actor.member_id() != Some(*member));
-    other.into_iter().chain(event.happening.parties()).filter(|id| roster.active(*id).is_some()).collect()
+    other.into_iter().chain(event.detail.parties()).filter(|id| roster.active(*id).is_some()).collect()
 }
 
 /// Returns the active members who are alerted about every event of this kind.

@@ -75,26 +75,26 @@ pub struct TriggerRef {
 
 /// Any event's detail can hold evidence. A derived parser would refuse that for the kinds without fields.
 #[derive(Deserialize)]
-struct StoredHappening {
+struct StoredDetail {
     kind: EventKind,
     #[serde(default)]
     detail: serde_json::Value,
 }
 
-impl TryFrom<StoredHappening> for Happening {
+impl TryFrom<StoredDetail> for EventDetail {
     type Error = serde_json::Error;
 
-    fn try_from(stored: StoredHappening) -> Result<Self, Self::Error> {
+    fn try_from(stored: StoredDetail) -> Result<Self, Self::Error> {
         Self::from_detail(stored.kind, &stored.detail)
     }
 }
 
-macro_rules! happenings {
+macro_rules! event_details {
     ($($(#[$doc:meta])* $variant:ident = $key:literal, $title:expr $(, { $($(#[$attribute:meta])* $field:ident : $type:ty),+ $(,)? })?;)+) => {
         /// The kind of an event, with the details needed to describe it.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-        #[serde(tag = "kind", content = "detail", rename_all_fields = "camelCase", try_from = "StoredHappening")]
-        pub enum Happening {
+        #[serde(tag = "kind", content = "detail", rename_all_fields = "camelCase", try_from = "StoredDetail")]
+        pub enum EventDetail {
             $($(#[$doc])* #[serde(rename = $key)] $variant $({ $($(#[$attribute])* $field: $type),+ })?),+
         }
 
@@ -111,7 +111,7 @@ macro_rules! happenings {
             pub const fn title(self) -> &'static str { match self { $(Self::$variant => $title),+ } }
         }
 
-        impl Happening {
+        impl EventDetail {
             pub(crate) fn from_detail(kind: EventKind, detail: &serde_json::Value) -> serde_json::Result<Self> {
                 Ok(match kind {
                     $(EventKind::$variant => {
@@ -131,7 +131,7 @@ macro_rules! happenings {
     };
 }
 
-happenings! {
+event_details! {
     RequestOpened = "request.opened", t!(event_titles.request_opened), {
         gate: Gate,
         policies: Vec<PolicyRef>,
@@ -415,7 +415,8 @@ happenings! {
     };
     WebhookDisabled = "webhook.disabled", t!(event_titles.webhook_disabled), {
         /// The reason, as a sentence without a full stop.
-        says: String,
+        #[serde(rename = "says")]
+        description: String,
     };
     ExecutorCreated = "executor.created", t!(event_titles.executor_created), {
         /// The host that receives the requests. The rest of the URL is omitted because it can contain a secret.
@@ -451,7 +452,8 @@ happenings! {
         sequence: u64,
         fault: FaultKind,
         /// A description of the fault, as a sentence without a full stop.
-        says: String,
+        #[serde(rename = "says")]
+        description: String,
     };
 }
 
@@ -462,7 +464,7 @@ impl std::str::FromStr for EventKind {
     }
 }
 
-impl Happening {
+impl EventDetail {
     /// Returns the parties to alert about a delegation event: both members, or only the delegate when it starts.
     /// They're alerted regardless of who acted, so no one's approvals are delegated without their knowledge.
     pub fn parties(&self) -> Vec<MemberId> {
@@ -502,23 +504,23 @@ mod tests {
 
     #[test]
     fn event_round_trips_through_stored_json() {
-        let happening = Happening::RequestReviewed {
+        let detail = EventDetail::RequestReviewed {
             verdict: Verdict::Approve,
             comment: "fine".into(),
             on_behalf_of: None,
             confirmed: Some(Factor::Code),
             via: None,
         };
-        let stored = serde_json::to_value(&happening).unwrap();
-        let detail = serde_json::json!({ "verdict": "approve", "comment": "fine", "confirmed": "code" });
-        assert_eq!(stored["detail"], detail);
-        assert_eq!(stored["kind"], happening.kind().key());
-        assert_eq!(serde_json::from_value::<Happening>(stored).unwrap(), happening);
-        let bare = serde_json::to_value(Happening::RequestRejected).unwrap();
-        assert_eq!(serde_json::from_value::<Happening>(bare).unwrap(), Happening::RequestRejected);
+        let stored = serde_json::to_value(&detail).unwrap();
+        let expected = serde_json::json!({ "verdict": "approve", "comment": "fine", "confirmed": "code" });
+        assert_eq!(stored["detail"], expected);
+        assert_eq!(stored["kind"], detail.kind().key());
+        assert_eq!(serde_json::from_value::<EventDetail>(stored).unwrap(), detail);
+        let bare = serde_json::to_value(EventDetail::RequestRejected).unwrap();
+        assert_eq!(serde_json::from_value::<EventDetail>(bare).unwrap(), EventDetail::RequestRejected);
         let earlier =
             serde_json::json!({ "kind": "request.reviewed", "detail": { "verdict": "approve", "comment": "" } });
-        let reviewed = Happening::RequestReviewed {
+        let reviewed = EventDetail::RequestReviewed {
             verdict: Verdict::Approve,
             comment: String::new(),
             on_behalf_of: None,
@@ -526,10 +528,10 @@ mod tests {
             via: None,
         };
         assert_eq!(serde_json::to_value(&reviewed).unwrap(), earlier);
-        assert_eq!(serde_json::from_value::<Happening>(earlier).unwrap(), reviewed);
+        assert_eq!(serde_json::from_value::<EventDetail>(earlier).unwrap(), reviewed);
         let earlier = serde_json::json!({ "kind": "request.failed", "detail": { "detail": "exit 1" } });
-        let failed = Happening::RequestFailed { detail: "exit 1".into(), executor: None, given_up: None };
+        let failed = EventDetail::RequestFailed { detail: "exit 1".into(), executor: None, given_up: None };
         assert_eq!(serde_json::to_value(&failed).unwrap(), earlier);
-        assert_eq!(serde_json::from_value::<Happening>(earlier).unwrap(), failed);
+        assert_eq!(serde_json::from_value::<EventDetail>(earlier).unwrap(), failed);
     }
 }

@@ -11,7 +11,7 @@ mod sentence;
 
 pub use crate::organization::actor::Actor;
 pub use alerts::{Alert, BYPASS_BURST, affected_members, alert_recipients};
-pub use kinds::{DelegationRef, EventKind, Happening, MemberRef, PolicyRef, TeamRef, TriggerRef};
+pub use kinds::{DelegationRef, EventDetail, EventKind, MemberRef, PolicyRef, TeamRef, TriggerRef};
 pub use notice::{AttributedEvent, Notice};
 pub use notification::NotificationKind;
 pub use quiet::QuietHours;
@@ -24,10 +24,9 @@ use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::organization::resources::Target;
 use crate::support::mode::Mode;
-use serde::{Deserialize, Serialize};
 
 /// An event before the audit log assigns its sequence number.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Event {
     pub at: Timestamp,
     pub actor: Actor,
@@ -40,7 +39,7 @@ pub struct Event {
     /// The member who is personally affected. Unless they're the actor, they're alerted whatever their permissions.
     pub concerns: Option<MemberId>,
     /// The event's kind and details.
-    pub happening: Happening,
+    pub detail: EventDetail,
 }
 
 impl Event {
@@ -50,12 +49,12 @@ impl Event {
     pub const fn prominent(&self) -> bool {
         self.session.is_some()
             || matches!(
-                self.happening,
-                Happening::ClaimRefused { .. }
-                    | Happening::BindingRemoved { .. }
-                    | Happening::BindingChanged { mode: Mode::Observe, .. }
-                    | Happening::WebhookDisabled { .. }
-                    | Happening::AuditBroken { .. }
+                self.detail,
+                EventDetail::ClaimRefused { .. }
+                    | EventDetail::BindingRemoved { .. }
+                    | EventDetail::BindingChanged { mode: Mode::Observe, .. }
+                    | EventDetail::WebhookDisabled { .. }
+                    | EventDetail::AuditBroken { .. }
             )
     }
 }

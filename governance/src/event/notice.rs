@@ -2,7 +2,7 @@
 
 use super::quoting::to_plain_text;
 use super::sentence::{join_violations, triggered_by_suffix};
-use super::{Happening, NotificationKind};
+use super::{EventDetail, NotificationKind};
 use crate::support::state::{Basis, StateName, Verdict};
 
 /// An event's details together with the actor's display name.
@@ -10,7 +10,7 @@ use crate::support::state::{Basis, StateName, Verdict};
 pub struct AttributedEvent<'a> {
     /// The actor's name, "you" for the reader, or "Countersign" for the system.
     pub actor: &'a str,
-    pub happening: &'a Happening,
+    pub detail: &'a EventDetail,
 }
 
 /// A notification with all the data needed to render its sentence.
@@ -61,7 +61,7 @@ impl Notice<'_> {
             (None, NotificationKind::Decided | NotificationKind::Lapsed) => self.deed,
             (None, _) => None,
         };
-        event.and_then(|event| outcome_phrase(event.happening))
+        event.and_then(|event| outcome_phrase(event.detail))
     }
 
     /// Returns the event's free text: a comment, a cancellation reason or the detail of a result. A rejection's reason
@@ -72,41 +72,43 @@ impl Notice<'_> {
 
     /// Returns [`Self::text`] as plain text for quoting in an email.
     pub fn plain_text(&self) -> Option<String> {
-        let happening = self.quoted_event()?;
-        happening.text().map(|text| to_plain_text(Some(happening.kind()), text))
+        let detail = self.quoted_event()?;
+        detail.text().map(|text| to_plain_text(Some(detail.kind()), text))
     }
 
     /// Returns the event whose text the notification quotes.
-    fn quoted_event(&self) -> Option<&Happening> {
+    fn quoted_event(&self) -> Option<&EventDetail> {
         let event = match (self.handled, self.kind) {
             (Some(by), _) => by,
             (None, NotificationKind::Commented | NotificationKind::Decided) => self.deed,
             (None, _) => None,
         };
-        event.map(|event| event.happening)
+        event.map(|event| event.detail)
     }
 
     fn waiting_sentence(&self) -> String {
-        match self.deed.map(|deed| (deed.actor, deed.happening)) {
-            Some((_, Happening::RequestOpened { .. })) if self.own => t!(notifications.own_approval_needed).to_owned(),
-            Some((actor, Happening::RequestOpened { triggered_by, .. })) => {
+        match self.deed.map(|deed| (deed.actor, deed.detail)) {
+            Some((_, EventDetail::RequestOpened { .. })) if self.own => {
+                t!(notifications.own_approval_needed).to_owned()
+            }
+            Some((actor, EventDetail::RequestOpened { triggered_by, .. })) => {
                 t!(notifications.approval_requested, actor, job = triggered_by_suffix(triggered_by.as_ref()))
             }
-            Some((_, Happening::RequestReopened { .. })) => t!(notifications.approval_lost).to_owned(),
-            Some(("you", Happening::RequestNudged { .. })) => t!(notifications.nudged_others).to_owned(),
-            Some((actor, Happening::RequestNudged { .. })) => {
+            Some((_, EventDetail::RequestReopened { .. })) => t!(notifications.approval_lost).to_owned(),
+            Some(("you", EventDetail::RequestNudged { .. })) => t!(notifications.nudged_others).to_owned(),
+            Some((actor, EventDetail::RequestNudged { .. })) => {
                 t!(notifications.nudged, actor)
             }
-            Some((_, Happening::RequestReminded { .. })) => t!(notifications.reminder).to_owned(),
-            Some((_, Happening::ReviewRetracted)) => t!(notifications.approval_withdrawn).to_owned(),
+            Some((_, EventDetail::RequestReminded { .. })) => t!(notifications.reminder).to_owned(),
+            Some((_, EventDetail::ReviewRetracted)) => t!(notifications.approval_withdrawn).to_owned(),
             Some(_) => t!(notifications.needs_approval).to_owned(),
             None => t!(notifications.can_approve_now).to_owned(),
         }
     }
 
     fn escalated_sentence(&self) -> String {
-        match self.deed.map(|deed| deed.happening) {
-            Some(Happening::RequestEscalated { team, .. }) => {
+        match self.deed.map(|deed| deed.detail) {
+            Some(EventDetail::RequestEscalated { team, .. }) => {
                 t!(notifications.escalated_to_team, team = team.name)
             }
             _ => t!(notifications.escalated).to_owned(),
@@ -115,23 +117,23 @@ impl Notice<'_> {
 
     fn update_sentence(&self) -> String {
         let request_label = if self.own { t!(notifications.your_request) } else { t!(notifications.reviewed_request) };
-        let Some(AttributedEvent { actor, happening }) = self.deed else { return request_label.to_owned() };
-        match happening {
-            Happening::RequestOpened { .. } => t!(notifications.awaits_your_session).to_owned(),
-            Happening::RequestApproved { .. } => t!(notifications.approved, request = request_label),
-            Happening::RequestWaiting { violations, .. } => {
+        let Some(AttributedEvent { actor, detail }) = self.deed else { return request_label.to_owned() };
+        match detail {
+            EventDetail::RequestOpened { .. } => t!(notifications.awaits_your_session).to_owned(),
+            EventDetail::RequestApproved { .. } => t!(notifications.approved, request = request_label),
+            EventDetail::RequestWaiting { violations, .. } => {
                 t!(timing.notice_can_stop, reasons = join_violations(violations))
             }
-            Happening::RequestReady => t!(timing.notice_ready, request = request_label),
-            Happening::RequestRejected => t!(notifications.rejected, request = request_label, actor),
-            Happening::RequestCancelled { .. } => t!(notifications.cancelled, request = request_label, actor),
-            Happening::RequestClaimed { executor: Some(executor_name), .. } => {
+            EventDetail::RequestReady => t!(timing.notice_ready, request = request_label),
+            EventDetail::RequestRejected => t!(notifications.rejected, request = request_label, actor),
+            EventDetail::RequestCancelled { .. } => t!(notifications.cancelled, request = request_label, actor),
+            EventDetail::RequestClaimed { executor: Some(executor_name), .. } => {
                 t!(notifications.running_on_executor, request = request_label, place = executor_name)
             }
-            Happening::RequestClaimed { executor: None, .. } => {
+            EventDetail::RequestClaimed { executor: None, .. } => {
                 t!(notifications.running, request = request_label, actor)
             }
-            Happening::ClaimRefused { executor: Some(executor_name), violations } => {
+            EventDetail::ClaimRefused { executor: Some(executor_name), violations } => {
                 t!(
                     notifications.sending_refused,
                     request = request_label,
@@ -139,42 +141,44 @@ impl Notice<'_> {
                     violations = join_violations(violations)
                 )
             }
-            Happening::ClaimRefused { executor: None, violations } => {
+            EventDetail::ClaimRefused { executor: None, violations } => {
                 t!(notifications.claim_refused, request = request_label, violations = join_violations(violations))
             }
-            Happening::RequestSucceeded { executor: Some(executor_name), .. } => {
+            EventDetail::RequestSucceeded { executor: Some(executor_name), .. } => {
                 t!(notifications.succeeded_on_executor, request = request_label, place = executor_name)
             }
-            Happening::RequestSucceeded { executor: None, .. } => t!(notifications.succeeded, request = request_label),
-            Happening::RequestFailed { executor: Some(executor_name), given_up: Some(why), .. } => {
+            EventDetail::RequestSucceeded { executor: None, .. } => {
+                t!(notifications.succeeded, request = request_label)
+            }
+            EventDetail::RequestFailed { executor: Some(executor_name), given_up: Some(why), .. } => {
                 t!(notifications.given_up, request = request_label, actor, event = why.sentence(executor_name))
             }
-            Happening::RequestFailed { executor: Some(executor_name), .. } => {
+            EventDetail::RequestFailed { executor: Some(executor_name), .. } => {
                 t!(notifications.failed_on_executor, request = request_label, place = executor_name)
             }
-            Happening::RequestFailed { executor: None, .. } => t!(notifications.failed, request = request_label),
-            Happening::RequestExpired { approved: false, .. } => {
+            EventDetail::RequestFailed { executor: None, .. } => t!(notifications.failed, request = request_label),
+            EventDetail::RequestExpired { approved: false, .. } => {
                 t!(notifications.expired_undecided, request = request_label)
             }
-            Happening::RequestExpired { session_over: true, .. } => {
+            EventDetail::RequestExpired { session_over: true, .. } => {
                 t!(notifications.expired_with_session, request = request_label)
             }
-            Happening::RequestExpired { approved: true, .. } => {
+            EventDetail::RequestExpired { approved: true, .. } => {
                 t!(notifications.expired_not_run, request = request_label)
             }
-            Happening::RequestReopened { .. } => t!(notifications.reopened, request = request_label),
-            Happening::RequestCommented { changes_requested: true, .. } => t!(notifications.changes_requested, actor),
-            Happening::RequestCommented { .. } => t!(notifications.commented, actor),
+            EventDetail::RequestReopened { .. } => t!(notifications.reopened, request = request_label),
+            EventDetail::RequestCommented { changes_requested: true, .. } => t!(notifications.changes_requested, actor),
+            EventDetail::RequestCommented { .. } => t!(notifications.commented, actor),
             other => format!("{actor} {}", other.sentence()),
         }
     }
 
     fn handled_sentence(&self, by: Option<AttributedEvent<'_>>) -> String {
-        let Some(AttributedEvent { actor, happening }) = by else {
+        let Some(AttributedEvent { actor, detail }) = by else {
             return t!(notifications.not_needed_anymore).to_owned();
         };
-        let did = match happening {
-            Happening::RequestReviewed { verdict, on_behalf_of, .. } => {
+        let did = match detail {
+            EventDetail::RequestReviewed { verdict, on_behalf_of, .. } => {
                 let did = match verdict {
                     Verdict::Approve => t!(notifications.decision_approved),
                     Verdict::Reject => t!(notifications.decision_rejected),
@@ -183,11 +187,11 @@ impl Notice<'_> {
                     on_behalf_of.as_ref().map(|of| t!(notifications.for_someone, name = of.name)).unwrap_or_default();
                 t!(notifications.outcome_reviewed, decision = did, actor, for_someone = name)
             }
-            Happening::ReviewRetracted => t!(notifications.outcome_withdrawn, actor),
-            Happening::RequestCancelled { .. } => t!(notifications.outcome_cancelled, actor),
-            Happening::RequestExpired { .. } => t!(notifications.outcome_expired).to_owned(),
-            Happening::RequestApproved { .. } => t!(notifications.outcome_approved).to_owned(),
-            Happening::RequestReevaluated { .. } => t!(notifications.outcome_reevaluated, actor),
+            EventDetail::ReviewRetracted => t!(notifications.outcome_withdrawn, actor),
+            EventDetail::RequestCancelled { .. } => t!(notifications.outcome_cancelled, actor),
+            EventDetail::RequestExpired { .. } => t!(notifications.outcome_expired).to_owned(),
+            EventDetail::RequestApproved { .. } => t!(notifications.outcome_approved).to_owned(),
+            EventDetail::RequestReevaluated { .. } => t!(notifications.outcome_reevaluated, actor),
             other => other.kind().title().to_owned(),
         };
         match (actor, self.pending) {
@@ -199,18 +203,18 @@ impl Notice<'_> {
 }
 
 /// Describes an event's effect on a request, such as "was approved".
-fn outcome_phrase(happening: &Happening) -> Option<&'static str> {
-    let state = match happening {
-        Happening::RequestApproved { basis: Basis::BreakGlass } => return Some(t!(notifications.was_let_through)),
-        Happening::RequestApproved { .. } | Happening::RequestReviewed { verdict: Verdict::Approve, .. } => {
+fn outcome_phrase(detail: &EventDetail) -> Option<&'static str> {
+    let state = match detail {
+        EventDetail::RequestApproved { basis: Basis::BreakGlass } => return Some(t!(notifications.was_let_through)),
+        EventDetail::RequestApproved { .. } | EventDetail::RequestReviewed { verdict: Verdict::Approve, .. } => {
             return Some(t!(notifications.was_approved));
         }
-        Happening::RequestReopened { .. } => return Some(t!(notifications.is_pending_again)),
-        Happening::RequestWaiting { .. } => return Some(t!(timing.is_waiting)),
-        Happening::RequestReady => return Some(t!(timing.can_run_now)),
-        Happening::RequestSuperseded { .. } => return Some(t!(notifications.was_superseded)),
-        Happening::ClaimRefused { .. } => return Some(t!(notifications.could_not_run)),
-        Happening::RequestReviewed { verdict: Verdict::Reject, .. } => Some(StateName::Rejected),
+        EventDetail::RequestReopened { .. } => return Some(t!(notifications.is_pending_again)),
+        EventDetail::RequestWaiting { .. } => return Some(t!(timing.is_waiting)),
+        EventDetail::RequestReady => return Some(t!(timing.can_run_now)),
+        EventDetail::RequestSuperseded { .. } => return Some(t!(notifications.was_superseded)),
+        EventDetail::ClaimRefused { .. } => return Some(t!(notifications.could_not_run)),
+        EventDetail::RequestReviewed { verdict: Verdict::Reject, .. } => Some(StateName::Rejected),
         other => other.kind().resulting_state(),
     };
     state.map(StateName::phrase)

@@ -71,7 +71,7 @@ impl NotificationKind {
 
     /// Returns the kind of notification that an event causes, if any. `after` is the request's resulting state.
     pub(crate) fn for_event(event: &Event, after: StateName) -> Option<Self> {
-        match event.happening.kind() {
+        match event.detail.kind() {
             // A caller sees its own refused claim, but a refused claim by Countersign needs a notification. If the
             // refusal also removes the approval, that loss is notified instead. Countersign doesn't retry a refused
             // claim, so no refusal is notified twice.

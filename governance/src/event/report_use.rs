@@ -1,6 +1,6 @@
 //! Tells reports apart from other exports of the audit log.
 
-use super::Happening;
+use super::EventDetail;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReportUse {
@@ -11,7 +11,7 @@ pub enum ReportUse {
 }
 
 impl ReportUse {
-    /// Returns the `format` of [`Happening::AuditExported`].
+    /// Returns the `format` of [`EventDetail::AuditExported`].
     pub const fn format(self) -> &'static str {
         match self {
             Self::Viewed => t!(events.format_viewed_report),
@@ -20,7 +20,7 @@ impl ReportUse {
     }
 }
 
-impl Happening {
+impl EventDetail {
     /// Returns `None` unless this is the export of a report.
     pub fn report_use(&self) -> Option<ReportUse> {
         let Self::AuditExported { format, .. } = self else { return None };

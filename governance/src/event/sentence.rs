@@ -1,7 +1,7 @@
 //! Renders events as sentences that follow the actor's name ("Bo approved").
 
 use super::ReportUse;
-use super::{DelegationRef, Happening, MemberRef, PolicyRef, TriggerRef};
+use super::{DelegationRef, EventDetail, MemberRef, PolicyRef, TriggerRef};
 use crate::gate::Gate;
 use crate::organization::factor::Factor;
 use crate::organization::people::summarize_names;
@@ -11,7 +11,7 @@ use crate::support::state::{ACCESS_ENDED, Basis, Verdict, says_access_stopped};
 use crate::timing::time::{day_in_words, duration_in_words, length_in_words};
 use chrono::TimeDelta;
 
-impl Happening {
+impl EventDetail {
     /// Describes what the actor did: "approved", "requested approval". The event's subject is shown separately. The
     /// text is rendered on display and never stored, so its wording can change.
     pub fn sentence(&self) -> String {
@@ -245,7 +245,7 @@ impl Happening {
             Self::ExecutorSecretRotated { previous_hours } => {
                 return describe_rotation(t!(events.secret_of_executor), *previous_hours);
             }
-            Self::WebhookDisabled { says } => return t!(events.webhook_disabled, reason = says),
+            Self::WebhookDisabled { description } => return t!(events.webhook_disabled, reason = description),
             Self::OrganizationCreated => t!(events.organization_created),
             Self::PayloadsRemoved { count, months } => {
                 let months = t!(time.months, count = *months);
@@ -260,8 +260,8 @@ impl Happening {
                     filter => t!(events.audit_exported_in_part, through, format, filter),
                 };
             }
-            Self::AuditBroken { says, .. } => {
-                return t!(events.audit_broken, fault = says);
+            Self::AuditBroken { description, .. } => {
+                return t!(events.audit_broken, fault = description);
             }
         };
         fixed.to_owned()

@@ -100,7 +100,7 @@ impl Proposed<'_> {
             assessment: self.assessment,
             start_period: self.options.start_period(at),
         };
-        facts.policies.resolve(&input, &facts.directory, facts.settings.timezone)
+        facts.policies.resolve(&input, &facts.resources, facts.settings.timezone)
     }
 
     /// `start` is the time at which the request wants to run.
@@ -141,8 +141,8 @@ impl Proposed<'_> {
         if self.options.future_start(at).is_some() {
             return None;
         }
-        let Facts { sessions, directory, roster, .. } = facts;
-        let covering = |action: &Action| sessions.covering(self.by, *action, self.targets, directory, roster, at);
+        let Facts { sessions, resources, roster, .. } = facts;
+        let covering = |action: &Action| sessions.covering(self.by, *action, self.targets, resources, roster, at);
         // One action without a session makes the result `None`.
         self.actions.iter().map(covering).reduce(Option::and).flatten()
     }
@@ -190,7 +190,7 @@ impl Obstacles {
             skipped.push(Violation::no_other_approver(t!(credentials.skipped_other_approver)));
         }
         // Despite its name, `freezes` takes every obstacle.
-        Bypass { session: session.clone(), freezes: skipped }
+        Bypass { session: session.clone(), skipped }
     }
 
     /// Returns all that blocks a request without break-glass. A missing permission never gets this far.

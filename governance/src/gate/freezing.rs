@@ -28,7 +28,7 @@ pub fn supplied_permission(
     now: Timestamp,
 ) -> Option<Permission> {
     let permission = action.permission_supplied_by_session()?;
-    facts.sessions.covering(by, action, targets, &facts.directory, &facts.roster, now)?;
+    facts.sessions.covering(by, action, targets, &facts.resources, &facts.roster, now)?;
     Some(permission)
 }
 

@@ -5,7 +5,7 @@ use crate::ids::ClusterId;
 use crate::organization::action::{Action, Definition, Executor};
 use crate::organization::actor::Actor;
 use crate::organization::grants::{AccessScope, Resource};
-use crate::organization::resources::{Directory, Place, Scope, Target};
+use crate::organization::resources::{Place, Resources, Scope, Target};
 use crate::refusal::Violation;
 use crate::support::list::join_with_conjunction;
 use crate::support::names::sort_key;
@@ -25,9 +25,9 @@ pub fn access_scope(definition: &Definition, targets: &[Target], host: Option<Cl
 }
 
 /// The same for a request that would be opened now. Several targets share their cluster.
-pub fn current_access_scope(action: Action, targets: &[Target], directory: &Directory) -> AccessScope {
-    let host = targets.iter().find_map(|target| directory.cluster_of(target));
-    access_scope(&directory.actions().definition_or_placeholder(action), targets, host)
+pub fn current_access_scope(action: Action, targets: &[Target], resources: &Resources) -> AccessScope {
+    let host = targets.iter().find_map(|target| resources.cluster_of(target));
+    access_scope(&resources.actions().definition_or_placeholder(action), targets, host)
 }
 
 impl From<Resource> for Place {
@@ -71,23 +71,23 @@ enum Cause {
 
 impl MissingGrant {
     pub fn find(origin: Origin, opener: &Actor, action: Action, targets: &[Target], facts: &Facts) -> Option<Self> {
-        let Facts { roster, directory, .. } = facts;
+        let Facts { roster, resources, .. } = facts;
         if !roster.has_restrictions() || !origin.needs_grant(action) {
             return None;
         }
         let member = opener.member_id()?;
         let (resource, environment, teams) =
-            roster.missing_grant(member, &current_access_scope(action, targets, directory))?;
+            roster.missing_grant(member, &current_access_scope(action, targets, resources))?;
         let mut teams: Vec<String> = teams.into_iter().filter_map(|id| Some(roster.team(id)?.name.clone())).collect();
         teams.sort_by_cached_key(|name| sort_key(name));
         Some(Self {
-            resource: environment.map_or(resource.into(), Place::Environment).describe(directory),
+            resource: environment.map_or(resource.into(), Place::Environment).describe(resources),
             cause: Cause::Opener { name: roster.member_name(member).to_owned(), teams },
         })
     }
 
-    pub fn added_later(resource: Resource, directory: &Directory) -> Self {
-        Self { resource: Place::from(resource).describe(directory), cause: Cause::AddedLater }
+    pub fn added_later(resource: Resource, resources: &Resources) -> Self {
+        Self { resource: Place::from(resource).describe(resources), cause: Cause::AddedLater }
     }
 
     pub fn refusal(self) -> Violation {

@@ -98,7 +98,7 @@ impl GateDecision {
 pub struct Bypass {
     pub session: Session,
     /// The freezes, closed schedules and restrictions that the session bypasses, in addition to the enforced policies.
-    pub freezes: Vec<Violation>,
+    pub skipped: Vec<Violation>,
 }
 
 /// The actions that a cluster's gate reads changes as, in the order in which they name a request that holds several.
@@ -115,14 +115,14 @@ pub const CLUSTER_ACTIONS: &[Action] = &[
 
 /// Whether a policy, a schedule or a freeze can stop some change at this target of a cluster, now or at another time.
 pub fn is_guarded(facts: &Facts, target: &Target) -> bool {
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let closes = |bound: &BoundSchedule| {
-        bound.mode_at(&[*target], directory) == Some(Mode::Enforce)
-            && CLUSTER_ACTIONS.iter().any(|action| bound.covers(*action, *target, directory))
+        bound.mode_at(&[*target], resources) == Some(Mode::Enforce)
+            && CLUSTER_ACTIONS.iter().any(|action| bound.covers(*action, *target, resources))
     };
-    directory.freeze(target).is_some()
-        || directory.schedules().iter().any(closes)
-        || can_ever_apply(&facts.policies, CLUSTER_ACTIONS, target, directory)
+    resources.freeze(target).is_some()
+        || resources.schedules().iter().any(closes)
+        || can_ever_apply(&facts.policies, CLUSTER_ACTIONS, target, resources)
 }
 
 /// Returns a violation for each reason and each ticket that a policy requires and the request lacks.

@@ -10,7 +10,7 @@ use crate::ids::MemberId;
 use crate::organization::action::Action;
 use crate::organization::grants::Insiders;
 use crate::organization::people::Roster;
-use crate::organization::resources::{Directory, Place, Scope, Target};
+use crate::organization::resources::{Place, Resources, Scope, Target};
 use crate::policy::{Policy, Template};
 use crate::support::letters::capital;
 use crate::support::list::abridge;
@@ -22,7 +22,7 @@ const MAX_SENTENCES: usize = 10;
 impl ApproverPool {
     /// Returns the pool of a request that would be opened now.
     pub fn for_targets(action: Action, targets: &[Target], facts: &Facts) -> Self {
-        Self::for_scope(&current_access_scope(action, targets, &facts.directory), &facts.roster)
+        Self::for_scope(&current_access_scope(action, targets, &facts.resources), &facts.roster)
     }
 }
 
@@ -43,25 +43,25 @@ impl BindingPools {
     /// A policy that covers no target yet has the pool of the organization.
     pub fn new(policy: &Policy, facts: &Facts) -> Self {
         let places = facts.policies.bindings_of(policy.id).map(|binding| binding.place).collect();
-        Self::at_places(&policy.template, &places, &facts.roster, &facts.directory)
+        Self::at_places(&policy.template, &places, &facts.roster, &facts.resources)
     }
 
     pub(crate) fn at_places(
         template: &Template,
         places: &BTreeSet<Place>,
         roster: &Roster,
-        directory: &Directory,
+        resources: &Resources,
     ) -> Self {
         if places.is_empty() || !depends_on_place(template, roster) {
             return Self::for_organization(roster);
         }
         let is_covered = |target: &Target| {
-            Place::for_target(target, directory).any(|place| places.contains(&place))
-                && template.conditions.matches_target(target, directory)
+            Place::for_target(target, resources).any(|place| places.contains(&place))
+                && template.conditions.matches_target(target, resources)
         };
-        let all = Scope::ALL.into_iter().flat_map(|scope| Place::all(scope, directory));
+        let all = Scope::ALL.into_iter().flat_map(|scope| Place::all(scope, resources));
         let found =
-            Self::at_targets(template, all.map(|place| place.target(directory)).filter(is_covered), roster, directory);
+            Self::at_targets(template, all.map(|place| place.target(resources)).filter(is_covered), roster, resources);
         if found.groups.is_empty() { Self::for_organization(roster) } else { found }
     }
 
@@ -70,19 +70,19 @@ impl BindingPools {
         template: &Template,
         targets: impl IntoIterator<Item = Target>,
         roster: &Roster,
-        directory: &Directory,
+        resources: &Resources,
     ) -> Self {
-        let protected = Vec::from_iter(directory.actions().all().filter(|one| template.protects(one.action)));
+        let protected = Vec::from_iter(resources.actions().all().filter(|one| template.protects(one.action)));
         let mut groups = BTreeMap::<Insiders, BTreeSet<String>>::new();
         for target in targets {
             if !depends_on_place(template, roster) {
                 return Self::for_organization(roster);
             }
-            let valid = protected.iter().filter(|one| directory.check(one.action, &target).is_ok());
-            let scopes = valid.map(|definition| access_scope(definition, &[target], directory.cluster_of(&target)));
+            let valid = protected.iter().filter(|one| resources.check(one.action, &target).is_ok());
+            let scopes = valid.map(|definition| access_scope(definition, &[target], resources.cluster_of(&target)));
             for scope in BTreeSet::from_iter(scopes) {
                 let place = scope.resources().next().map_or(Place::Organization, Place::from);
-                groups.entry(roster.insiders_of(&scope)).or_default().insert(place.name(directory));
+                groups.entry(roster.insiders_of(&scope)).or_default().insert(place.name(resources));
             }
         }
         let group = |(insiders, places)| PoolGroup { pool: ApproverPool::for_insiders(insiders, roster), places };

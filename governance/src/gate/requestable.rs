@@ -20,7 +20,7 @@ pub struct Requestable {
 
 impl Requestable {
     pub fn for_member(member: MemberId, facts: &Facts, now: Timestamp) -> Self {
-        let Facts { roster, directory, sessions, .. } = facts;
+        let Facts { roster, resources, sessions, .. } = facts;
         let session = sessions.for_holder(member, now);
         let is_permitted = |action: Action| {
             let is_in_session = session.is_some_and(|session| session.grant.actions.contains(&action));
@@ -29,7 +29,7 @@ impl Requestable {
             action.required_permissions().iter().all(has)
         };
         let definitions =
-            Vec::from_iter(directory.actions().all().filter(|definition| is_permitted(definition.action)));
+            Vec::from_iter(resources.actions().all().filter(|definition| is_permitted(definition.action)));
         let actions = definitions.iter().map(|definition| definition.action).collect();
         if !roster.has_restrictions() {
             return Self { actions, closed: BTreeSet::new() };
@@ -37,16 +37,16 @@ impl Requestable {
 
         let actor = Actor::member(member);
         let is_open = |place: &Place, action: Action| {
-            let targets = [place.target(directory)];
+            let targets = [place.target(resources)];
             let has_right = roster.can_request(member, action)
                 && MissingGrant::find(Origin::Caller, &actor, action, &targets, facts).is_none();
-            has_right || sessions.covering(&actor, action, &targets, directory, roster, now).is_some()
+            has_right || sessions.covering(&actor, action, &targets, resources, roster, now).is_some()
         };
         let mut closed = BTreeSet::new();
         for scope in [Scope::Project, Scope::Environment, Scope::Cluster] {
             let suitable = definitions.iter().filter(|definition| definition.targets.contains(&scope));
             let is_closed = |place: &Place| !suitable.clone().any(|definition| is_open(place, definition.action));
-            closed.extend(Place::all(scope, directory).into_iter().filter(is_closed));
+            closed.extend(Place::all(scope, resources).into_iter().filter(is_closed));
         }
         Self { actions, closed }
     }

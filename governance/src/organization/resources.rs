@@ -11,7 +11,7 @@ mod schedules;
 
 pub use crate::support::scope::Scope;
 pub use cluster_gate::{
-    GATE_TOLERANCES, GateMode, GateSettings, MEMBER_USER_PREFIX, RELEASE_TOLERANCES, SYNC_TOLERANCES,
+    ClusterGateMode, ClusterGateSettings, GATE_TOLERANCES, MEMBER_USER_PREFIX, RELEASE_TOLERANCES, SYNC_TOLERANCES,
 };
 pub(crate) use environment_names::EnvironmentNames;
 pub(crate) use lookup::MAX_SUGGESTED_BYTES;
@@ -78,7 +78,7 @@ pub struct Cluster {
     pub aliases: Vec<String>,
     pub labels: Labels,
     /// `None` if the gate was never set up.
-    pub gate: Option<GateSettings>,
+    pub gate: Option<ClusterGateSettings>,
 }
 
 /// The resource that an action applies to, or the organization if all fields are empty. An environment always comes
@@ -104,10 +104,10 @@ impl Target {
 
 /// A snapshot of one organization's resources. Clones share the data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Directory(Shared<Resources>);
+pub struct Resources(Shared<Snapshot>);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Resources {
+struct Snapshot {
     projects: BTreeMap<ProjectId, Project>,
     environments: BTreeMap<EnvironmentId, Environment>,
     clusters: BTreeMap<ClusterId, Cluster>,
@@ -116,22 +116,22 @@ struct Resources {
     schedules: Shared<Vec<BoundSchedule>>,
     restore: Option<Restore>,
     /// `None` unless they were loaded.
-    deleted: Option<Directory>,
+    deleted: Option<Resources>,
 }
 
-impl Directory {
+impl Resources {
     pub fn new(
         projects: impl IntoIterator<Item = Project>,
         environments: impl IntoIterator<Item = Environment>,
         clusters: impl IntoIterator<Item = Cluster>,
     ) -> Self {
-        let resources = Resources {
+        let snapshot = Snapshot {
             projects: projects.into_iter().map(|project| (project.id, project)).collect(),
             environments: environments.into_iter().map(|environment| (environment.id, environment)).collect(),
             clusters: clusters.into_iter().map(|cluster| (cluster.id, cluster)).collect(),
-            ..Resources::default()
+            ..Snapshot::default()
         };
-        Self(Shared::from(resources))
+        Self(Shared::from(snapshot))
     }
 
     /// Sets the actions that can be requested.

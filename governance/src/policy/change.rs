@@ -12,7 +12,7 @@
 use super::{Mode, Place, Template};
 use crate::ids::{BindingId, ClusterId, ScheduleId, TemplateId};
 use crate::organization::action::{Action, CustomAction};
-use crate::organization::resources::{BoundSchedule, GateSettings};
+use crate::organization::resources::{BoundSchedule, ClusterGateSettings};
 use crate::payloads::payload::Digest;
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +42,7 @@ pub enum Change {
     /// Restores an archived action, so new requests can use it again.
     RestoreAction { action: Action },
     /// Replaces the settings of a cluster's gate. `base` is the digest of the edited settings.
-    SetGate { cluster: ClusterId, base: Digest, settings: GateSettings },
+    SetGate { cluster: ClusterId, base: Digest, settings: ClusterGateSettings },
     /// Creates a schedule as version 1, or saves the version that follows the current one.
     SaveSchedule { next: BoundSchedule },
     /// Archives a schedule, which ends its bindings.

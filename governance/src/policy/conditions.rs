@@ -7,7 +7,7 @@ use super::ticket::TicketRule;
 use crate::Timestamp;
 use crate::authoring::finding::{Finding, Rule};
 use crate::organization::labels::EffectiveLabels;
-use crate::organization::resources::{Directory, EnvironmentNames, Target};
+use crate::organization::resources::{EnvironmentNames, Resources, Target};
 use crate::payloads::danger::Dangers;
 use crate::support::letters::lower;
 use crate::timing::zone::Tz;
@@ -279,8 +279,8 @@ impl Conditions {
     }
 
     /// Whether the `during` condition holds at `at`. It holds if its schedule is missing.
-    pub fn matches_schedule(&self, at: Timestamp, directory: &Directory) -> bool {
-        let named = self.during.as_deref().and_then(|name| directory.schedule_named(name));
+    pub fn matches_schedule(&self, at: Timestamp, resources: &Resources) -> bool {
+        let named = self.during.as_deref().and_then(|name| resources.schedule_named(name));
         named.is_none_or(|bound| bound.schedule.is_closed(at))
     }
 
@@ -305,8 +305,8 @@ impl Conditions {
     }
 
     /// Whether the environment and label conditions match a target. Ignores time.
-    pub fn matches_target(&self, target: &Target, directory: &Directory) -> bool {
-        self.matches_attributes(directory.environment_names(target), || directory.labels_at(target))
+    pub fn matches_target(&self, target: &Target, resources: &Resources) -> bool {
+        self.matches_attributes(resources.environment_names(target), || resources.labels_at(target))
     }
 
     /// Like [`Self::matches_target`], given the target's attributes. Calls `target_labels` only for a label condition.

@@ -21,7 +21,8 @@ pub struct FieldWords {
     /// The field's name, as the editor shows it.
     pub field: String,
     /// The field's value, as text.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
 }
 
 /// A field that differs between two versions.
@@ -148,7 +149,7 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
         ),
         (t!(policy.field_escalation), escalation.unwrap_or_else(|| t!(policy.none).to_owned())),
     ];
-    texts.into_iter().map(|(field, says)| FieldWords { field: field.to_owned(), says }).collect()
+    texts.into_iter().map(|(field, description)| FieldWords { field: field.to_owned(), description }).collect()
 }
 
 /// Returns the fields that differ, with their old and new values.
@@ -156,7 +157,7 @@ pub fn changes(before: &Template, after: &Template, roster: &Roster, known_actio
     let pairs =
         describe_fields(before, roster, known_actions).into_iter().zip(describe_fields(after, roster, known_actions));
     let differing = pairs.filter(|(was, is)| was != is);
-    differing.map(|(was, is)| FieldChange { field: was.field, was: was.says, is: is.says }).collect()
+    differing.map(|(was, is)| FieldChange { field: was.field, was: was.description, is: is.description }).collect()
 }
 
 fn describe_approvers(approvers: &Approvers, quorum: &Quorum, roster: &Roster) -> String {

@@ -10,7 +10,7 @@ use super::{Binding, Mode, Policy, PolicySet};
 use crate::ids::{ProjectId, TemplateId};
 use crate::organization::action::{Action, Definition};
 use crate::organization::labels::EffectiveLabels;
-use crate::organization::resources::{Directory, Environment, EnvironmentNames, Place, Scope, Target};
+use crate::organization::resources::{Environment, EnvironmentNames, Place, Resources, Scope, Target};
 use crate::timing::schedule::Schedule;
 use std::collections::BTreeSet;
 
@@ -25,17 +25,17 @@ pub struct CoverageLoss {
 impl PolicySet {
     /// Returns the policies that are enforced at a target according to their bindings, environments and labels. Ignores
     /// the action and the time.
-    pub(crate) fn enforced_at(&self, target: &Target, directory: &Directory) -> Vec<&Policy> {
+    pub(crate) fn enforced_at(&self, target: &Target, resources: &Resources) -> Vec<&Policy> {
         let here =
-            |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, directory);
+            |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, resources);
         let holds = |policy: &&Policy| {
-            self.bindings_of(policy.id).any(here) && policy.template.conditions.matches_target(target, directory)
+            self.bindings_of(policy.id).any(here) && policy.template.conditions.matches_target(target, resources)
         };
         self.policies.iter().filter(holds).collect()
     }
 
     /// Returns the policies and schedules that guarded targets would lose through a resource change.
-    pub fn coverage_losses(&self, before: &Directory, after: &Directory) -> Vec<CoverageLoss> {
+    pub fn coverage_losses(&self, before: &Resources, after: &Resources) -> Vec<CoverageLoss> {
         let lost = self.guarded_targets(changed_targets(before, after), before).flat_map(|(target, held)| {
             let policies = self.no_longer_enforced(held, &target, after).map(|policy| &policy.template.name);
             let schedule = before.lost_schedule(&target, &target, after).map(|schedule| &schedule.name);
@@ -47,7 +47,7 @@ impl PolicySet {
     }
 
     /// Returns those [`Self::coverage_losses`] whose policy would require success in another environment.
-    pub fn redirected_promotions(&self, before: &Directory, after: &Directory) -> Vec<CoverageLoss> {
+    pub fn redirected_promotions(&self, before: &Resources, after: &Resources) -> Vec<CoverageLoss> {
         let renamed = renamed_projects(before, after);
         let targets = guardable_targets(before).filter(|target| target.project.is_some_and(|id| renamed.contains(&id)));
         let redirected = self.guarded_targets(targets, before).filter_map(|(target, held)| {
@@ -58,7 +58,7 @@ impl PolicySet {
     }
 
     /// Returns each policy that a target, guarded or not, would lose through a resource change, with that target.
-    pub fn uncovered<'a>(&'a self, before: &Directory, after: &Directory) -> Vec<(&'a Policy, Target)> {
+    pub fn uncovered<'a>(&'a self, before: &Resources, after: &Resources) -> Vec<(&'a Policy, Target)> {
         let lost = changed_targets(before, after).flat_map(|target| {
             self.no_longer_enforced(self.enforced_at(&target, before), &target, after)
                 .map(move |policy| (policy, target))
@@ -70,7 +70,7 @@ impl PolicySet {
         &self,
         enforced_before: Vec<&'a Policy>,
         target: &Target,
-        after: &Directory,
+        after: &Resources,
     ) -> impl Iterator<Item = &'a Policy> + use<'a> {
         let enforced_after: BTreeSet<TemplateId> =
             self.enforced_at(target, after).into_iter().map(|policy| policy.id).collect();
@@ -81,9 +81,9 @@ impl PolicySet {
     /// `later`. `self` and `before` are the state before the move, and `now` and `after` the state after it.
     pub fn loss_from_moved_name<'a>(
         &'a self,
-        earlier: (Place, &'a Directory),
+        earlier: (Place, &'a Resources),
         now: &Self,
-        (later, after): (Place, &Directory),
+        (later, after): (Place, &Resources),
     ) -> Option<&'a Policy> {
         let mut moved = self.moved_targets(earlier, (later, after));
         moved.find_map(|(_, held, target)| now.no_longer_enforced(held, &target, after).next())
@@ -92,8 +92,8 @@ impl PolicySet {
     /// Like [`Self::loss_from_moved_name`], for schedules. Returns the name of one.
     pub fn schedule_lost_by_moved_name(
         &self,
-        earlier: (Place, &Directory),
-        later: (Place, &Directory),
+        earlier: (Place, &Resources),
+        later: (Place, &Resources),
     ) -> Option<String> {
         let mut moved = self.moved_targets(earlier, later);
         moved.find_map(|(from, _, to)| Some(earlier.1.lost_schedule(&from, &to, later.1)?.name.clone()))
@@ -102,8 +102,8 @@ impl PolicySet {
     /// Returns the guarded targets that name `earlier`, each with its policies and the target that names `later`.
     fn moved_targets<'a>(
         &'a self,
-        (earlier, before): (Place, &'a Directory),
-        (later, after): (Place, &Directory),
+        (earlier, before): (Place, &'a Resources),
+        (later, after): (Place, &Resources),
     ) -> impl Iterator<Item = (Target, Vec<&'a Policy>, Target)> {
         let projects = before.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
         let all = projects.chain(guardable_targets(before)).chain(unhosted_environment_targets(before));
@@ -129,24 +129,24 @@ impl PolicySet {
 
     /// Returns a policy or schedule that a guarded target would lose if an action were redefined. That happens if
     /// requests could then name another kind of target, at which it isn't enforced.
-    pub fn loss_from_redefinition(&self, after: &Definition, directory: &Directory) -> Option<CoverageLoss> {
+    pub fn loss_from_redefinition(&self, after: &Definition, resources: &Resources) -> Option<CoverageLoss> {
         let action = after.action;
-        let before = directory.actions().definition(action)?;
+        let before = resources.actions().definition(action)?;
         let new: Vec<Scope> = after.targets.iter().copied().filter(|kind| !before.targets.contains(kind)).collect();
         if new.is_empty() {
             return None;
         }
-        let projects = directory.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
-        let all = guardable_targets(directory).chain(projects).chain(directory.deleted_targets());
-        let suiting = all.filter(|target| directory.check(action, target).is_ok());
-        self.guarded_targets(suiting, directory).find_map(|(target, held)| {
-            let mut others = new.iter().flat_map(|kind| related_targets(&target, *kind, directory));
+        let projects = resources.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
+        let all = guardable_targets(resources).chain(projects).chain(resources.deleted_targets());
+        let suiting = all.filter(|target| resources.check(action, target).is_ok());
+        self.guarded_targets(suiting, resources).find_map(|(target, held)| {
+            let mut others = new.iter().flat_map(|kind| related_targets(&target, *kind, resources));
             let escaped = others.find_map(|other| {
                 let there: BTreeSet<TemplateId> =
-                    self.enforced_at(&other, directory).into_iter().map(|policy| policy.id).collect();
+                    self.enforced_at(&other, resources).into_iter().map(|policy| policy.id).collect();
                 let policy = held.iter().find(|policy| policy.template.protects(action) && !there.contains(&policy.id));
-                let schedule = directory.schedules().iter().find(|bound| {
-                    let is_enforced_at = |target: Target| bound.mode_at(&[target], directory) == Some(Mode::Enforce);
+                let schedule = resources.schedules().iter().find(|bound| {
+                    let is_enforced_at = |target: Target| bound.mode_at(&[target], resources) == Some(Mode::Enforce);
                     bound.schedule.covers(action, before.blocked_by_freeze)
                         && is_enforced_at(target)
                         && !is_enforced_at(other)
@@ -154,15 +154,15 @@ impl PolicySet {
                 policy.map(|policy| &policy.template.name).or(schedule.map(|bound| &bound.schedule.name))
             });
             let policy = escaped?.clone();
-            Some(CoverageLoss { target: directory.name(&target), policy })
+            Some(CoverageLoss { target: resources.name(&target), policy })
         })
     }
 
     /// Returns the names of the policies that are enforced at guarded targets and whose hours or weekdays use the
     /// organization's time zone.
-    pub fn using_organization_zone(&self, directory: &Directory) -> Vec<&str> {
+    pub fn using_organization_zone(&self, resources: &Resources) -> Vec<&str> {
         let held: BTreeSet<TemplateId> = self
-            .guarded_targets(guardable_targets(directory).chain(directory.deleted_targets()), directory)
+            .guarded_targets(guardable_targets(resources).chain(resources.deleted_targets()), resources)
             .flat_map(|(_, held)| held)
             .map(|policy| policy.id)
             .collect();
@@ -178,10 +178,10 @@ impl PolicySet {
     fn guarded_targets<'a>(
         &'a self,
         targets: impl Iterator<Item = Target> + 'a,
-        directory: &'a Directory,
+        resources: &'a Resources,
     ) -> impl Iterator<Item = (Target, Vec<&'a Policy>)> {
         targets.filter_map(|target| {
-            let held = self.enforced_at(&target, directory);
+            let held = self.enforced_at(&target, resources);
             let guards = |policy: &&Policy| policy.template.protects(Action::EnvironmentPolicyUpdate);
             held.iter().any(guards).then_some((target, held))
         })
@@ -189,13 +189,13 @@ impl PolicySet {
 }
 
 /// Returns each schedule that a target would lose through a resource change, with that target.
-pub fn lifted_schedules<'a>(before: &'a Directory, after: &Directory) -> Vec<(&'a Schedule, Target)> {
+pub fn lifted_schedules<'a>(before: &'a Resources, after: &Resources) -> Vec<(&'a Schedule, Target)> {
     let lost_at = |target| before.lost_schedules(target, target, after).into_iter().map(move |lost| (lost, target));
     changed_targets(before, after).flat_map(lost_at).collect()
 }
 
 /// Returns the projects in which an existing environment's name or aliases change.
-fn renamed_projects(before: &Directory, after: &Directory) -> BTreeSet<ProjectId> {
+fn renamed_projects(before: &Resources, after: &Resources) -> BTreeSet<ProjectId> {
     let is_renamed = |environment: &&Environment| {
         let place = Place::Environment(environment.id);
         after.environment(environment.id).is_some() && !before.names(place).eq(after.names(place))
@@ -205,21 +205,21 @@ fn renamed_projects(before: &Directory, after: &Directory) -> BTreeSet<ProjectId
 
 /// Whether a name that the policy requires success in comes to mean another environment, or none. Runs elsewhere would
 /// then count, and an environment doesn't wait for itself.
-fn redirects_promotion(policy: &Policy, target: &Target, before: &Directory, after: &Directory) -> bool {
+fn redirects_promotion(policy: &Policy, target: &Target, before: &Resources, after: &Resources) -> bool {
     let mut required = policy.template.require_success_in.iter().flat_map(|rule| &rule.environments);
     required.any(|name| before.environment_named(target.project, name) != after.environment_named(target.project, name))
 }
 
 /// Returns the targets whose enclosing resources, environment name or labels change. Most targets are unaffected.
-fn changed_targets<'a>(before: &'a Directory, after: &'a Directory) -> impl Iterator<Item = Target> + 'a {
+fn changed_targets<'a>(before: &'a Resources, after: &'a Resources) -> impl Iterator<Item = Target> + 'a {
     let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
     let all = guardable_targets(before).chain(unhosted_environment_targets(before)).filter(stays);
     all.filter(|target| TargetAttributes::new(target, before) != TargetAttributes::new(target, after))
 }
 
 /// Returns the targets of the given kind that contain or are inside `target`, which a request could name instead.
-fn related_targets(target: &Target, kind: Scope, directory: &Directory) -> Vec<Target> {
-    let cluster = directory.cluster_of(target);
+fn related_targets(target: &Target, kind: Scope, resources: &Resources) -> Vec<Target> {
+    let cluster = resources.cluster_of(target);
     match kind {
         Scope::Organization => vec![Target::ORGANIZATION],
         Scope::Project => target
@@ -231,7 +231,7 @@ fn related_targets(target: &Target, kind: Scope, directory: &Directory) -> Vec<T
             cluster.map(|cluster| Target { cluster: Some(cluster), ..Target::ORGANIZATION }).into_iter().collect()
         }
         Scope::Environment => {
-            let within = directory.environments().filter(|environment| {
+            let within = resources.environments().filter(|environment| {
                 target.environment.is_none_or(|id| id == environment.id)
                     && target.project.is_none_or(|project| project == environment.project)
                     && target.cluster.is_none_or(|cluster| environment.cluster == Some(cluster))
@@ -250,32 +250,32 @@ struct TargetAttributes<'a> {
 }
 
 impl<'a> TargetAttributes<'a> {
-    fn new(target: &Target, directory: &'a Directory) -> Self {
+    fn new(target: &Target, resources: &'a Resources) -> Self {
         Self {
-            places: Place::for_target(target, directory).collect(),
-            environment: directory.environment_names(target),
-            labels: directory.labels_at(target),
+            places: Place::for_target(target, resources).collect(),
+            environment: resources.environment_names(target),
+            labels: resources.labels_at(target),
         }
     }
 }
 
 /// Returns all targets whose policies depend on names, labels and hosting: environments, clusters, and clusters within
 /// projects.
-fn guardable_targets(directory: &Directory) -> impl Iterator<Item = Target> {
-    let environments = directory.environments().map(Target::for_environment);
-    let clusters = directory.clusters().flat_map(|cluster| {
+fn guardable_targets(resources: &Resources) -> impl Iterator<Item = Target> {
+    let environments = resources.environments().map(Target::for_environment);
+    let clusters = resources.clusters().flat_map(|cluster| {
         let alone = Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
-        let within = directory.projects().map(move |project| Target { project: Some(project.id), ..alone });
+        let within = resources.projects().map(move |project| Target { project: Some(project.id), ..alone });
         std::iter::once(alone).chain(within)
     });
     environments.chain(clusters)
 }
 
 /// Returns a target for each cluster combined with each environment that has no cluster. It has the labels of both.
-fn unhosted_environment_targets(directory: &Directory) -> impl Iterator<Item = Target> {
+fn unhosted_environment_targets(resources: &Resources) -> impl Iterator<Item = Target> {
     let unhosted = |environment: &&Environment| environment.cluster.is_none();
-    directory.environments().filter(unhosted).flat_map(|environment| {
-        directory
+    resources.environments().filter(unhosted).flat_map(|environment| {
+        resources
             .clusters()
             .map(move |cluster| Target { cluster: Some(cluster.id), ..Target::for_environment(environment) })
     })

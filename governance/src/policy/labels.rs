@@ -210,7 +210,7 @@ mod tests {
         let critical = required_labels(r#"{"tier": "critical"}"#);
         let says = |labels: &[(&str, &str)]| {
             let labels = target_labels(labels);
-            critical.check(&EffectiveLabels::merged([&labels]), "this environment")[0].says.clone()
+            critical.check(&EffectiveLabels::merged([&labels]), "this environment")[0].description.clone()
         };
         assert_eq!(says(&[("tier", "critical")]), "has the label tier: critical");
         assert_eq!(says(&[("tier", "standard")]), "needs label tier: critical; this environment has tier: standard");

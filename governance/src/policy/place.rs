@@ -1,6 +1,6 @@
 //! Says where a policy applies. The editor, the policy's page and its history all use these words.
 
-use crate::organization::resources::{Directory, Place};
+use crate::organization::resources::{Place, Resources};
 use crate::support::list::{abridge, join_with_conjunction};
 
 /// Returns "production of api", "production of all projects", "api" or "the organization". `environments` is the
@@ -24,11 +24,11 @@ pub fn describe_environments(names: &[String]) -> String {
 
 impl super::Template {
     /// Like [`describe_place`], if the policy were bound to these places.
-    pub fn describe_place(&self, places: impl IntoIterator<Item = Place>, directory: &Directory) -> String {
-        let resources = places.into_iter().filter(|place| *place != Place::Organization);
-        let mut resources = Vec::from_iter(resources.map(|place| place.name(directory)));
-        resources.sort_by_cached_key(|name| crate::support::names::sort_key(name));
-        describe_place(&Vec::from_iter(self.conditions.environments.iter().cloned()), &resources)
+    pub fn describe_place(&self, places: impl IntoIterator<Item = Place>, resources: &Resources) -> String {
+        let places = places.into_iter().filter(|place| *place != Place::Organization);
+        let mut names = Vec::from_iter(places.map(|place| place.name(resources)));
+        names.sort_by_cached_key(|name| crate::support::names::sort_key(name));
+        describe_place(&Vec::from_iter(self.conditions.environments.iter().cloned()), &names)
     }
 }
 

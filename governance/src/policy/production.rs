@@ -5,7 +5,7 @@
 
 use super::{Mode, Place, PolicySet};
 use crate::ids::Ref;
-use crate::organization::resources::{Cluster, Directory, Scope, Target};
+use crate::organization::resources::{Cluster, Resources, Scope, Target};
 use crate::support::names;
 use std::collections::BTreeSet;
 
@@ -36,27 +36,27 @@ pub fn not_covering<'a>(set: &'a PolicySet, own_names: &[&str]) -> Vec<&'a str> 
 
 /// Whether the target has or counts as a name that means production, or is a cluster that hosts production or is named
 /// like it.
-pub fn is_production(target: &Target, directory: &Directory) -> bool {
-    directory.environment_names(target).all().any(means_production)
-        || !hosted_production(target, directory).is_empty()
-        || is_cluster_named_like_production(target, directory)
+pub fn is_production(target: &Target, resources: &Resources) -> bool {
+    resources.environment_names(target).all().any(means_production)
+        || !hosted_production(target, resources).is_empty()
+        || is_cluster_named_like_production(target, resources)
 }
 
 /// A cluster's own name says nothing once it counts as an environment.
-fn is_cluster_named_like_production(target: &Target, directory: &Directory) -> bool {
+fn is_cluster_named_like_production(target: &Target, resources: &Resources) -> bool {
     let (None, Some(id)) = (target.environment, target.cluster) else { return false };
-    let Some(Cluster { slug, name, environment: None, .. }) = directory.cluster(id) else { return false };
+    let Some(Cluster { slug, name, environment: None, .. }) = resources.cluster(id) else { return false };
     preset_cluster_environment(slug, name).is_some()
 }
 
 /// Returns the names for production among the environments that a whole cluster hosts, or that its gate maps a
 /// namespace to. Conditions don't compare them. A target within an environment has none.
-pub(crate) fn hosted_production<'a>(target: &Target, directory: &'a Directory) -> BTreeSet<&'a str> {
+pub(crate) fn hosted_production<'a>(target: &Target, resources: &'a Resources) -> BTreeSet<&'a str> {
     let (None, Some(cluster)) = (target.environment, target.cluster) else { return BTreeSet::new() };
-    let hosted = directory.environments().filter(|environment| environment.cluster == Some(cluster));
-    let mapped = directory.gate(cluster).into_iter().flat_map(|gate| gate.namespaces.values());
-    let environments = hosted.chain(mapped.filter_map(|id| directory.environment(*id)));
-    let names = environments.flat_map(|one| directory.environment_names(&Target::for_environment(one)).all());
+    let hosted = resources.environments().filter(|environment| environment.cluster == Some(cluster));
+    let mapped = resources.gate(cluster).into_iter().flat_map(|gate| gate.namespaces.values());
+    let environments = hosted.chain(mapped.filter_map(|id| resources.environment(*id)));
+    let names = environments.flat_map(|one| resources.environment_names(&Target::for_environment(one)).all());
     names.filter(|name| means_production(name)).collect()
 }
 
@@ -83,7 +83,7 @@ pub fn preset_cluster_environment(slug: &str, name: &str) -> Option<String> {
     (means_production(slug) || means_production(name)).then(|| PRODUCTION.to_owned())
 }
 
-impl Directory {
+impl Resources {
     /// Returns the names that cover all production: [`PRODUCTION`], and those of similar targets that don't count as it.
     pub fn production_names(&self) -> Vec<String> {
         let places = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, self));

@@ -5,7 +5,7 @@
 
 use super::{Mode, Place, PolicySet};
 use crate::organization::action::Action;
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use std::collections::BTreeSet;
 
 impl PolicySet {
@@ -13,13 +13,13 @@ impl PolicySet {
     ///
     /// It acts on each environment that the project has or had. It also changes policies wherever it ends an enforced
     /// binding of a policy or a schedule.
-    pub(crate) fn implied_by(&self, action: Action, target: &Target, directory: &Directory) -> Vec<(Action, Target)> {
+    pub(crate) fn implied_by(&self, action: Action, target: &Target, resources: &Resources) -> Vec<(Action, Target)> {
         let (Action::ProjectDelete, Place::Project(project)) = (action, target.narrowest_place()) else {
             return Vec::new();
         };
-        let environments = Vec::from_iter(directory.environments_ever_in(project));
+        let environments = Vec::from_iter(resources.environments_ever_in(project));
 
-        let enforced = self.enforced_places(directory);
+        let enforced = self.enforced_places(resources);
         let ends_binding_at = |within: &&Target| {
             enforced.contains(&Place::Project(project)) || enforced.contains(&within.narrowest_place())
         };
@@ -30,15 +30,15 @@ impl PolicySet {
     }
 
     /// Returns the places at which a policy or a schedule is bound and enforced.
-    fn enforced_places(&self, directory: &Directory) -> BTreeSet<Place> {
+    fn enforced_places(&self, resources: &Resources) -> BTreeSet<Place> {
         let of_policies = self.bindings.iter().map(|binding| (binding.place, binding.mode));
-        let of_schedules = directory.schedules().iter().flat_map(|bound| &bound.bindings);
+        let of_schedules = resources.schedules().iter().flat_map(|bound| &bound.bindings);
         let all = of_policies.chain(of_schedules.map(|binding| (binding.place, binding.mode)));
         all.filter(|(_, mode)| *mode == Mode::Enforce).map(|(place, _)| place).collect()
     }
 }
 
-impl Directory {
+impl Resources {
     /// Whether a request for the action can name this target, or acts on it by deleting its project.
     pub(crate) fn can_act_on(&self, action: Action, target: &Target) -> bool {
         let is_environment = target.environment.is_some() && target.cluster.is_none();

@@ -10,7 +10,7 @@ use crate::authoring::finding::{Finding, Rule};
 use crate::ids::TemplateId;
 use crate::organization::action::Action;
 use crate::organization::labels::EffectiveLabels;
-use crate::organization::resources::{Directory, EnvironmentNames, Target};
+use crate::organization::resources::{EnvironmentNames, Resources, Target};
 use crate::payloads::danger::Assessment;
 use crate::support::names;
 use crate::timing::schedule::{Period, next_opening};
@@ -105,19 +105,19 @@ pub fn resolve(
     set: &PolicySet,
     action: Action,
     target: &Target,
-    directory: &Directory,
+    resources: &Resources,
     zone: Tz,
     at: Timestamp,
 ) -> Resolution {
-    set.resolve(&ResolveInput::new(&[action], &[*target], at), directory, zone)
+    set.resolve(&ResolveInput::new(&[action], &[*target], at), resources, zone)
 }
 
 impl PolicySet {
     /// Finds the policies that apply to a request. `zone` is that of the policies that name no time zone.
     ///
     /// Takes policies × targets steps, because at most four resources contain a target and only their bindings count.
-    pub fn resolve(&self, input: &ResolveInput<'_>, directory: &Directory, zone: Tz) -> Resolution {
-        let resolver = Resolver { set: self, bindings: BindingIndex::new(self), input, directory, zone };
+    pub fn resolve(&self, input: &ResolveInput<'_>, resources: &Resources, zone: Tz) -> Resolution {
+        let resolver = Resolver { set: self, bindings: BindingIndex::new(self), input, resources, zone };
         let mut resolution = resolver.resolve_at(input.at);
 
         // A policy for nights would stop a request that is planned for tonight, so it applies from the opening on.
@@ -132,7 +132,7 @@ struct Resolver<'a> {
     set: &'a PolicySet,
     bindings: BindingIndex<'a>,
     input: &'a ResolveInput<'a>,
-    directory: &'a Directory,
+    resources: &'a Resources,
     zone: Tz,
 }
 
@@ -160,15 +160,15 @@ impl<'a> Resolver<'a> {
 
     /// Also has the targets that the action implies, as deleting a project deletes its environments.
     fn describe_targets(&self, action: Action) -> Vec<TargetContext<'a>> {
-        let directory = self.directory;
+        let resources = self.resources;
         let named = self.input.targets.iter().map(|target| (action, *target));
-        let implied = self.input.targets.iter().flat_map(|target| self.set.implied_by(action, target, directory));
+        let implied = self.input.targets.iter().flat_map(|target| self.set.implied_by(action, target, resources));
         let describe = |(action, target): (Action, Target)| TargetContext {
             action,
             noun: target_noun(&target),
-            environment: directory.environment_names(&target),
-            labels: directory.labels_at(&target),
-            places: Place::for_target(&target, directory).collect(),
+            environment: resources.environment_names(&target),
+            labels: resources.labels_at(&target),
+            places: Place::for_target(&target, resources).collect(),
         };
         named.chain(implied).map(describe).collect()
     }
@@ -182,7 +182,7 @@ impl<'a> Resolver<'a> {
         at: Timestamp,
     ) -> (Option<PolicyMatch>, Finding) {
         let conditions = &policy.template.conditions;
-        let in_schedule = conditions.matches_schedule(at, self.directory);
+        let in_schedule = conditions.matches_schedule(at, self.resources);
         let conditions_hold =
             in_schedule && conditions.matches_time(at, self.zone) && assessment.meets(conditions.changes);
 
@@ -204,8 +204,8 @@ impl<'a> Resolver<'a> {
 
         let explained = first_match.unwrap_or(&targets[0]);
         let mut why = vec![
-            binding_finding(self.bindings.bindings_at(policy.id, explained), self.directory),
-            action_finding(policy, explained.action, self.directory),
+            binding_finding(self.bindings.bindings_at(policy.id, explained), self.resources),
+            action_finding(policy, explained.action, self.resources),
         ];
         why.extend(conditions.labels.check(&explained.labels, explained.noun));
         why.extend(conditions.check_with_names(at, explained.environment, self.zone));
@@ -218,15 +218,15 @@ impl<'a> Resolver<'a> {
     /// Returns the first time in the start period at which each policy's days, hours and schedule hold.
     fn times_in_start_period(&self) -> BTreeSet<Timestamp> {
         let Some(period) = &self.input.start_period else { return BTreeSet::new() };
-        let first = |policy: &Policy| first_match_in(&policy.template.conditions, period, self.directory, self.zone);
+        let first = |policy: &Policy| first_match_in(&policy.template.conditions, period, self.resources, self.zone);
         self.set.policies.iter().filter_map(first).collect()
     }
 }
 
 /// Whether an enforced policy applies to one of the actions on the target, at some time or for some change.
-pub(crate) fn can_ever_apply(set: &PolicySet, actions: &[Action], target: &Target, directory: &Directory) -> bool {
-    let places: Vec<Place> = Place::for_target(target, directory).collect();
-    let (environment, labels) = (directory.environment_names(target), directory.labels_at(target));
+pub(crate) fn can_ever_apply(set: &PolicySet, actions: &[Action], target: &Target, resources: &Resources) -> bool {
+    let places: Vec<Place> = Place::for_target(target, resources).collect();
+    let (environment, labels) = (resources.environment_names(target), resources.labels_at(target));
     let bound = set.bindings.iter().filter(|binding| binding.mode == Mode::Enforce && places.contains(&binding.place));
     bound.filter_map(|binding| set.policy(binding.policy)).any(|Policy { template, .. }| {
         actions.iter().any(|action| template.protects(*action))
@@ -235,8 +235,8 @@ pub(crate) fn can_ever_apply(set: &PolicySet, actions: &[Action], target: &Targe
 }
 
 /// Returns the first instant of a period at which the conditions on days, hours and the schedule hold.
-fn first_match_in(conditions: &Conditions, period: &Period, directory: &Directory, zone: Tz) -> Option<Timestamp> {
-    let named = conditions.during.as_deref().and_then(|name| directory.schedule_named(name));
+fn first_match_in(conditions: &Conditions, period: &Period, resources: &Resources, zone: Tz) -> Option<Timestamp> {
+    let named = conditions.during.as_deref().and_then(|name| resources.schedule_named(name));
     let parts = named.map_or_else(|| vec![period.clone()], |bound| bound.schedule.closed_periods(period.clone()));
     parts.into_iter().find_map(|part| quarter_hours(part).find(|at| conditions.matches_time(*at, zone)))
 }
@@ -244,8 +244,8 @@ fn first_match_in(conditions: &Conditions, period: &Period, directory: &Director
 impl Conditions {
     /// Returns the first instant after `from` at which the days, hours or schedule don't hold. Looks a week ahead for
     /// days and hours. `None` if they always hold.
-    pub(crate) fn next_pause(&self, from: Timestamp, directory: &Directory, zone: Tz) -> Option<Timestamp> {
-        let named = self.during.as_deref().and_then(|name| directory.schedule_named(name));
+    pub(crate) fn next_pause(&self, from: Timestamp, resources: &Resources, zone: Tz) -> Option<Timestamp> {
+        let named = self.during.as_deref().and_then(|name| resources.schedule_named(name));
         let opens = named.and_then(|bound| next_opening(&[&bound.schedule], from));
         if !self.limits_time() {
             return opens;
@@ -258,8 +258,8 @@ impl Conditions {
 
     /// Returns the first instant after a period's start at which the days and hours begin to hold, or the schedule
     /// closes.
-    pub(crate) fn next_start(&self, period: &Period, directory: &Directory, zone: Tz) -> Option<Timestamp> {
-        let named = self.during.as_deref().and_then(|name| directory.schedule_named(name));
+    pub(crate) fn next_start(&self, period: &Period, resources: &Resources, zone: Tz) -> Option<Timestamp> {
+        let named = self.during.as_deref().and_then(|name| resources.schedule_named(name));
         let closed = named.map(|bound| bound.schedule.closed_periods(period.clone())).unwrap_or_default();
         let closes = closed.into_iter().map(|closed| closed.start).find(|at| *at > period.start);
         let times = quarter_hours(period.clone()).take_while(|_| self.limits_time());
@@ -323,11 +323,11 @@ fn policy_finding(policy: &Policy, applies: bool) -> Finding {
     Finding::new(Rule::Policy, applies, message)
 }
 
-fn binding_finding<'a>(bindings: impl Iterator<Item = &'a Binding>, directory: &Directory) -> Finding {
+fn binding_finding<'a>(bindings: impl Iterator<Item = &'a Binding>, resources: &Resources) -> Finding {
     let places: Vec<String> = bindings
         .map(|binding| {
             let observed = if binding.mode == Mode::Observe { t!(evaluation.binding_test_mode) } else { "" };
-            format!("{} ({}{observed})", binding.place.name(directory), binding.place.scope())
+            format!("{} ({}{observed})", binding.place.name(resources), binding.place.scope())
         })
         .collect();
     if places.is_empty() {
@@ -336,13 +336,13 @@ fn binding_finding<'a>(bindings: impl Iterator<Item = &'a Binding>, directory: &
     Finding::new(Rule::Bound, true, t!(evaluation.bound_to, places = places.join(t!(policy.spaced_and))))
 }
 
-fn action_finding(policy: &Policy, action: Action, directory: &Directory) -> Finding {
+fn action_finding(policy: &Policy, action: Action, resources: &Resources) -> Finding {
     let template = &policy.template;
-    let name = directory.actions().short_name(action);
+    let name = resources.actions().short_name(action);
     let message = if !template.protects(action) {
         t!(evaluation.does_not_protect, action = name)
     } else if template.actions.is_empty() {
-        t!(evaluation.protects, action = every_action(&template.except_actions, directory.actions()))
+        t!(evaluation.protects, action = every_action(&template.except_actions, resources.actions()))
     } else {
         t!(evaluation.protects, action = name)
     };

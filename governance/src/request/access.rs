@@ -5,13 +5,13 @@
 use super::{Admission, Outcome, Request, RequestInput, State};
 use crate::Timestamp;
 use crate::delivery::credentials::check_audiences;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::gate::{CLUSTER_ACTIONS, Origin};
 use crate::ids::{ClusterId, MemberId};
 use crate::organization::action::{Action, Definition, Risk};
 use crate::organization::people::Permission;
-use crate::organization::resources::{Directory, GateMode, GateSettings, Place, Target};
+use crate::organization::resources::{ClusterGateMode, ClusterGateSettings, Place, Resources, Target};
 use crate::payloads::change_summary::{ChangeCounts, ChangeSummary, PayloadFormat};
 use crate::payloads::danger::{Dangers, Doubt};
 use crate::payloads::payload::Payload;
@@ -121,16 +121,16 @@ impl Access {
     }
 
     /// Whether a cluster's gate lets the changes of this access pass, at a target from [`Self::place`].
-    pub fn passes_gate(&self, target: Target, directory: &Directory) -> bool {
+    pub fn passes_gate(&self, target: Target, resources: &Resources) -> bool {
         !self.is_role()
-            || (self.has_cluster_action() && Self::locate(target, directory).is_ok_and(|found| found == target))
+            || (self.has_cluster_action() && Self::locate(target, resources).is_ok_and(|found| found == target))
     }
 
     /// Like [`Self::locate`], but a role needs no gate.
-    pub fn place(&self, target: Target, directory: &Directory) -> Result<Target, FieldErrors> {
+    pub fn place(&self, target: Target, resources: &Resources) -> Result<Target, FieldErrors> {
         let is_at_gate =
-            self.has_cluster_action() && Self::has_gate_target(target) && !gates_at(target, directory).is_empty();
-        if !self.is_role() || is_at_gate { Self::locate(target, directory) } else { Ok(target) }
+            self.has_cluster_action() && Self::has_gate_target(target) && !gates_at(target, resources).is_empty();
+        if !self.is_role() || is_at_gate { Self::locate(target, resources) } else { Ok(target) }
     }
 
     const fn has_gate_target(target: Target) -> bool {
@@ -143,22 +143,22 @@ impl Access {
 
     /// Returns the target with the cluster whose gate grants the access. An environment needs to name it only if several
     /// gates map namespaces to it.
-    pub fn locate(target: Target, directory: &Directory) -> Result<Target, FieldErrors> {
+    pub fn locate(target: Target, resources: &Resources) -> Result<Target, FieldErrors> {
         let refuse = |message: String| Err(FieldErrors::one("target", message));
         if !Self::has_gate_target(target) {
             return refuse(t!(access.needs_target).to_owned());
         }
-        match gates_at(target, directory)[..] {
+        match gates_at(target, resources)[..] {
             [(id, gate)] if gate.has_tolerances => Ok(Target { cluster: Some(id), ..target }),
-            [(id, _)] => refuse(t!(access.needs_tolerances, cluster = Place::Cluster(id).name(directory))),
-            [] => refuse(t!(access.no_gate, target = one_line(&directory.name(&target), 200))),
+            [(id, _)] => refuse(t!(access.needs_tolerances, cluster = Place::Cluster(id).name(resources))),
+            [] => refuse(t!(access.no_gate, target = one_line(&resources.name(&target), 200))),
             _ => refuse(t!(access.several_gates).to_owned()),
         }
     }
 
     /// Says what the access allows. Its changes are unknown, so every `changes` condition holds.
-    pub fn summary(&self, directory: &Directory) -> ChangeSummary {
-        let names = Vec::from_iter(self.actions.iter().map(|action| directory.actions().name(*action).to_string()));
+    pub fn summary(&self, resources: &Resources) -> ChangeSummary {
+        let names = Vec::from_iter(self.actions.iter().map(|action| resources.actions().name(*action).to_string()));
         let actions = join_with_conjunction(&names, t!(dangers.and));
         let (headline, note) = if self.is_role() {
             let audiences = self.audiences.join(", ");
@@ -182,11 +182,11 @@ impl Access {
     /// `token.issue`, and on a whole cluster those of all its environments.
     pub fn open(&self, mut input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         if let Target { cluster: Some(cluster), environment: None, .. } = input.target {
-            input.touches = Some(facts.directory.gate_targets(cluster)).filter(|all| all.len() > 1).unwrap_or_default();
+            input.touches = Some(facts.resources.gate_targets(cluster)).filter(|all| all.len() > 1).unwrap_or_default();
         }
         let others = self.actions.iter().copied().chain([Action::TokenIssue]).filter(|other| *other != input.action);
         let admission = Admission { other_actions: BTreeSet::from_iter(others).into_iter().collect() };
-        let assessment = self.summary(&facts.directory).assessment();
+        let assessment = self.summary(&facts.resources).assessment();
         if self.is_role() && input.token.is_some() {
             return Err(Refusal::Violations(vec![Violation::not_the_opener(t!(credentials.needs_session))]));
         }
@@ -209,13 +209,13 @@ impl Access {
 }
 
 /// Returns the gates that reach the target.
-fn gates_at(target: Target, directory: &Directory) -> Vec<(ClusterId, &GateSettings)> {
-    let reaches = |(id, gate): &(ClusterId, &GateSettings)| {
-        gate.mode != GateMode::Off
+fn gates_at(target: Target, resources: &Resources) -> Vec<(ClusterId, &ClusterGateSettings)> {
+    let reaches = |(id, gate): &(ClusterId, &ClusterGateSettings)| {
+        gate.mode != ClusterGateMode::Off
             && target.cluster.is_none_or(|named| named == *id)
             && target.environment.is_none_or(|wanted| gate.namespaces.values().any(|mapped| *mapped == wanted))
     };
-    let gates = directory.clusters().filter_map(|cluster| Some((cluster.id, directory.gate(cluster.id)?)));
+    let gates = resources.clusters().filter_map(|cluster| Some((cluster.id, resources.gate(cluster.id)?)));
     gates.filter(reaches).collect()
 }
 
@@ -266,7 +266,7 @@ impl Request {
         self.holder_violation(facts)?;
         let detail = ACCESS_LOST.to_owned();
         self.state = State::Failed { at: now, claim, detail: detail.clone() };
-        Some(Outcome::new(self, by, now, Happening::RequestFailed { detail, executor: None, given_up: None }))
+        Some(Outcome::new(self, by, now, EventDetail::RequestFailed { detail, executor: None, given_up: None }))
     }
 
     /// Ends running access before its time. If someone else stops it, the request has failed.
@@ -280,15 +280,15 @@ impl Request {
             return Err(Refusal::MayNot(Permission::RequestsManage));
         }
 
-        let happening = if self.is_requested_by(member) {
+        let ended = if self.is_requested_by(member) {
             let detail = ACCESS_ENDED.to_owned();
             self.state = State::Succeeded { at: now, claim, detail: detail.clone() };
-            Happening::RequestSucceeded { detail, executor: None }
+            EventDetail::RequestSucceeded { detail, executor: None }
         } else {
             let detail = ACCESS_STOPPED.to_owned();
             self.state = State::Failed { at: now, claim, detail: detail.clone() };
-            Happening::RequestFailed { detail, executor: None, given_up: None }
+            EventDetail::RequestFailed { detail, executor: None, given_up: None }
         };
-        Ok(Outcome::new(self, by, now, happening))
+        Ok(Outcome::new(self, by, now, ended))
     }
 }

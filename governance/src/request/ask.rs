@@ -2,7 +2,7 @@
 
 use super::{NUDGE_PAUSE, Outcome, Request};
 use crate::Timestamp;
-use crate::event::{Actor, Happening, MemberRef};
+use crate::event::{Actor, EventDetail, MemberRef};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::refusal::Refusal;
@@ -18,7 +18,7 @@ impl Request {
         facts: &Facts,
         by: MemberId,
         approver: MemberId,
-        nudges: &[(Timestamp, Happening)],
+        nudges: &[(Timestamp, EventDetail)],
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
         self.check_can_nudge(facts, by, now)?;
@@ -26,14 +26,14 @@ impl Request {
             return Err(Refusal::NobodyToNudge(t!(refusals.cannot_help).to_owned()));
         }
         let recent: Vec<_> = nudges.iter().filter(|(at, _)| *at + NUDGE_PAUSE > now).collect();
-        let names_approver = |happening: &Happening| matches!(happening, Happening::RequestNudged { members, .. } if members.iter().any(|one| one.id == approver));
-        let same_approver = recent.iter().rfind(|(_, happening)| names_approver(happening));
+        let names_approver = |detail: &EventDetail| matches!(detail, EventDetail::RequestNudged { members, .. } if members.iter().any(|one| one.id == approver));
+        let same_approver = recent.iter().rfind(|(_, detail)| names_approver(detail));
         let too_many = recent.iter().nth_back(MAX_ASKED - 1);
         if let Some(at) = same_approver.into_iter().chain(too_many).map(|(at, _)| *at).max() {
             return Err(Refusal::TooSoon(at + NUDGE_PAUSE - now));
         }
         let members = vec![MemberRef { id: approver, name: facts.roster.member_name(approver).to_owned() }];
-        let mut outcome = Outcome::new(self, Actor::member(by), now, Happening::RequestNudged { members, count: 1 });
+        let mut outcome = Outcome::new(self, Actor::member(by), now, EventDetail::RequestNudged { members, count: 1 });
         outcome.asked = Some(approver);
         Ok(outcome)
     }

@@ -8,7 +8,7 @@
 use super::{Basis, ClaimDecision, Outcome, Request, State};
 use crate::Timestamp;
 use crate::break_glass::Session;
-use crate::event::{Actor, Happening, PolicyRef};
+use crate::event::{Actor, EventDetail, PolicyRef};
 use crate::facts::Facts;
 use crate::gate::{Bypass, statements_required};
 use crate::ids::ClaimId;
@@ -26,15 +26,15 @@ pub struct BypassRecord {
     pub policies: Vec<PolicyRef>,
     /// Descriptions of all else that was skipped, such as "production is frozen: Quarter end". Besides freezes, these are
     /// closed schedules, promotions, cool-offs and missing access. At a claim, only those not bypassed before.
-    pub freezes: Vec<String>,
+    pub skipped: Vec<String>,
 }
 
 impl BypassRecord {
     /// Returns `None` for any event other than a bypass.
-    pub fn from_event(happening: &Happening, at: Timestamp) -> Option<Self> {
-        match happening {
-            Happening::BreakGlassBypassed { policies, freezes, .. } => {
-                Some(Self { at, policies: policies.clone(), freezes: freezes.clone() })
+    pub fn from_event(detail: &EventDetail, at: Timestamp) -> Option<Self> {
+        match detail {
+            EventDetail::BreakGlassBypassed { policies, freezes, .. } => {
+                Some(Self { at, policies: policies.clone(), skipped: freezes.clone() })
             }
             _ => None,
         }
@@ -52,12 +52,12 @@ pub(super) fn approve_new(opened: Outcome, bypass: &Bypass, facts: &Facts, now: 
     let opener = opened.request.opener();
     let event = opened.request.bypass_event(bypass, opened.request.enforced(), facts, now);
     let bypassed = opened.and_bypass(opener, now, event);
-    bypassed.and(Actor::System, now, Happening::RequestApproved { basis: Basis::BreakGlass })
+    bypassed.and(Actor::System, now, EventDetail::RequestApproved { basis: Basis::BreakGlass })
 }
 
 impl Outcome {
     /// Appends the event of a bypass, which the request also remembers.
-    fn and_bypass(mut self, by: Actor, now: Timestamp, event: Happening) -> Self {
+    fn and_bypass(mut self, by: Actor, now: Timestamp, event: EventDetail) -> Self {
         self.request.bypassed.extend(BypassRecord::from_event(&event, now));
         self.and(by, now, event)
     }
@@ -71,10 +71,10 @@ impl Request {
         policies: impl Iterator<Item = &'a PolicyMatch>,
         facts: &Facts,
         now: Timestamp,
-    ) -> Happening {
-        let Bypass { session, freezes } = bypass;
+    ) -> EventDetail {
+        let Bypass { session, skipped } = bypass;
         let policies: Vec<&PolicyMatch> = policies.collect();
-        let mut skipped: Vec<String> = freezes.iter().map(Violation::skipped_text).collect();
+        let mut skipped: Vec<String> = skipped.iter().map(Violation::skipped_text).collect();
         for template in policies.iter().map(|matched| &matched.policy.template) {
             let policy = &template.name;
             if template.require_success_in.is_some() && self.action.executor() == Executor::Caller {
@@ -84,19 +84,19 @@ impl Request {
                 skipped.push(t!(timing.skipped_cool_off, policy));
             }
         }
-        self.bypass_happening(session, &policies, skipped, facts, now)
+        self.bypass_detail(session, &policies, skipped, facts, now)
     }
 
     /// Builds the same event from a complete list of what was `skipped`.
-    pub(super) fn bypass_happening(
+    pub(super) fn bypass_detail(
         &self,
         session: &Session,
         policies: &[&PolicyMatch],
         skipped: Vec<String>,
         facts: &Facts,
         now: Timestamp,
-    ) -> Happening {
-        Happening::BreakGlassBypassed {
+    ) -> EventDetail {
+        EventDetail::BreakGlassBypassed {
             session: session.id,
             justification: session.reason.clone(),
             action: self.action,
@@ -153,7 +153,7 @@ impl Request {
         mut added: Vec<PolicyMatch>,
         facts: &Facts,
         now: Timestamp,
-    ) -> Option<Happening> {
+    ) -> Option<EventDetail> {
         let named_policies = Vec::from_iter(self.bypassed.iter().flat_map(|earlier| &earlier.policies));
         added.retain(|matched| named_policies.iter().all(|policy| policy.id != matched.policy.id));
 
@@ -161,7 +161,7 @@ impl Request {
         let coverage = self.coverage(facts, &targets);
         let first_bypass_at = self.bypassed.first().map_or(self.opened_at, |first| first.at);
         let is_new =
-            |closed: &Violation| !self.bypassed.iter().any(|earlier| earlier.freezes.contains(&closed.skipped_text()));
+            |closed: &Violation| !self.bypassed.iter().any(|earlier| earlier.skipped.contains(&closed.skipped_text()));
         let mut obstacles = coverage.freezes_since(first_bypass_at);
         obstacles.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
         obstacles.extend(self.skipped_access(facts).into_iter().filter(is_new));
@@ -169,7 +169,7 @@ impl Request {
         if added.is_empty() && obstacles.is_empty() {
             return None;
         }
-        Some(self.bypass_event(&Bypass { session: session.clone(), freezes: obstacles }, added.iter(), facts, now))
+        Some(self.bypass_event(&Bypass { session: session.clone(), skipped: obstacles }, added.iter(), facts, now))
     }
 
     /// Returns the violations that no session can bypass. `added` holds the policies that began to apply after the
@@ -225,12 +225,12 @@ impl Request {
         let State::Approved { basis: Basis::BreakGlass, lapses_at, .. } = self.state else { return None };
         // The approval might have expired earlier without being recorded.
         self.state = State::Expired { at: now.min(lapses_at), approved: true, refused: false };
-        let expired = Happening::RequestExpired { approved: true, session_over: true };
+        let expired = EventDetail::RequestExpired { approved: true, session_over: true };
         Some(Outcome::new(self, Actor::System, now, expired))
     }
 
     pub(super) fn refuse_claim(self, by: Actor, violations: Vec<Violation>, now: Timestamp) -> ClaimDecision {
-        let refused = Happening::ClaimRefused { violations: violations.clone(), executor: None };
+        let refused = EventDetail::ClaimRefused { violations: violations.clone(), executor: None };
         ClaimDecision { outcome: Outcome::new(self, by, now, refused), answer: Err(Refusal::Violations(violations)) }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::people::Roster;
@@ -27,8 +27,8 @@ impl Request {
             return Err(Refusal::Closed(state));
         }
         self.state = State::Cancelled { at: now, by: member };
-        let happening = Happening::RequestCancelled { comment: comment.trim().to_owned() };
-        Ok(Outcome::new(self, by, now, happening))
+        let detail = EventDetail::RequestCancelled { comment: comment.trim().to_owned() };
+        Ok(Outcome::new(self, by, now, detail))
     }
 
     /// Whether the request is approved and unclaimed, and the member is one of its approvers. The approvers of a policy

@@ -4,7 +4,7 @@ use super::open::pending_state;
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::delivery::execution::GiveUpReason;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::ids::{ClaimId, MemberId};
 use crate::organization::action::Action;
@@ -132,7 +132,7 @@ impl Request {
         self.state = pending_state(&self.options, facts, now);
         self.wait = None;
         self.reopened_at = Some(now);
-        Some(Outcome::new(self, Actor::System, now, Happening::RequestReopened { violations: lost }))
+        Some(Outcome::new(self, Actor::System, now, EventDetail::RequestReopened { violations: lost }))
     }
 
     /// Claims the request as Countersign for an executor. `executor` is its display name, such as "project api".
@@ -158,7 +158,7 @@ impl Request {
         if state != StateName::Approved {
             return Err(Refusal::NotApproved(state));
         }
-        Ok(Outcome::new(self, by, now, Happening::RequestResumed))
+        Ok(Outcome::new(self, by, now, EventDetail::RequestResumed))
     }
 
     /// Records the result of the execution that `claim` started. `result` holds the detail of a success or a failure.
@@ -179,17 +179,17 @@ impl Request {
         if !matches!(self.state, State::Executing { .. }) {
             return Err(Refusal::Closed(self.state.name()));
         }
-        let happening = match result {
+        let ended = match result {
             Ok(detail) => {
                 self.state = State::Succeeded { at: now, claim, detail: detail.clone() };
-                Happening::RequestSucceeded { detail, executor: None }
+                EventDetail::RequestSucceeded { detail, executor: None }
             }
             Err(detail) => {
                 self.state = State::Failed { at: now, claim, detail: detail.clone() };
-                Happening::RequestFailed { detail, executor: None, given_up: None }
+                EventDetail::RequestFailed { detail, executor: None, given_up: None }
             }
         };
-        Ok(Outcome::new(self, by, now, happening))
+        Ok(Outcome::new(self, by, now, ended))
     }
 
     /// Records the result that an executor reported. `executor` is its display name, such as "project api".
@@ -254,7 +254,7 @@ impl Request {
             violations.push(Violation::payload_mismatch());
         }
         // A change of policies only affects its target. If it needs that target, applying it fails.
-        if self.action != Action::EnvironmentPolicyUpdate && !facts.directory.has_target(&self.target) {
+        if self.action != Action::EnvironmentPolicyUpdate && !facts.resources.has_target(&self.target) {
             violations.push(Violation::target_gone());
         }
         violations

@@ -2,7 +2,7 @@
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::refusal::Refusal;
@@ -41,7 +41,7 @@ impl Request {
     }
 
     fn record_comment(self, by: MemberId, comment: &str, changes_requested: bool, now: Timestamp) -> Outcome {
-        let commented = Happening::RequestCommented { comment: comment.trim().to_owned(), changes_requested };
+        let commented = EventDetail::RequestCommented { comment: comment.trim().to_owned(), changes_requested };
         Outcome::new(self, Actor::member(by), now, commented)
     }
 }

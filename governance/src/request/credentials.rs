@@ -97,7 +97,7 @@ impl Request {
         self.check_demand(demand, &facts.roster).map_err(|violation| Refusal::Violations(vec![violation]))?;
         let State::Executing { at, .. } = self.state else { return Ok(false) };
         // The backup doesn't know whether the run has ended since.
-        let is_before_restore = facts.directory.restore().is_some_and(|restore| at <= restore.at);
+        let is_before_restore = facts.resources.restore().is_some_and(|restore| at <= restore.at);
         let has_session_ended = self.session.is_some() && self.active_bypass_session(facts, now).is_none();
         Ok(now < issued.expires_at && !is_before_restore && !has_session_ended)
     }

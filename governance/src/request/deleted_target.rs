@@ -2,7 +2,7 @@
 
 use super::{Outcome, Request, State};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::organization::action::Action;
 use crate::payloads::payload::Payload;
@@ -30,19 +30,19 @@ impl Request {
                 let set = self.requested_changes(payload?, now)?;
                 set.changes.iter().flat_map(|change| named_places(change, facts)).collect()
             }
-            _ => Vec::from_iter(Place::for_target(&self.target, &facts.directory)),
+            _ => Vec::from_iter(Place::for_target(&self.target, &facts.resources)),
         };
         // A project's environments end with it.
         let ends = |place: &Place| {
-            *place == deleted || place.target(&facts.directory).project.map(Place::Project) == Some(deleted)
+            *place == deleted || place.target(&facts.resources).project.map(Place::Project) == Some(deleted)
         };
         if !named.iter().any(ends) {
             return None;
         }
 
         self.state = State::Cancelled { at: now, by: by.member_id()? };
-        let comment = t!(requests.deleted_target_comment, resource = deleted.describe(&facts.directory));
-        Some(Outcome::new(self, by, now, Happening::RequestCancelled { comment }))
+        let comment = t!(requests.deleted_target_comment, resource = deleted.describe(&facts.resources));
+        Some(Outcome::new(self, by, now, EventDetail::RequestCancelled { comment }))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 
 impl Request {
@@ -19,6 +19,6 @@ impl Request {
         // A break-glass approval can also expire while its session is still active.
         let session_over = approved && self.session.is_some() && self.active_bypass_session(facts, deadline).is_none();
         self.state = State::Expired { at: deadline, approved, refused: false };
-        Some(Outcome::new(self, Actor::System, now, Happening::RequestExpired { approved, session_over }))
+        Some(Outcome::new(self, Actor::System, now, EventDetail::RequestExpired { approved, session_over }))
     }
 }

@@ -43,16 +43,16 @@ impl Request {
 
     /// Names a restricted resource that the request reaches now, but didn't at its opening, as when its environment has
     /// moved to another cluster. Its approvers and readers were chosen without that resource's grants.
-    fn added_restriction(&self, Facts { roster, directory, .. }: &Facts) -> Option<MissingGrant> {
+    fn added_restriction(&self, Facts { roster, resources, .. }: &Facts) -> Option<MissingGrant> {
         if !roster.has_restrictions() {
             return None;
         }
-        let definition = directory.actions().definition_or_placeholder(self.action);
+        let definition = resources.actions().definition_or_placeholder(self.action);
         let then = self.access_scope();
-        let now = access_scope(&definition, &self.targets(), directory.cluster_of(&self.target));
+        let now = access_scope(&definition, &self.targets(), resources.cluster_of(&self.target));
         let (added, ..) =
             now.restricted(roster.all_access()).find(|(one, ..)| then.resources().all(|had| had != *one))?;
-        Some(MissingGrant::added_later(added, directory))
+        Some(MissingGrant::added_later(added, resources))
     }
 
     pub(super) fn access_violation(&self, facts: &Facts) -> Option<Violation> {

@@ -13,7 +13,7 @@ use super::bypass::approved_state;
 use super::{Basis, BypassRecord, Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::break_glass::{Grant, Session};
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::gate::Bypass;
 use crate::ids::MemberId;
@@ -51,7 +51,7 @@ impl Request {
         }
         let approved = state == StateName::Approved;
         self.state = State::Expired { at: now, approved, refused: false };
-        Some(Outcome::new(self, Actor::System, now, Happening::RequestExpired { approved, session_over: true }))
+        Some(Outcome::new(self, Actor::System, now, EventDetail::RequestExpired { approved, session_over: true }))
     }
 
     /// Returns the narrowest grant that covers the request.
@@ -63,7 +63,7 @@ impl Request {
 
     /// Whether the session's actions and targets include the request's. The requester doesn't matter.
     pub fn is_within(&self, session: &Session, facts: &Facts) -> bool {
-        self.actions().into_iter().all(|action| session.grant.covers(action, &self.targets(), &facts.directory))
+        self.actions().into_iter().all(|action| session.grant.covers(action, &self.targets(), &facts.resources))
     }
 
     /// Checks that a member has the permissions to open this request, with a session that covers it.
@@ -106,16 +106,16 @@ impl Request {
 
         let unsatisfied = self.enforced().zip(self.verdicts(&facts.roster)).filter(|(_, verdict)| !verdict.satisfied);
         let policies: Vec<&PolicyMatch> = unsatisfied.map(|(matched, _)| matched).chain(&added).collect();
-        let bypassed = self.bypass_happening(session, &policies, skipped, facts, now);
+        let bypassed = self.bypass_detail(session, &policies, skipped, facts, now);
         self.bypassed.extend(BypassRecord::from_event(&bypassed, now));
 
         let holder = Actor::member(session.holder);
         let requester = self.requester;
         let mut outcome = Outcome::new(self, holder, now, bypassed).concerning(requester);
         if let Some(newer) = newly_allowed {
-            outcome = outcome.and(holder, now, Happening::OlderAllowed { newer });
+            outcome = outcome.and(holder, now, EventDetail::OlderAllowed { newer });
         }
-        Ok(outcome.and(Actor::System, now, Happening::RequestApproved { basis: Basis::BreakGlass }))
+        Ok(outcome.and(Actor::System, now, EventDetail::RequestApproved { basis: Basis::BreakGlass }))
     }
 
     /// Sets the approved state. Returns the number of the request that supersedes this one, unless someone had already
@@ -130,7 +130,7 @@ impl Request {
         let allowed_before = if let State::Approved { despite, .. } = self.state { despite } else { None };
         let newer = self.ran_since.map(|(_, newer)| newer);
 
-        let bypass = Bypass { session: session.clone(), freezes: Vec::new() };
+        let bypass = Bypass { session: session.clone(), skipped: Vec::new() };
         self.state = approved_state(&bypass, &self.options, facts, now);
         if let State::Approved { despite, .. } = &mut self.state {
             *despite = if allow_older { newer } else { allowed_before };

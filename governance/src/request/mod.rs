@@ -76,7 +76,7 @@ use crate::organization::action::{Action, Definition};
 use crate::organization::actor::Actor;
 use crate::organization::factor::Factor;
 use crate::organization::people::{Permission, Requesters, Roster};
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::payloads::change_summary::ChangeSummary;
 use crate::payloads::danger::Assessment;
 use crate::payloads::payload::{Digest, Payload};
@@ -85,7 +85,7 @@ use crate::support::shared::Shared;
 use crate::timing::options::RequestOptions;
 use crate::timing::queue::QueuePosition;
 use crate::timing::schedule::Period;
-use crate::timing::superseding::Lineage;
+use crate::timing::superseding::VerifiedRun;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -179,7 +179,7 @@ pub struct Request {
     /// stored. Lists leave it out, and no rule is met without it.
     pub history: Option<ArtifactHistory>,
     /// The pipeline run that opened the request, which decides its order.
-    pub lineage: Lineage,
+    pub verified_run: VerifiedRun,
     /// The requests that go before this one on its target. Derived when loading and never stored. Lists leave it out.
     pub queue_position: QueuePosition,
     /// The break-glass session for which the request opened despite a freeze.
@@ -305,14 +305,14 @@ impl Request {
             assessment: self.assessment,
             start_period,
         };
-        facts.policies.resolve(&input, &facts.directory, facts.settings.timezone).matched
+        facts.policies.resolve(&input, &facts.resources, facts.settings.timezone).matched
     }
 
     /// Returns the projects, environments and clusters that the request targets or affects.
-    pub fn places(&self, directory: &Directory) -> BTreeSet<Place> {
+    pub fn places(&self, resources: &Resources) -> BTreeSet<Place> {
         let targets = self.touches.iter().chain([&self.target]);
         targets
-            .flat_map(|target| Place::for_target(target, directory))
+            .flat_map(|target| Place::for_target(target, resources))
             .filter(|place| *place != Place::Organization)
             .collect()
     }

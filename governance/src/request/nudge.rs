@@ -2,7 +2,7 @@
 
 use super::{Outcome, Request, STALE_AFTER, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening, MemberRef};
+use crate::event::{Actor, EventDetail, MemberRef};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::people::Roster;
@@ -98,6 +98,6 @@ impl Request {
         let members = named.map(|id| MemberRef { id: *id, name: facts.roster.member_name(*id).to_owned() }).collect();
         let count = u64::try_from(recipients.len()).unwrap_or(u64::MAX);
         self.nudged_at = Some(now);
-        Ok(Outcome::new(self, Actor::member(by), now, Happening::RequestNudged { members, count }))
+        Ok(Outcome::new(self, Actor::member(by), now, EventDetail::RequestNudged { members, count }))
     }
 }

@@ -16,7 +16,7 @@
 use super::{Admission, Basis, Outcome, Request, State, all_actions, bypass, targets};
 use crate::Timestamp;
 use crate::evaluation::ApproverPool;
-use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
+use crate::event::{Actor, EventDetail, PolicyRef, TriggerRef};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
@@ -28,7 +28,7 @@ use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 use crate::timing::options::RequestOptions;
 use crate::timing::queue::QueuePosition;
-use crate::timing::superseding::Lineage;
+use crate::timing::superseding::VerifiedRun;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Request {
@@ -59,7 +59,7 @@ impl Request {
         Ok(match bypass {
             Some(bypass) => bypass::approve_new(opened, &bypass, facts, now),
             None if opened.request.gate == Gate::Allowed => {
-                opened.and(Actor::System, now, Happening::RequestApproved { basis: Basis::NoPolicy })
+                opened.and(Actor::System, now, EventDetail::RequestApproved { basis: Basis::NoPolicy })
             }
             // The request stays pending, unless its policies require no approvals.
             None => opened.then_try(|request| request.reconsider(facts, now)),
@@ -68,7 +68,7 @@ impl Request {
 }
 
 /// The input to [`Request::open`]. The caller must check that the target suits the action
-/// ([`crate::Directory::check`]).
+/// ([`crate::Resources::check`]).
 #[derive(Clone, Debug)]
 pub struct RequestInput {
     pub id: RequestId,
@@ -93,8 +93,8 @@ pub struct RequestInput {
     pub assessment: Option<Assessment>,
     /// Set if a cluster's gate opens the request.
     pub admission: Option<Admission>,
-    /// See [`Request::lineage`].
-    pub lineage: Lineage,
+    /// See [`Request::verified_run`].
+    pub verified_run: VerifiedRun,
     /// See [`Request::awaited_session`].
     pub awaited_session: Option<BreakGlassSessionId>,
 }
@@ -118,7 +118,7 @@ impl RequestInput {
             options: RequestOptions::default(),
             assessment: None,
             admission: None,
-            lineage: Lineage::default(),
+            verified_run: VerifiedRun::default(),
             awaited_session: None,
         }
     }
@@ -149,12 +149,12 @@ impl RequestInput {
             id: self.id,
             number: self.number,
             action: self.action,
-            definition: facts.directory.actions().definition_or_placeholder(self.action).into(),
+            definition: facts.resources.actions().definition_or_placeholder(self.action).into(),
             target: self.target,
-            cluster: facts.directory.cluster_of(&self.target),
-            names_host: facts.directory.names_host(&self.target),
+            cluster: facts.resources.cluster_of(&self.target),
+            names_host: facts.resources.names_host(&self.target),
             touches: self.touches,
-            target_name: facts.directory.name(&self.target),
+            target_name: facts.resources.name(&self.target),
             requester: self.requester,
             token: self.token,
             opened_by: self.opened_by,
@@ -178,7 +178,7 @@ impl RequestInput {
             options: self.options,
             wait: None,
             history: None,
-            lineage: self.lineage,
+            verified_run: self.verified_run,
             queue_position: QueuePosition::default(),
             awaited_session: self.awaited_session,
             outage_record: None,
@@ -262,7 +262,7 @@ impl RequestInput {
         };
 
         let observed = request.matched.iter().filter(|matched| !matched.enforced());
-        let opened = Happening::RequestOpened {
+        let opened = EventDetail::RequestOpened {
             gate: request.gate,
             policies: request.enforced().map(|matched| PolicyRef::from(&matched.policy)).collect(),
             observed: observed.map(|matched| PolicyRef::from(&matched.policy)).collect(),

@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::delivery::credentials::IssuedCredentials;
 use crate::delivery::execution::GiveUpReason;
 use crate::delivery::pipelines::{JobLink, Origin};
-use crate::event::{Actor, Event, Happening};
+use crate::event::{Actor, Event, EventDetail};
 use crate::ids::{ClaimId, MemberId};
 use crate::organization::action::Definition;
 use crate::organization::resources::Target;
@@ -31,7 +31,7 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    pub fn new(request: Request, actor: Actor, at: Timestamp, happening: Happening) -> Self {
+    pub fn new(request: Request, actor: Actor, at: Timestamp, detail: EventDetail) -> Self {
         Self {
             request,
             events: Vec::new(),
@@ -41,7 +41,7 @@ impl Outcome {
             asked: None,
             job: None,
         }
-        .and(actor, at, happening)
+        .and(actor, at, detail)
     }
 
     /// Records the source of a new request.
@@ -78,7 +78,7 @@ impl Outcome {
         request.state = State::Executing { at, by, claim };
         Self {
             claimed_digest: Some(digest),
-            ..Self::new(request, by, at, Happening::RequestClaimed { claim, executor: None })
+            ..Self::new(request, by, at, EventDetail::RequestClaimed { claim, executor: None })
         }
     }
 
@@ -88,7 +88,7 @@ impl Outcome {
             review.via = Some(channel);
         }
         for event in &mut self.events {
-            if let Happening::RequestReviewed { via, .. } = &mut event.happening {
+            if let EventDetail::RequestReviewed { via, .. } = &mut event.detail {
                 *via = Some(channel);
             }
         }
@@ -97,11 +97,11 @@ impl Outcome {
 
     /// Appends another event.
     #[must_use]
-    pub fn and(mut self, actor: Actor, at: Timestamp, happening: Happening) -> Self {
+    pub fn and(mut self, actor: Actor, at: Timestamp, detail: EventDetail) -> Self {
         let subject = self.request.subject();
         let Request { id, session, target, cluster, .. } = self.request;
         let target = Some(Target { cluster, ..target });
-        self.events.push(Event { at, actor, request: Some(id), session, target, subject, concerns: None, happening });
+        self.events.push(Event { at, actor, request: Some(id), session, target, subject, concerns: None, detail });
         self
     }
 
@@ -116,10 +116,10 @@ impl Outcome {
     /// Sets the executor's name on all claim and result events.
     pub(super) fn set_executor(&mut self, name: &str) {
         for event in &mut self.events {
-            if let Happening::RequestClaimed { executor, .. }
-            | Happening::ClaimRefused { executor, .. }
-            | Happening::RequestSucceeded { executor, .. }
-            | Happening::RequestFailed { executor, .. } = &mut event.happening
+            if let EventDetail::RequestClaimed { executor, .. }
+            | EventDetail::ClaimRefused { executor, .. }
+            | EventDetail::RequestSucceeded { executor, .. }
+            | EventDetail::RequestFailed { executor, .. } = &mut event.detail
             {
                 *executor = Some(name.to_owned());
             }
@@ -129,7 +129,7 @@ impl Outcome {
     /// Marks the failure event, if there is one, as given up by Countersign instead of reported by the executor.
     pub(super) fn mark_given_up(&mut self, reason: GiveUpReason) {
         for event in &mut self.events {
-            if let Happening::RequestFailed { given_up, .. } = &mut event.happening {
+            if let EventDetail::RequestFailed { given_up, .. } = &mut event.detail {
                 *given_up = Some(reason);
             }
         }
@@ -137,8 +137,8 @@ impl Outcome {
 
     /// Returns the reason if the request failed without a report from its executor.
     pub fn given_up(&self) -> Option<GiveUpReason> {
-        self.events.iter().find_map(|event| match event.happening {
-            Happening::RequestFailed { given_up, .. } => given_up,
+        self.events.iter().find_map(|event| match event.detail {
+            EventDetail::RequestFailed { given_up, .. } => given_up,
             _ => None,
         })
     }

@@ -5,7 +5,7 @@
 
 use super::{Outcome, Request, RequestInput, State};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::gate::{Gate, MissingGrant, Origin};
 use crate::refusal::Refusal;
@@ -38,7 +38,7 @@ impl RequestInput {
         let triggered_by = self.triggered_by.clone();
         let state = State::Cancelled { at: now, by: self.requester };
         let request = Request { gate, ..self.into_request(state, facts, now) };
-        let opened = Happening::RequestOpened {
+        let opened = EventDetail::RequestOpened {
             gate,
             policies: Vec::new(),
             observed: Vec::new(),
@@ -48,7 +48,7 @@ impl RequestInput {
             options: request.options.clone(),
             observed_schedules: Vec::new(),
         };
-        let closed = Happening::RequestCancelled { comment: comment.to_owned() };
+        let closed = EventDetail::RequestCancelled { comment: comment.to_owned() };
         Ok(Outcome::new(request, actor, now, opened).and(Actor::System, now, closed))
     }
 }

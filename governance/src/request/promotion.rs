@@ -6,7 +6,7 @@ use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::{EnvironmentId, RequestId};
 use crate::organization::action::{Action, Executor};
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::payloads::payload;
 use crate::policy::{Policy, PromotionRule};
 use crate::refusal::Violation;
@@ -51,7 +51,8 @@ pub struct PromotionStep {
     /// Whether the artifact has succeeded and soaked there.
     pub met: bool,
     /// A description, such as "it failed in staging (#41)".
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// The request that ran the artifact there.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<RequestId>,
@@ -93,10 +94,10 @@ impl Request {
 
     /// Returns the other environments that the rules name, each with the longest soak. [`ArtifactHistory`] needs their
     /// runs.
-    pub fn upstream_environments(&self, directory: &Directory) -> BTreeMap<EnvironmentId, TimeDelta> {
+    pub fn upstream_environments(&self, resources: &Resources) -> BTreeMap<EnvironmentId, TimeDelta> {
         let mut soaks = BTreeMap::new();
         for (_, rule) in self.promotion_rules() {
-            for id in self.named_environments(rule, directory).filter_map(|(_, id)| id) {
+            for id in self.named_environments(rule, resources).filter_map(|(_, id)| id) {
                 soaks
                     .entry(id)
                     .and_modify(|soak: &mut TimeDelta| *soak = rule.soak().max(*soak))
@@ -111,9 +112,9 @@ impl Request {
     fn named_environments<'a>(
         &self,
         rule: &'a PromotionRule,
-        directory: &Directory,
+        resources: &Resources,
     ) -> impl Iterator<Item = (&'a str, Option<EnvironmentId>)> {
-        let find = |name: &str| directory.environment_named(self.target.project, name);
+        let find = |name: &str| resources.environment_named(self.target.project, name);
         let named = rule.environments.iter().map(move |name| (name.as_str(), find(name)));
         named.filter(|(_, id)| id.is_none() || *id != self.target.environment)
     }
@@ -141,22 +142,22 @@ impl Request {
         let unmet = self.steps_by_policy(facts, now).into_iter().filter(|(_, step)| !step.met);
         let is_hopeless = self.history.is_some() && self.artifact().is_none();
         let violation = |(policy, step): (&Policy, PromotionStep)| match is_hopeless {
-            true => Violation::artifact_required(policy, &step.says),
-            false => Violation::not_promoted(policy, &step.says, step.until),
+            true => Violation::artifact_required(policy, &step.description),
+            false => Violation::not_promoted(policy, &step.description, step.until),
         };
         unmet.map(violation).collect()
     }
 
     fn steps_by_policy(&self, facts: &Facts, now: Timestamp) -> Vec<(&Policy, PromotionStep)> {
         if let Some(run) = self.history.as_ref().and_then(|history| history.on_target) {
-            let environment = facts.directory.environment_name(&self.target).unwrap_or(&self.target_name);
+            let environment = facts.resources.environment_name(&self.target).unwrap_or(&self.target_name);
             let says = t!(timing.step_ran_here, environment, number = run.number);
             let step = PromotionStep { met: true, ..PromotionStep::new(environment, says, Some(run)) };
             return self.promotion_rules().map(|(policy, _)| (policy, step.clone())).collect();
         }
         let mut steps = Vec::new();
         for (policy, rule) in self.promotion_rules() {
-            let named = self.named_environments(rule, &facts.directory);
+            let named = self.named_environments(rule, &facts.resources);
             steps.extend(named.map(|(name, id)| (policy, self.step(name, id, rule.soak(), facts, now))));
         }
         steps
@@ -200,11 +201,11 @@ impl Request {
 
 impl PromotionStep {
     /// Creates a step that isn't met.
-    fn new(environment: &str, says: String, run: Option<ArtifactRun>) -> Self {
+    fn new(environment: &str, description: String, run: Option<ArtifactRun>) -> Self {
         Self {
             environment: environment.to_owned(),
             met: false,
-            says,
+            description,
             request: run.map(|run| run.request),
             succeeded_at: run.filter(|run| run.succeeded).map(|run| run.at),
             until: None,

@@ -3,7 +3,7 @@
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::organization::action::Executor;
 use crate::refusal::{Refusal, Violation};
@@ -102,6 +102,6 @@ impl Request {
         if self.predecessor().is_none() {
             return Ok(None);
         }
-        Ok(Some(Outcome::new(self, by, now, Happening::RequestResumed)))
+        Ok(Some(Outcome::new(self, by, now, EventDetail::RequestResumed)))
     }
 }

@@ -4,7 +4,7 @@ use super::{ReminderStage, Request, Review};
 use crate::ids::MemberId;
 use crate::organization::grants::{AccessScope, Insiders, Resource};
 use crate::organization::people::{Permission, Requesters, Roster};
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::reminders::Stage;
 use crate::policy::{Approval, Policy};
 use crate::support::sessions::Session;
@@ -33,7 +33,7 @@ pub struct ReadLimit {
     /// The roster in which only those can approve whom a policy names.
     named_only: Roster,
     /// The member's active break-glass session, with the resources that its scope refers to.
-    session: Option<(Session, Directory)>,
+    session: Option<(Session, Resources)>,
 }
 
 impl ReadLimit {
@@ -57,8 +57,8 @@ impl ReadLimit {
 
     /// Lets the holder of an active session read the open requests that it covers, and those that it has let through.
     #[must_use]
-    pub fn with_session(self, session: &Session, directory: &Directory) -> Self {
-        Self { session: Some((session.clone(), directory.clone())), ..self }
+    pub fn with_session(self, session: &Session, resources: &Resources) -> Self {
+        Self { session: Some((session.clone(), resources.clone())), ..self }
     }
 
     /// Whether a session widens the limit. Only [`Self::allows`] knows how far.
@@ -67,8 +67,8 @@ impl ReadLimit {
     }
 
     fn is_reached_by_session(&self, request: &Request) -> bool {
-        let Some((session, directory)) = &self.session else { return false };
-        let is_covered = |action| session.grant.covers(action, &request.targets(), directory);
+        let Some((session, resources)) = &self.session else { return false };
+        let is_covered = |action| session.grant.covers(action, &request.targets(), resources);
         request.session == Some(session.id)
             || (request.state.name().is_open() && request.actions().into_iter().all(is_covered))
     }

@@ -4,7 +4,7 @@
 use super::open::job_starter;
 use super::{Outcome, Request, Review, StateName, Verdict};
 use crate::Timestamp;
-use crate::event::{Actor, Happening, MemberRef, PolicyRef};
+use crate::event::{Actor, EventDetail, MemberRef, PolicyRef};
 use crate::facts::Facts;
 use crate::gate::{known_triggers_required, statements_required};
 use crate::ids::TemplateId;
@@ -49,7 +49,7 @@ impl Request {
         }
 
         let unconfirmed = self.drop_unconfirmed(facts);
-        let reevaluated = Happening::RequestReevaluated { policies, dropped, unconfirmed };
+        let reevaluated = EventDetail::RequestReevaluated { policies, dropped, unconfirmed };
         Ok(Outcome::new(self, by, now, reevaluated).then_try(|request| request.reconsider(facts, now)))
     }
 

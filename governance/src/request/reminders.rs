@@ -6,7 +6,7 @@
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening, PolicyRef, TeamRef};
+use crate::event::{Actor, EventDetail, PolicyRef, TeamRef};
 use crate::ids::{MemberId, TeamId, TemplateId};
 use crate::organization::people::Roster;
 use crate::policy::PolicyMatch;
@@ -140,7 +140,7 @@ impl Request {
     /// Records the due reminders and escalations as system events. Returns `None` if nothing is due.
     pub fn remind(mut self, roster: &Roster, now: Timestamp) -> Option<Outcome> {
         let steps = self.due_reminders(roster, now);
-        let mut happenings = Vec::new();
+        let mut details = Vec::new();
         for step in steps {
             let (policies, stage) = match &step {
                 DueReminder::Remind { policies } => (policies, Stage::Reminder),
@@ -149,11 +149,11 @@ impl Request {
             let reminded =
                 policies.iter().map(|policy| ReminderStage { policy: policy.id, version: policy.version, stage });
             self.reminded.extend(reminded.map(|reminded| (reminded, now)));
-            happenings.push(reminder_event(step, &self, roster));
+            details.push(reminder_event(step, &self, roster));
         }
-        let mut happenings = happenings.into_iter();
-        let first = Outcome::new(self, Actor::System, now, happenings.next()?);
-        Some(happenings.fold(first, |outcome, next| outcome.and(Actor::System, now, next)))
+        let mut details = details.into_iter();
+        let first = Outcome::new(self, Actor::System, now, details.next()?);
+        Some(details.fold(first, |outcome, next| outcome.and(Actor::System, now, next)))
     }
 
     /// Returns the team's active members, except the requester and the API token's owner.
@@ -162,13 +162,13 @@ impl Request {
     }
 }
 
-fn reminder_event(step: DueReminder, request: &Request, roster: &Roster) -> Happening {
+fn reminder_event(step: DueReminder, request: &Request, roster: &Roster) -> EventDetail {
     let counted = |members: BTreeSet<MemberId>| u64::try_from(members.len()).unwrap_or(u64::MAX);
     match step {
         DueReminder::Remind { policies } => {
-            Happening::RequestReminded { policies, count: counted(request.awaited_approvers(roster)) }
+            EventDetail::RequestReminded { policies, count: counted(request.awaited_approvers(roster)) }
         }
-        DueReminder::Escalate { team, policies } => Happening::RequestEscalated {
+        DueReminder::Escalate { team, policies } => EventDetail::RequestEscalated {
             policies,
             team: TeamRef { id: team, name: roster.team_name(team).to_owned() },
             count: counted(request.escalation_recipients(team, roster)),

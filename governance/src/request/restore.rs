@@ -2,7 +2,7 @@
 
 use super::{Outcome, Request, State};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::people::Permission;
@@ -12,7 +12,7 @@ impl Request {
     /// Whether the request is approved, and rests on something from before the last restore. A restore ends all
     /// break-glass sessions, so a request under one was let through since.
     pub fn is_held_by_restore(&self, facts: &Facts) -> bool {
-        let (State::Approved { at, .. }, Some(restore)) = (&self.state, facts.directory.restore()) else {
+        let (State::Approved { at, .. }, Some(restore)) = (&self.state, facts.resources.restore()) else {
             return false;
         };
         let is_earlier = *at <= restore.at || self.reviews.iter().any(|review| review.at <= restore.at);
@@ -35,6 +35,6 @@ impl Request {
     /// Records that a member lets a held request run. The caller adds it to the restore's confirmed requests.
     pub fn confirm_after_restore(self, by: MemberId, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         self.check_can_confirm(by, facts)?;
-        Ok(Outcome::new(self, Actor::member(by), now, Happening::RequestResumed))
+        Ok(Outcome::new(self, Actor::member(by), now, EventDetail::RequestResumed))
     }
 }

@@ -20,7 +20,7 @@
 use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};
 use crate::Timestamp;
-use crate::event::{Actor, Happening, MemberRef};
+use crate::event::{Actor, EventDetail, MemberRef};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::factor::{Confirmation, Factor};
@@ -112,7 +112,7 @@ impl Request {
         match input.verdict {
             Verdict::Reject => {
                 self.state = State::Rejected { at: now, by };
-                Outcome::new(self, actor, now, reviewed).and(actor, now, Happening::RequestRejected)
+                Outcome::new(self, actor, now, reviewed).and(actor, now, EventDetail::RequestRejected)
             }
             Verdict::Approve => {
                 Outcome::new(self, actor, now, reviewed).then_try(|request| request.approve_if_quorum_holds(facts, now))
@@ -161,7 +161,7 @@ impl Request {
             return Err(Refusal::Closed(state));
         }
         self.reviews.retain(|review| !own(review));
-        Ok(Outcome::new(self, Actor::member(by), now, Happening::ReviewRetracted))
+        Ok(Outcome::new(self, Actor::member(by), now, EventDetail::ReviewRetracted))
     }
 
     /// Approves a pending request if its quorums hold under the current roster, for example after a membership change
@@ -180,14 +180,14 @@ impl Request {
         // `ran_since` names a newer request that has run. It supersedes this one, so the last approver has confirmed that
         // they want this one anyway.
         self.ran_since = None;
-        let happening = Happening::RequestApproved { basis };
-        Some(Outcome::new(self, Actor::System, now, happening))
+        let detail = EventDetail::RequestApproved { basis };
+        Some(Outcome::new(self, Actor::System, now, detail))
     }
 }
 
 impl Review {
-    fn to_event(&self, roster: &Roster) -> Happening {
-        Happening::RequestReviewed {
+    fn to_event(&self, roster: &Roster) -> EventDetail {
+        EventDetail::RequestReviewed {
             verdict: self.verdict,
             comment: self.comment.clone(),
             on_behalf_of: self.on_behalf_of.map(|id| MemberRef { id, name: roster.member_name(id).to_owned() }),

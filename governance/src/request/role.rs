@@ -133,7 +133,7 @@ impl Request {
 
     fn find_role_obstacle(&self, facts: &Facts, claimed_at: Timestamp, now: Timestamp) -> Option<Violation> {
         // The backup doesn't know whether someone has ended the access since.
-        let is_before_restore = facts.directory.restore().is_some_and(|restore| claimed_at <= restore.at);
+        let is_before_restore = facts.resources.restore().is_some_and(|restore| claimed_at <= restore.at);
         if is_before_restore || self.holder_violation(facts).is_some() {
             return Some(Violation::access_ended());
         }

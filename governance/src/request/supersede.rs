@@ -16,7 +16,7 @@
 
 use super::{Basis, Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::{Facts, Superseding};
 use crate::organization::action::Action;
 use crate::organization::resources::Target;
@@ -61,13 +61,13 @@ impl Request {
 
     /// Returns the facts that decide the request's order among those for the same thing.
     pub fn contender(&self, now: Timestamp) -> Contender {
-        let mut lineage = self.lineage.clone();
+        let mut verified_run = self.verified_run.clone();
         // No one can approve a pending plan without confirming the request that supersedes it.
-        if self.state.name() == StateName::Pending && lineage.plan.is_some() {
-            lineage.confirmed_newer = self.superseded_by.map(|(_, number)| number);
+        if self.state.name() == StateName::Pending && verified_run.plan.is_some() {
+            verified_run.confirmed_newer = self.superseded_by.map(|(_, number)| number);
         }
         let plain = Contender::new(self.id, self.number, self.action, self.supersede_key(), self.state_at(now));
-        Contender { lineage, ..plain }
+        Contender { verified_run, ..plain }
     }
 
     pub(super) fn replaces(&self, older: &Self, now: Timestamp) -> bool {
@@ -116,9 +116,9 @@ impl Request {
         Some(match self.out_of_date_by()? {
             record if is_outage => Violation::outage_recorded(record),
             newer if self.ran_since.is_none() => Violation::newer_ready(newer),
-            first if first < self.number && self.lineage.is_late() => Violation::asked_late(first),
+            first if first < self.number && self.verified_run.is_late() => Violation::asked_late(first),
             older if older < self.number => Violation::let_through_since(older),
-            newer if self.lineage.plan.is_some() => Violation::newer_plan(newer),
+            newer if self.verified_run.plan.is_some() => Violation::newer_plan(newer),
             newer => Violation::newer_released(newer),
         })
     }
@@ -136,7 +136,7 @@ impl Request {
         if let State::Approved { despite, .. } = &mut self.state {
             *despite = Some(newer);
         }
-        Ok(Some(Outcome::new(self, by, now, Happening::OlderAllowed { newer })))
+        Ok(Some(Outcome::new(self, by, now, EventDetail::OlderAllowed { newer })))
     }
 
     /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it.
@@ -149,7 +149,7 @@ impl Request {
             return self.cancel_for(newer, now);
         }
         self.superseded_by = Some((newer.id, newer.number));
-        Some(Outcome::new(self, newer.opener(), now, Happening::RequestSuperseded { by: newer.number }))
+        Some(Outcome::new(self, newer.opener(), now, EventDetail::RequestSuperseded { by: newer.number }))
     }
 
     /// Cancels the request, because `newer` replaces it. Countersign does that, but the state can only name a member, so
@@ -161,7 +161,7 @@ impl Request {
         self.state = State::Cancelled { at: now, by: newer.requester };
         let actor = newer.opener();
         let comment = t!(requests.superseded_comment, number = newer.number);
-        let superseded = Outcome::new(self, actor, now, Happening::RequestSuperseded { by: newer.number });
-        Some(superseded.and(Actor::System, now, Happening::RequestCancelled { comment }))
+        let superseded = Outcome::new(self, actor, now, EventDetail::RequestSuperseded { by: newer.number });
+        Some(superseded.and(Actor::System, now, EventDetail::RequestCancelled { comment }))
     }
 }

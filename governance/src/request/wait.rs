@@ -9,7 +9,7 @@
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
-use crate::event::{Actor, Happening};
+use crate::event::{Actor, EventDetail};
 use crate::facts::Facts;
 use crate::organization::resources::Target;
 use crate::policy::{Conditions, Policy};
@@ -128,7 +128,7 @@ impl Request {
                 return first.map(|policy| Violation::in_policy_hours(&policy, at, facts.settings.timezone));
             };
             let conditions = &added.policy.template.conditions;
-            at = coverage.next_opening(conditions.next_pause(at, &facts.directory, facts.settings.timezone)?)?;
+            at = coverage.next_opening(conditions.next_pause(at, &facts.resources, facts.settings.timezone)?)?;
             first.get_or_insert(added.policy);
         }
         None
@@ -150,17 +150,17 @@ impl Request {
     pub fn update_wait_as_of(mut self, facts: &Facts, time: Timestamp, now: Timestamp) -> Option<Outcome> {
         let change = self.change_wait(facts, time);
         let mut warnings = match &change {
-            Some(Happening::RequestWaiting { violations, .. }) => violations.clone(),
+            Some(EventDetail::RequestWaiting { violations, .. }) => violations.clone(),
             _ => Vec::new(),
         };
         warnings.retain(Violation::is_expiring_first);
         warnings.extend(self.note_new_obstacle(time));
         // This event notifies the requester now, and not when the request is due.
         let warning =
-            (!warnings.is_empty()).then_some(Happening::ClaimRefused { violations: warnings, executor: None });
-        let mut happenings = change.into_iter().chain(warning);
-        let outcome = Outcome::new(self, Actor::System, now, happenings.next()?);
-        Some(happenings.fold(outcome, |outcome, happening| outcome.and(Actor::System, now, happening)))
+            (!warnings.is_empty()).then_some(EventDetail::ClaimRefused { violations: warnings, executor: None });
+        let mut details = change.into_iter().chain(warning);
+        let outcome = Outcome::new(self, Actor::System, now, details.next()?);
+        Some(details.fold(outcome, |outcome, detail| outcome.and(Actor::System, now, detail)))
     }
 
     /// Returns, once for each, the run of another request that keeps this one from going on by itself.
@@ -182,21 +182,21 @@ impl Request {
         (wait.outdated_by != Some(number)).then_some(obstacle)
     }
 
-    fn change_wait(&mut self, facts: &Facts, now: Timestamp) -> Option<Happening> {
+    fn change_wait(&mut self, facts: &Facts, now: Timestamp) -> Option<EventDetail> {
         let State::Approved { at, lapses_at, .. } = self.state else { return None };
         if now >= lapses_at {
             return None;
         }
         let start = self.earliest_start(facts, now);
         let limit = at + MAX_WAIT;
-        let happening = match self.wait {
+        let detail = match self.wait {
             None if !start.must_wait() => return None,
             Some(wait) if !start.must_wait() => {
                 let ended_at = wait.until.map_or(now, |until| until.min(now));
                 self.set_wait(None, ended_at.min(limit) + TimeDelta::seconds(wait.seconds_left));
                 match self.claim_violations(facts, now) {
-                    violations if violations.is_empty() => Happening::RequestReady,
-                    violations => Happening::ClaimRefused { violations, executor: None },
+                    violations if violations.is_empty() => EventDetail::RequestReady,
+                    violations => EventDetail::ClaimRefused { violations, executor: None },
                 }
             }
             Some(wait) if wait.until == start.at => return None,
@@ -209,10 +209,10 @@ impl Request {
                     Some(Wait { until: start.at, ..wait }),
                     resumes_at + TimeDelta::seconds(wait.seconds_left),
                 );
-                Happening::RequestWaiting { until: start.at, violations: start.reasons }
+                EventDetail::RequestWaiting { until: start.at, violations: start.reasons }
             }
         };
-        Some(happening)
+        Some(detail)
     }
 
     fn set_wait(&mut self, wait: Option<Wait>, deadline: Timestamp) {
@@ -236,7 +236,7 @@ impl Request {
                 let period = now..deadline;
                 let zone = facts.settings.timezone;
                 let policies = self.other_timed_policies(facts);
-                let hours = policies.filter_map(|conditions| conditions.next_start(&period, &facts.directory, zone));
+                let hours = policies.filter_map(|conditions| conditions.next_start(&period, &facts.resources, zone));
                 hours.chain(self.coverage(facts, &self.targets()).next_closing(&period)).min()
             }
         }

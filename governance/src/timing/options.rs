@@ -96,7 +96,7 @@ impl OptionsBody {
         now: Timestamp,
     ) -> Result<RequestOptions, FieldErrors> {
         let is_covered =
-            facts.sessions.covering(by, action, &[*target], &facts.directory, &facts.roster, now).is_some();
+            facts.sessions.covering(by, action, &[*target], &facts.resources, &facts.roster, now).is_some();
         let is_now = is_covered && self.asks_for_next_window();
         Self { not_before: self.not_before.clone().filter(|_| !is_now), ..self.clone() }
             .check(action, target, facts, now)
@@ -112,15 +112,15 @@ impl OptionsBody {
         facts: &'a Facts,
         now: Timestamp,
     ) -> Option<&'a Session> {
-        let (Facts { sessions, directory, roster, .. }, targets) = (facts, &[*target]);
+        let (Facts { sessions, resources, roster, .. }, targets) = (facts, &[*target]);
         if !self.asks_for_next_window()
             || Coverage::new(facts, &[action], targets).freezes_since(Timestamp::MIN_UTC).is_empty()
-            || sessions.covering(by, action, targets, directory, roster, now).is_some()
+            || sessions.covering(by, action, targets, resources, roster, now).is_some()
         {
             return None;
         }
         let covers = |session: &&Session| {
-            is_holder_authorized(session, roster) && session.grant.covers(action, targets, directory)
+            is_holder_authorized(session, roster) && session.grant.covers(action, targets, resources)
         };
         sessions.active(now).filter(covers).max_by_key(|session| session.ends_at)
     }

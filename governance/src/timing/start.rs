@@ -62,7 +62,7 @@ pub(crate) struct Coverage<'a> {
 impl<'a> Coverage<'a> {
     /// Uses the current definitions of the actions.
     pub fn new(facts: &'a Facts, actions: &[Action], targets: &'a [Target]) -> Self {
-        let is_blocked = |action| facts.directory.actions().definition(action).is_none_or(|own| own.blocked_by_freeze);
+        let is_blocked = |action| facts.resources.actions().definition(action).is_none_or(|own| own.blocked_by_freeze);
         // Access to an own action's role has the policies of `token.issue`, but only that action says when it can run.
         let is_role = matches!(actions.first(), Some(Action::Custom(_)));
         let actions = actions.iter().filter(|action| !is_role || **action != Action::TokenIssue);
@@ -90,7 +90,7 @@ impl<'a> Coverage<'a> {
     pub fn freezes_since(&self, since: Timestamp) -> Vec<Violation> {
         let is_blocked = self.actions.iter().any(|(_, is_blocked)| *is_blocked);
         let frozen =
-            self.targets.iter().filter(|_| is_blocked).filter_map(|target| self.facts.directory.freeze(target));
+            self.targets.iter().filter(|_| is_blocked).filter_map(|target| self.facts.resources.freeze(target));
         let recent = frozen.filter(|(_, freeze)| freeze.at >= since);
         recent.map(|(environment, freeze)| Violation::environment_frozen(environment, freeze)).collect()
     }
@@ -126,8 +126,8 @@ impl<'a> Coverage<'a> {
     }
 
     fn schedules(&self, mode: Mode) -> Vec<&'a Schedule> {
-        let directory = &self.facts.directory;
-        let bound = directory.schedules().iter().filter(|bound| bound.mode_at(self.targets, directory) == Some(mode));
+        let resources = &self.facts.resources;
+        let bound = resources.schedules().iter().filter(|bound| bound.mode_at(self.targets, resources) == Some(mode));
         let covers =
             |schedule: &&Schedule| self.actions.iter().any(|(action, blocked)| schedule.covers(*action, *blocked));
         bound.map(|bound| &bound.schedule).filter(covers).collect()

@@ -46,7 +46,7 @@ impl RunRank {
 
 /// The verified run that opened a request. The default is that of a request without one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Lineage {
+pub struct VerifiedRun {
     /// The run's URL.
     pub run: Option<String>,
     /// The part that the job deploys, such as a region, a service or a Terraform stack.
@@ -67,7 +67,7 @@ pub struct Lineage {
     pub confirmed_newer: Option<u64>,
 }
 
-impl Lineage {
+impl VerifiedRun {
     pub const fn is_late(&self) -> bool {
         self.late_behind.is_some()
     }
@@ -105,7 +105,7 @@ pub struct Contender {
     /// See [`Request::supersede_key`](crate::Request::supersede_key).
     pub key: Option<String>,
     pub state: StateName,
-    pub lineage: Lineage,
+    pub verified_run: VerifiedRun,
     /// Whether it opened during a freeze, and no session has let it through yet.
     pub awaits_break_glass: bool,
 }
@@ -131,7 +131,7 @@ impl Cutoff {
 
 impl Contender {
     pub fn new(id: RequestId, number: u64, action: Action, key: Option<String>, state: StateName) -> Self {
-        Self { id, number, action, key, state, lineage: Lineage::default(), awaits_break_glass: false }
+        Self { id, number, action, key, state, verified_run: VerifiedRun::default(), awaits_break_glass: false }
     }
 
     /// Whether this request supersedes `other`, an open request of the same organization.
@@ -139,13 +139,13 @@ impl Contender {
         if !self.outranks(other) {
             return false;
         }
-        if self.lineage.is_empty_plan {
+        if self.verified_run.is_empty_plan {
             return true;
         }
         // Pipelines keep releasing during an incident, and that must not push the rollback aside.
         let spares_rollback = other.is_rollback() && !self.is_rollback() && !self.state.has_run();
         // Run 41 asks after run 42. It's no one's latest intent, so it counts only once it has touched the target.
-        let is_late = self.lineage.is_late() && !self.has_started();
+        let is_late = self.verified_run.is_late() && !self.has_started();
         !spares_rollback && !is_late && !self.awaits_break_glass
     }
 
@@ -154,31 +154,31 @@ impl Contender {
         if self.key.is_none() || self.key != other.key {
             return false;
         }
-        if self.lineage.is_empty_plan {
+        if self.verified_run.is_empty_plan {
             return self.is_later_result_of_stack(other);
         }
-        let is_one_release = self.lineage.is_same_run(&other.lineage) && self.action == other.action;
-        let is_apart = is_one_release || self.lineage.is_other_leg(&other.lineage);
+        let is_one_release = self.verified_run.is_same_run(&other.verified_run) && self.action == other.action;
+        let is_apart = is_one_release || self.verified_run.is_other_leg(&other.verified_run);
         !is_apart && self.state.can_supersede() && self.is_newer(other)
     }
 
     /// The later run of one branch is the newer request. Otherwise, the one that opened later is.
     fn is_newer(&self, other: &Self) -> bool {
-        let by_run = RunRank::compare(self.lineage.rank.as_ref(), other.lineage.rank.as_ref());
+        let by_run = RunRank::compare(self.verified_run.rank.as_ref(), other.verified_run.rank.as_ref());
         by_run.unwrap_or(Ordering::Equal).then(self.number.cmp(&other.number)).is_gt()
     }
 
     /// A plan speaks only for its own stack and branch, and leaves a rollback alone. Both requests must have the same
     /// target.
     pub fn is_later_result_of_stack(&self, other: &Self) -> bool {
-        let is_same_stack = self.action == other.action && self.lineage.leg == other.lineage.leg;
-        is_same_stack && self.lineage.is_later_run(&other.lineage) && !other.is_rollback()
+        let is_same_stack = self.action == other.action && self.verified_run.leg == other.verified_run.leg;
+        is_same_stack && self.verified_run.is_later_run(&other.verified_run) && !other.is_rollback()
     }
 
     /// Whether `other` is a plan, and this later run of its stack has planned something else.
     fn has_planned_otherwise(&self, other: &Self) -> bool {
         let is_same_target = self.key.is_some() && self.key == other.key;
-        let reads_differently = other.lineage.plan.is_some() && self.lineage.plan != other.lineage.plan;
+        let reads_differently = other.verified_run.plan.is_some() && self.verified_run.plan != other.verified_run.plan;
         is_same_target && reads_differently && self.is_later_result_of_stack(other)
     }
 
@@ -189,28 +189,29 @@ impl Contender {
     /// Run 41 has deployed, and someone re-runs its job. That's a rollback if run 42 has started. If run 42 still waits,
     /// there is nothing to roll back, and the re-run is merely late.
     pub fn arrive(&mut self, later_runs: &[Self], own_success: Option<u64>) {
-        let has_changed_target = |other: &Self| other.has_started() && !other.lineage.is_other_leg(&self.lineage);
+        let has_changed_target =
+            |other: &Self| other.has_started() && !other.verified_run.is_other_leg(&self.verified_run);
         if later_runs.iter().any(has_changed_target) {
-            self.lineage.rolls_back_to = own_success;
+            self.verified_run.rolls_back_to = own_success;
         }
 
         let is_ahead = |other: &&Self| other.outranks(self) || other.has_planned_otherwise(self);
         let first = later_runs.iter().filter(is_ahead).map(|other| other.number).min();
-        if self.lineage.rolls_back_to.is_some() || (first.is_some() && self.is_rollback()) {
-            self.lineage.rank = None;
+        if self.verified_run.rolls_back_to.is_some() || (first.is_some() && self.is_rollback()) {
+            self.verified_run.rank = None;
         } else {
-            self.lineage.late_behind = first;
+            self.verified_run.late_behind = first;
         }
     }
 
     /// Whether the pending request `other` is no longer worth deciding, because this one has shipped. A rollback is
     /// meant to go back, so it takes no part in that.
     pub fn overtakes(&self, other: &Self) -> bool {
-        let has_shipped = self.state == StateName::Succeeded || self.lineage.is_empty_plan;
+        let has_shipped = self.state == StateName::Succeeded || self.verified_run.is_empty_plan;
         has_shipped
-            && takes_part_in_overtaking(self.lineage.counts_as(self.action))
-            && takes_part_in_overtaking(other.lineage.counts_as(other.action))
-            && !self.lineage.is_same_run(&other.lineage)
+            && takes_part_in_overtaking(self.verified_run.counts_as(self.action))
+            && takes_part_in_overtaking(other.verified_run.counts_as(other.action))
+            && !self.verified_run.is_same_run(&other.verified_run)
             && self.supersedes(other)
     }
 
@@ -223,7 +224,7 @@ impl Contender {
             return false;
         }
         let is_claimed_since = cutoff.since.is_some() && claimed_at >= cutoff.since;
-        if !self.lineage.is_later_run(&other.lineage) || other.is_rollback() {
+        if !self.verified_run.is_later_run(&other.verified_run) || other.is_rollback() {
             return is_claimed_since && self.state.has_run();
         }
         // An earlier run never starts after a later one, even one that failed, unless a person has confirmed that.
@@ -239,20 +240,20 @@ impl Contender {
     /// Run 2 plans to remove a database, and is approved. Run 3 reverts that, and no one ever approves its plan. The
     /// removal still mustn't run, unless its approver confirmed it despite run 3.
     pub fn holds_plan(&self, other: &Self, cutoff: Cutoff) -> bool {
-        let is_confirmed = cutoff.is_reviewed && other.lineage.confirmed_newer >= Some(self.number);
+        let is_confirmed = cutoff.is_reviewed && other.verified_run.confirmed_newer >= Some(self.number);
         self.has_planned_otherwise(other) && !is_confirmed
     }
 
     /// Forgets a confirmation that was about anything but a later run of this plan's stack. It then showed no revert.
     pub fn check_confirmation<'a>(&mut self, mut others: impl Iterator<Item = &'a Self>) {
-        let confirmed = others.find(|other| Some(other.number) == self.lineage.confirmed_newer);
+        let confirmed = others.find(|other| Some(other.number) == self.verified_run.confirmed_newer);
         if !confirmed.is_some_and(|other| other.is_later_result_of_stack(self)) {
-            self.lineage.confirmed_newer = None;
+            self.verified_run.confirmed_newer = None;
         }
     }
 
     fn is_rollback(&self) -> bool {
-        self.lineage.counts_as(self.action) == Action::RollbackExecute
+        self.verified_run.counts_as(self.action) == Action::RollbackExecute
     }
 
     fn has_started(&self) -> bool {

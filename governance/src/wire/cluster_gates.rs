@@ -3,13 +3,13 @@
 use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::{ClusterId, EnvironmentId, MemberId};
-use crate::organization::resources::{GateMode, GateSettings, Place};
+use crate::organization::resources::{ClusterGateMode, ClusterGateSettings, Place};
 use crate::payloads::danger::Dangers;
 use crate::support::fields::{FieldErrors, required_line};
 use crate::support::glob::matches_glob;
 use crate::support::visible::one_line;
 use crate::wire::Ref;
-use crate::wire::policies::Gated;
+use crate::wire::policies::ChangeOutcome;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +37,7 @@ const ANONYMOUS: &str = "system:anonymous";
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ClusterGateBody {
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub mode: Option<GateMode>,
+    pub mode: Option<ClusterGateMode>,
     /// The environment of each namespace, as `project/name` or by id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespaces: Option<BTreeMap<String, String>>,
@@ -69,11 +69,11 @@ pub struct ClusterGateBody {
 
 impl ClusterGateBody {
     /// Describes all settings by names that [`Self::apply_to`] resolves again. Leaves out deleted environments.
-    pub fn from_settings(settings: &GateSettings, facts: &Facts) -> Self {
-        let Facts { directory, roster, .. } = facts;
+    pub fn from_settings(settings: &ClusterGateSettings, facts: &Facts) -> Self {
+        let Facts { resources, roster, .. } = facts;
         let path = |id: EnvironmentId| {
-            let environment = directory.environment(id)?;
-            Some(format!("{}/{}", directory.project(environment.project)?.slug, environment.name))
+            let environment = resources.environment(id)?;
+            Some(format!("{}/{}", resources.project(environment.project)?.slug, environment.name))
         };
         let name = |id: MemberId| {
             let name = roster.member(id).map_or(roster.member_name(id), |member| &member.email);
@@ -98,10 +98,11 @@ impl ClusterGateBody {
 
     /// Returns the settings of the cluster's gate after this change, or every invalid field. A gate keeps its
     /// tolerances, and gets them when it's turned on.
-    pub fn apply_to(&self, cluster: ClusterId, facts: &Facts) -> Result<GateSettings, FieldErrors> {
-        let mut settings = facts.directory.gate(cluster).cloned().unwrap_or_default();
+    pub fn apply_to(&self, cluster: ClusterId, facts: &Facts) -> Result<ClusterGateSettings, FieldErrors> {
+        let mut settings = facts.resources.gate(cluster).cloned().unwrap_or_default();
         let errors = &mut FieldErrors::default();
-        let is_turned_on = settings.mode == GateMode::Off && self.mode.is_some_and(|mode| mode != GateMode::Off);
+        let is_turned_on =
+            settings.mode == ClusterGateMode::Off && self.mode.is_some_and(|mode| mode != ClusterGateMode::Off);
         settings.mode = self.mode.unwrap_or(settings.mode);
         settings.require_token = self.require_token.unwrap_or(settings.require_token);
         if let Some(pairs) = &self.namespaces {
@@ -218,14 +219,14 @@ fn check_path(errors: &mut FieldErrors, field: &str, text: &str) -> String {
 }
 
 fn find_environment(text: &str, cluster: ClusterId, facts: &Facts) -> Result<EnvironmentId, String> {
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let environment =
-        directory.find_environment_path(text).ok_or_else(|| directory.environment_path_lookup_error(text))?;
+        resources.find_environment_path(text).ok_or_else(|| resources.environment_path_lookup_error(text))?;
     match environment.cluster.filter(|host| *host != cluster) {
         Some(host) => Err(t!(
             cluster_gate.environment_elsewhere,
             text = quote(text),
-            cluster = Place::Cluster(host).name(directory)
+            cluster = Place::Cluster(host).name(resources)
         )),
         None => Ok(environment.id),
     }
@@ -291,8 +292,8 @@ pub struct ConnectionBody {
 #[serde(rename_all = "camelCase")]
 pub struct ConnectionView {
     /// Whether the mode took effect or needs approval.
-    pub change: Gated,
-    pub mode: GateMode,
+    pub change: ChangeOutcome,
+    pub mode: ClusterGateMode,
     /// The ValidatingWebhookConfiguration as YAML. Absent while the change needs approval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub configuration: Option<String>,

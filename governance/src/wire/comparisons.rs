@@ -25,7 +25,8 @@ pub struct ComparisonView {
     /// people and teams to rule one out.
     pub change: Change,
     /// The meaning of `change`, in one sentence.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// A request that the new version allows and the old one blocks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub weaker: Option<ExampleView>,
@@ -54,7 +55,8 @@ pub struct ExampleView {
     /// The members who approve the request in this example.
     pub approvals: Vec<Ref>,
     /// The example in one sentence.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
 }
 
 impl ComparisonView {
@@ -65,7 +67,7 @@ impl ComparisonView {
             from,
             to,
             change,
-            says: change.sentence().to_owned(),
+            description: change.sentence().to_owned(),
             weaker: comparison.weaker.map(view),
             stronger: comparison.stronger.map(view),
             fields,
@@ -77,20 +79,20 @@ impl ComparisonView {
 impl ExampleView {
     fn new(example: Example, facts: &Facts) -> Self {
         let name = |id: MemberId| Ref::new(id.0, facts.roster.member_name(id));
-        // A policy without bindings is compared on made-up resources, too. Those aren't in the directory.
-        let (directory, target) = (&facts.directory, example.target);
+        // A policy without bindings is compared on made-up resources, too. Those aren't the organization's.
+        let (resources, target) = (&facts.resources, example.target);
         let existing = Target {
-            project: target.project.filter(|id| directory.project(*id).is_some()),
-            environment: target.environment.filter(|id| directory.environment(*id).is_some()),
-            cluster: target.cluster.filter(|id| directory.cluster(*id).is_some()),
+            project: target.project.filter(|id| resources.project(*id).is_some()),
+            environment: target.environment.filter(|id| resources.environment(*id).is_some()),
+            cluster: target.cluster.filter(|id| resources.cluster(*id).is_some()),
         };
         Self {
             action: example.action,
-            target: TargetView { name: example.target_name, ..TargetView::from_target(&existing, directory) },
+            target: TargetView { name: example.target_name, ..TargetView::from_target(&existing, resources) },
             at: example.at,
             requester: example.requester.map(name),
             approvals: example.approvals.into_iter().map(name).collect(),
-            says: example.says,
+            description: example.description,
         }
     }
 }

@@ -4,7 +4,7 @@ use super::requests::{RequestRef, TargetView};
 use crate::Timestamp;
 use crate::authoring::analysis::{ApprovalNeed, Protection, ProtectionAnalysis, targets_of};
 use crate::organization::action::Action;
-use crate::organization::resources::{Directory, GateMode, Target};
+use crate::organization::resources::{ClusterGateMode, Resources, Target};
 use crate::policy::production::is_production;
 use crate::support::names::sort_key;
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ pub struct CoverageItem {
     pub last_deployed: Option<Deployment>,
     /// Present for a cluster. Unless it's `enforce`, changes that are made on the cluster without a request pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub gate: Option<GateMode>,
+    pub gate: Option<ClusterGateMode>,
     /// If the item stands for several actions, the one that is less protected than the first.
     #[serde(skip)]
     pub weaker_action: Option<Action>,
@@ -53,51 +53,51 @@ pub struct Deployment {
 
 impl CoverageItem {
     /// Returns each target of an action with its item, in the order of [`CoverageView::items`], and without deployments.
-    pub fn all(action: Action, directory: &Directory, analysis: &mut ProtectionAnalysis<'_>) -> Vec<(Target, Self)> {
-        Self::all_weakest(&[action], directory, analysis)
+    pub fn all(action: Action, resources: &Resources, analysis: &mut ProtectionAnalysis<'_>) -> Vec<(Target, Self)> {
+        Self::all_weakest(&[action], resources, analysis)
     }
 
     /// Like [`Self::all`] for the first action, but each item has the protection of its least protected action.
     pub fn all_weakest(
         actions: &[Action],
-        directory: &Directory,
+        resources: &Resources,
         analysis: &mut ProtectionAnalysis<'_>,
     ) -> Vec<(Target, Self)> {
-        Self::weakest_among(actions, |_| true, directory, analysis)
+        Self::weakest_among(actions, |_| true, resources, analysis)
     }
 
     /// Like [`Self::all_weakest`], for whole clusters only.
     pub fn weakest_on_clusters(
         actions: &[Action],
-        directory: &Directory,
+        resources: &Resources,
         analysis: &mut ProtectionAnalysis<'_>,
     ) -> Vec<(Target, Self)> {
-        Self::weakest_among(actions, |target| target.project.is_none() && target.cluster.is_some(), directory, analysis)
+        Self::weakest_among(actions, |target| target.project.is_none() && target.cluster.is_some(), resources, analysis)
     }
 
     fn weakest_among(
         actions: &[Action],
         is_wanted: fn(&Target) -> bool,
-        directory: &Directory,
+        resources: &Resources,
         analysis: &mut ProtectionAnalysis<'_>,
     ) -> Vec<(Target, Self)> {
         let Some(first) = actions.first().copied() else { return Vec::new() };
         let item = |target: Target| {
-            let valid = actions.iter().copied().filter(|action| directory.check(*action, &target).is_ok());
+            let valid = actions.iter().copied().filter(|action| resources.check(*action, &target).is_ok());
             let protections = valid.map(|action| (action, analysis.protection(action, target)));
             let found = protections.min_by_key(|(_, one)| (one.needs_approval, one.approvals));
             let (weakest, protection) = found.unwrap_or_else(|| (first, analysis.protection(first, target)));
             Self {
-                target: TargetView::from_target(&target, directory),
-                production: is_production(&target, directory),
+                target: TargetView::from_target(&target, resources),
+                production: is_production(&target, resources),
                 protection,
                 last_deployed: None,
                 gate: (target.cluster.filter(|_| target.project.is_none()))
-                    .map(|cluster| directory.gate(cluster).map_or(GateMode::Off, |gate| gate.mode)),
+                    .map(|cluster| resources.gate(cluster).map_or(ClusterGateMode::Off, |gate| gate.mode)),
                 weaker_action: (weakest != first).then_some(weakest),
             }
         };
-        let mut targets = targets_of(first, directory);
+        let mut targets = targets_of(first, resources);
         targets.retain(is_wanted);
         let mut all: Vec<(Target, Self)> = targets.iter().copied().zip(targets.iter().copied().map(item)).collect();
         let row = |target: &Target| (target.project, target.cluster.filter(|_| target.project.is_none()));

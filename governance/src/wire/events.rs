@@ -6,7 +6,7 @@ use crate::Timestamp;
 use crate::authoring::policy_file::Planned;
 use crate::delivery::credentials::IssuedCredentials;
 use crate::delivery::pipelines::JobLink;
-use crate::event::{EventKind, Happening};
+use crate::event::{EventDetail, EventKind};
 use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::organization::action::{Action, Actions};
 use crate::organization::people::Roster;
@@ -68,9 +68,7 @@ impl EventView {
     pub fn actor_name(&self) -> String {
         match &self.actor {
             Some(actor) => actor.name.clone(),
-            None => {
-                self.happening().map_or_else(|| "Countersign".to_owned(), |happening| happening.system_actor_name())
-            }
+            None => self.detail().map_or_else(|| "Countersign".to_owned(), |detail| detail.system_actor_name()),
         }
     }
 
@@ -80,8 +78,8 @@ impl EventView {
     }
 
     /// Parses the event's kind and details. Returns `None` if they can't be read.
-    pub fn happening(&self) -> Option<Happening> {
-        Happening::from_detail(self.kind?, &self.detail).ok()
+    pub fn detail(&self) -> Option<EventDetail> {
+        EventDetail::from_detail(self.kind?, &self.detail).ok()
     }
 
     /// Returns the description of the policy change that the event records.
@@ -96,15 +94,15 @@ impl EventView {
 
     /// Makes a binding's sentence say "production of api" instead of "api". `template` is the policy at that time.
     pub fn add_environments_to_place(&mut self, template: &Template) {
-        let Some(mut happening) = self.happening() else { return };
-        if let Happening::BindingCreated { place, .. }
-        | Happening::BindingChanged { place, .. }
-        | Happening::BindingRemoved { place, .. } = &mut happening
+        let Some(mut detail) = self.detail() else { return };
+        if let EventDetail::BindingCreated { place, .. }
+        | EventDetail::BindingChanged { place, .. }
+        | EventDetail::BindingRemoved { place, .. } = &mut detail
         {
             let environments = Vec::from_iter(template.conditions.environments.iter().cloned());
             let resources = if template.scope == Scope::Organization { Vec::new() } else { vec![place.clone()] };
             *place = describe_place(&environments, &resources);
-            self.sentence = happening.sentence();
+            self.sentence = detail.sentence();
         }
     }
 
@@ -157,7 +155,7 @@ impl EventView {
         if recorded.is_none() && self.evidence("addsToSession") != Some(true) {
             return None;
         }
-        let Happening::BreakGlassStarted { scope, actions, .. } = self.happening()? else {
+        let EventDetail::BreakGlassStarted { scope, actions, .. } = self.detail()? else {
             return Some(t!(evidence.recorded_needs_review).to_owned());
         };
         let actions = Vec::from_iter(actions.iter().map(|action| action.key())).join(", ");

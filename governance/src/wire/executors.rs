@@ -6,7 +6,7 @@ use crate::Timestamp;
 use crate::delivery::execution::{DEFAULT_LIMIT_MINUTES, ExecutionState, Report};
 use crate::ids::{ExecutionId, ExecutorId};
 use crate::organization::action::Action;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::Place;
 use crate::support::fields::FieldErrors;
 use crate::support::machine_text;
@@ -65,18 +65,18 @@ const fn default_time_limit_minutes() -> u32 {
 
 impl ExecutorBody {
     /// Resolves the project or cluster. Empty strings count as absent, because forms send them for unset fields.
-    pub fn place(&self, directory: &Directory) -> Result<Place, FieldErrors> {
+    pub fn place(&self, resources: &Resources) -> Result<Place, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
         match (given(&self.project), given(&self.cluster)) {
-            (Some(text), None) => directory
+            (Some(text), None) => resources
                 .find_project(&text)
                 .map(|project| Place::Project(project.id))
-                .ok_or_else(|| FieldErrors::one("project", directory.project_lookup_error(&text))),
-            (None, Some(text)) => directory
+                .ok_or_else(|| FieldErrors::one("project", resources.project_lookup_error(&text))),
+            (None, Some(text)) => resources
                 .find_cluster(&text)
                 .map(|cluster| Place::Cluster(cluster.id))
-                .ok_or_else(|| FieldErrors::one("cluster", directory.cluster_lookup_error(&text))),
+                .ok_or_else(|| FieldErrors::one("cluster", resources.cluster_lookup_error(&text))),
             (None, None) => Err(FieldErrors::one("project", t!(resources.executor_needs_target))),
             (Some(_), Some(_)) => Err(FieldErrors::one("cluster", t!(resources.executor_has_two_targets))),
         }

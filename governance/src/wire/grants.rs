@@ -3,7 +3,7 @@
 use crate::ids::EnvironmentId;
 use crate::organization::grants::{AccessMode, GrantLevel, Grantee, Resource, ResourceAccess, ResourceGrant};
 use crate::organization::people::Roster;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::support::fields::FieldErrors;
 use crate::support::names;
 use serde::{Deserialize, Serialize};
@@ -40,8 +40,8 @@ pub struct GrantBody {
 
 impl AccessBody {
     /// Leaves out the grants whose team or environments were all deleted, because they grant nothing.
-    pub fn from_access(access: &ResourceAccess, roster: &Roster, directory: &Directory) -> Self {
-        let grants = access.grants.iter().filter_map(|grant| GrantBody::from_grant(grant, roster, directory));
+    pub fn from_access(access: &ResourceAccess, roster: &Roster, resources: &Resources) -> Self {
+        let grants = access.grants.iter().filter_map(|grant| GrantBody::from_grant(grant, roster, resources));
         let mut grants: Vec<GrantBody> = grants.collect();
         grants.sort_by_cached_key(|grant| (grant.team.is_none(), names::sort_key(grant.name())));
         Self { mode: access.mode, grants }
@@ -51,14 +51,14 @@ impl AccessBody {
         &self,
         resource: Resource,
         roster: &Roster,
-        directory: &Directory,
+        resources: &Resources,
     ) -> Result<ResourceAccess, FieldErrors> {
         if self.grants.len() > MAX_GRANTS {
             return Err(FieldErrors::one("grants", t!(grants.too_many, most = MAX_GRANTS)));
         }
         let (mut errors, mut grants) = (FieldErrors::default(), BTreeSet::<ResourceGrant>::new());
         for (index, body) in self.grants.iter().enumerate() {
-            match body.check(resource, roster, directory) {
+            match body.check(resource, roster, resources) {
                 Ok(grant) if grants.iter().any(|other| other.to == grant.to) => {
                     errors.add(format!("grants[{index}]"), t!(grants.granted_twice, name = body.name()));
                 }
@@ -121,7 +121,7 @@ impl GrantBody {
     }
 
     /// Uses an id where the name alone wouldn't find the same thing again.
-    fn from_grant(grant: &ResourceGrant, roster: &Roster, directory: &Directory) -> Option<Self> {
+    fn from_grant(grant: &ResourceGrant, roster: &Roster, resources: &Resources) -> Option<Self> {
         let body = match grant.to {
             Grantee::Team(id) => {
                 let name = &roster.team(id)?.name;
@@ -130,8 +130,8 @@ impl GrantBody {
             Grantee::ServiceAccount(id) => Self::for_service_account(&roster.service_account(id)?.name),
         };
         let name = |id: &EnvironmentId| {
-            let environment = directory.environment(*id)?;
-            let is_unique = directory.find_environment(Some(environment.project), &environment.name).is_some();
+            let environment = resources.environment(*id)?;
+            let is_unique = resources.find_environment(Some(environment.project), &environment.name).is_some();
             Some(if is_unique { environment.name.clone() } else { id.to_string() })
         };
         let environments = grant.environments.as_ref().map(|ids| Vec::from_iter(ids.iter().filter_map(name)));
@@ -144,7 +144,7 @@ impl GrantBody {
         &self,
         resource: Resource,
         roster: &Roster,
-        directory: &Directory,
+        resources: &Resources,
     ) -> Result<ResourceGrant, (&str, String)> {
         let to = match (&self.team, &self.service_account) {
             (Some(text), None) => {
@@ -165,9 +165,9 @@ impl GrantBody {
             (Some(_), _) if self.level == GrantLevel::Read => Err(t!(grants.environments_of_reader).to_owned()),
             (Some(texts), _) if texts.is_empty() => Err(t!(grants.no_environments).to_owned()),
             (Some(texts), Resource::Project(project)) => {
-                let find = |text: &String| match directory.find_environment(Some(project), text) {
+                let find = |text: &String| match resources.find_environment(Some(project), text) {
                     Some(environment) => Ok(environment.id),
-                    None => Err(directory.environment_lookup_error(Some(project), text)),
+                    None => Err(resources.environment_lookup_error(Some(project), text)),
                 };
                 texts.iter().map(find).collect::<Result<_, _>>().map(Some)
             }

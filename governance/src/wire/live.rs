@@ -39,7 +39,8 @@ pub struct LiveEvent {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<Ref>,
     /// A short description, such as "Bo approved".
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
 }
 
 /// The counts shown in the navigation of every page.

@@ -11,6 +11,7 @@ pub mod coverage;
 pub mod credentials;
 pub mod delegations;
 pub mod directory;
+pub mod editor;
 pub mod events;
 pub mod executors;
 pub mod grants;
@@ -26,7 +27,6 @@ pub mod schedules;
 pub mod service_accounts;
 pub mod simulations;
 pub mod single_sign_on;
-pub mod studio;
 
 pub use crate::ids::Ref;
 

@@ -26,7 +26,8 @@ pub struct PolicyView {
     #[serde(rename = "policy")]
     pub body: PolicyBody,
     /// A description of the quorum.
-    pub quorum_says: String,
+    #[serde(rename = "quorumSays")]
+    pub quorum_description: String,
     /// A description of the conditions under which the policy applies.
     pub conditions_say: String,
     /// A description of the approvers.
@@ -149,9 +150,9 @@ pub struct PlaceBody {
 
 /// The result of a protected change: it took effect, or its request is waiting for approval.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = Gated))]
 #[serde(tag = "outcome", rename_all = "lowercase")]
-pub enum Gated {
+pub enum ChangeOutcome {
     Done {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         request: Option<RequestId>,
@@ -162,7 +163,7 @@ pub enum Gated {
     },
 }
 
-impl Gated {
+impl ChangeOutcome {
     /// Returns `Done` if the change's request has succeeded, and `Pending` otherwise.
     pub fn from_request(request: &Request) -> Self {
         match request.state.name() {

@@ -101,7 +101,8 @@ pub struct ReplayView {
 pub struct ReplayGroup {
     pub difference: Difference,
     /// An explanation of the difference.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     pub count: u64,
     /// The change in the number of approvals, if that is the only difference and the same for all requests.
     #[serde(default, skip_serializing_if = "Option::is_none")]

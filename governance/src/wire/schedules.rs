@@ -6,14 +6,14 @@ use crate::authoring::changes::schedules::differences;
 use crate::authoring::policy_file::BindingEntry;
 use crate::facts::Facts;
 use crate::ids::{RequestId, ScheduleId};
-use crate::organization::resources::{BoundSchedule, Directory, Environment, Place, Target};
+use crate::organization::resources::{BoundSchedule, Environment, Place, Resources, Target};
 use crate::policy::describe::FieldChange;
 use crate::policy::{Mode, Scope};
 use crate::request::{Request, StateName};
 use crate::support::fields::FieldErrors;
 use crate::support::list::join_with_conjunction;
 use crate::timing::schedule::{HORIZON, Period, Schedule, ScheduleBody, Window, WindowBody};
-use crate::wire::policies::Gated;
+use crate::wire::policies::ChangeOutcome;
 use serde::{Deserialize, Serialize};
 
 /// The number of coming periods that a schedule shows.
@@ -45,21 +45,21 @@ impl SaveScheduleBody {
     /// Validates the body as the next version of a schedule, or as the first of a new one. Errors in `schedule` are
     /// reported without that prefix.
     pub fn check(&self, id: ScheduleId, facts: &Facts) -> Result<BoundSchedule, FieldErrors> {
-        let (directory, mut bindings) = (&facts.directory, Vec::new());
-        let schedule = self.schedule.check(directory.actions(), facts.settings.timezone);
+        let (resources, mut bindings) = (&facts.resources, Vec::new());
+        let schedule = self.schedule.check(resources.actions(), facts.settings.timezone);
         let mut errors = schedule.as_ref().err().cloned().unwrap_or_default();
         for (number, entry) in self.bindings.iter().enumerate() {
             let path = format!("bindings[{number}]");
             if !entry.policy.is_empty() || entry.schedule.is_some() {
                 errors.add(&path, t!(schedules.binding_has_name));
             }
-            entry.add_to(&mut bindings, &path, directory, t!(policy_files.holder_organization), &mut errors);
+            entry.add_to(&mut bindings, &path, resources, t!(policy_files.holder_organization), &mut errors);
         }
         errors.or(())?;
-        let base = directory.schedule(id).map_or(0, |current| self.base_version.unwrap_or(current.version));
+        let base = resources.schedule(id).map_or(0, |current| self.base_version.unwrap_or(current.version));
         let version = base.saturating_add(1);
         let mut next = BoundSchedule { id, version, schedule: schedule?, bindings, environments: Vec::new() };
-        next.set_limit(self.environments.as_deref(), directory)?;
+        next.set_limit(self.environments.as_deref(), resources)?;
         Ok(next)
     }
 }
@@ -70,7 +70,7 @@ impl SaveScheduleBody {
 pub struct SavedSchedule {
     /// A new schedule exists under this ID once the change has taken effect.
     pub id: ScheduleId,
-    pub change: Gated,
+    pub change: ChangeOutcome,
 }
 
 /// A schedule in its current version.
@@ -134,14 +134,14 @@ impl ClosedPeriod {
 
 impl ScheduleView {
     pub fn new(bound: &BoundSchedule, facts: &Facts, now: Timestamp) -> Self {
-        let (schedule, directory) = (&bound.schedule, &facts.directory);
-        let places = bound.live_bindings(directory).into_iter().map(|binding| SchedulePlace {
+        let (schedule, resources) = (&bound.schedule, &facts.resources);
+        let places = bound.live_bindings(resources).into_iter().map(|binding| SchedulePlace {
             level: binding.place.scope(),
             name: match (binding.place, bound.environments.as_slice()) {
                 (Place::Organization, names @ [_, ..]) => {
                     t!(schedules.all_named, names = join_with_conjunction(names, t!(policy.and)))
                 }
-                (place, _) => place.name(directory),
+                (place, _) => place.name(resources),
             },
             mode: binding.mode,
         });
@@ -151,10 +151,10 @@ impl ScheduleView {
             version: bound.version,
             environments: bound.environments.clone(),
             schedule: schedule.into(),
-            bindings: BindingEntry::for_schedule(bound, directory),
+            bindings: BindingEntry::for_schedule(bound, resources),
             places: places.collect(),
             windows_say: schedule.windows.iter().map(Window::describe).collect(),
-            actions_say: schedule.describe_actions(directory.actions()),
+            actions_say: schedule.describe_actions(resources.actions()),
             closed: schedule.is_closed(now),
             upcoming: ClosedPeriod::all(schedule, &(now..now + HORIZON)).take(LISTED_PERIODS).collect(),
             warning: schedule.finding(now).map(|(_, says)| says.to_owned()),
@@ -184,15 +184,15 @@ impl ScheduleVersionView {
         previous: Option<&BoundSchedule>,
         saved_by: Ref,
         saved_at: Timestamp,
-        directory: &Directory,
+        resources: &Resources,
     ) -> Self {
         Self {
             version: bound.version,
             saved_at,
             saved_by,
             schedule: (&bound.schedule).into(),
-            bindings: BindingEntry::for_schedule(bound, directory),
-            changes: differences(previous, bound, directory),
+            bindings: BindingEntry::for_schedule(bound, resources),
+            changes: differences(previous, bound, resources),
         }
     }
 }
@@ -279,10 +279,10 @@ pub struct PlannedRequest {
 impl CalendarView {
     /// Builds the calendar of a period from the environment's open requests.
     pub fn new(environment: &Environment, range: Period, open: &[Request], facts: &Facts) -> Self {
-        let directory = &facts.directory;
+        let resources = &facts.resources;
         let target = Target::for_environment(environment);
         let schedule = |bound: &BoundSchedule| {
-            let mode = bound.mode_at(&[target], directory)?;
+            let mode = bound.mode_at(&[target], resources)?;
             let closed = ClosedPeriod::all(&bound.schedule, &range).collect();
             Some(CalendarSchedule { id: bound.id, name: bound.schedule.name.clone(), mode, closed })
         };
@@ -299,12 +299,12 @@ impl CalendarView {
         let mut requests: Vec<PlannedRequest> = open.iter().filter_map(planned).collect();
         requests.sort_by_key(|request| (request.starts_at, request.number));
         Self {
-            environment: Ref::new(environment.id.0, directory.name(&target)),
+            environment: Ref::new(environment.id.0, resources.name(&target)),
             timezone: facts.settings.timezone.name().to_owned(),
             from: range.start,
             until: range.end,
             frozen_since: environment.freeze.as_ref().map(|freeze| freeze.at),
-            schedules: directory.schedules().iter().filter_map(schedule).collect(),
+            schedules: resources.schedules().iter().filter_map(schedule).collect(),
             requests,
         }
     }

@@ -130,13 +130,13 @@ impl SimulationBody {
         }
         let mut keep = |found: FieldErrors| errors.0.extend(found.0);
         let action = facts
-            .directory
+            .resources
             .actions()
             .find(&self.action)
             .map_err(|error| keep(FieldErrors::one("action", error.to_string())));
-        let target = self.target.resolve(&facts.directory).map_err(&mut keep);
+        let target = self.target.resolve(&facts.resources).map_err(&mut keep);
         if let (Ok(action), Ok(target)) = (action, target) {
-            let suits = facts.directory.check(action, &target);
+            let suits = facts.resources.check(action, &target);
             suits.and_then(|()| self.target.check_empty_names(action, &target, facts)).unwrap_or_else(&mut keep);
         }
         let reason = check_text("reason", &self.reason).map_err(&mut keep);
@@ -162,7 +162,8 @@ impl SimulationBody {
 #[serde(rename_all = "camelCase")]
 pub struct SimulationView {
     /// A short summary, such as "approval required by Production Deploy Gate".
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     pub actor: Ref,
     pub action: Action,
     /// The action's display name.
@@ -254,8 +255,8 @@ pub struct ReceivedReview {
     /// `recorded`, or the code of the refusal.
     pub received: String,
     /// The refusal's message. Absent if the review was recorded.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub says: Option<String>,
+    #[serde(rename = "says", default, skip_serializing_if = "Option::is_none")]
+    pub description: Option<String>,
 }
 
 impl SimulationView {
@@ -275,11 +276,11 @@ impl SimulationView {
         let open = simulation.played.opened.as_ref().ok().filter(|request| !request.state.name().is_final());
         let received = reviews.iter().zip(&simulation.played.reviews);
         Self {
-            says: simulation.summary(facts),
+            description: simulation.summary(facts),
             actor: member_ref(input.requester, roster),
             action: input.action,
-            action_name: facts.directory.actions().name(input.action).into_owned(),
-            target: TargetView::from_target(&input.target, &facts.directory),
+            action_name: facts.resources.actions().name(input.action).into_owned(),
+            target: TargetView::from_target(&input.target, &facts.resources),
             at: *at,
             gate: simulation.played.decision.gate,
             state: simulation.state(),
@@ -304,11 +305,11 @@ fn member_ref(id: MemberId, roster: &Roster) -> Ref {
 }
 
 fn received_review(by: MemberId, verdict: Verdict, result: &Result<(), Refusal>, roster: &Roster) -> ReceivedReview {
-    let (received, says) = match result {
+    let (received, description) = match result {
         Ok(()) => ("recorded", None),
         Err(refusal) => (refusal.code(), Some(refusal.to_string())),
     };
-    ReceivedReview { by: member_ref(by, roster), verdict, received: received.to_owned(), says }
+    ReceivedReview { by: member_ref(by, roster), verdict, received: received.to_owned(), description }
 }
 
 impl SimulatedPolicy {
@@ -345,7 +346,7 @@ impl SimulatedStanding {
         Self {
             mode: standing.mode,
             bindings: bindings
-                .map(|binding| BindingRef { level: binding.place.scope(), name: binding.place.name(&facts.directory) })
+                .map(|binding| BindingRef { level: binding.place.scope(), name: binding.place.name(&facts.resources) })
                 .collect(),
             satisfied: standing.verdict.satisfied,
             missing: standing.verdict.describe_missing(policy, roster).into_iter().collect(),
@@ -364,7 +365,7 @@ impl SimulationBody {
         Self {
             actor: Some(request.requester.to_string()),
             action: request.action.key().to_owned(),
-            target: target_body(&request.target, &facts.directory),
+            target: target_body(&request.target, &facts.resources),
             reason: request.reason.clone(),
             at: Some(request.opened_at),
             payload: None,

@@ -82,7 +82,7 @@ fn with_fields_from(template: &Template, other: &Template, fields: u8) -> Templa
 fn request_space(facts: &Facts) -> Space<'_> {
     let places = facts.policies.bindings.iter().map(|binding| binding.place).collect();
     let templates = facts.policies.policies.iter().map(|policy| &policy.template);
-    Space::new(templates, &places, &facts.directory, facts.settings.timezone, now())
+    Space::new(templates, &places, &facts.resources, facts.settings.timezone, now())
 }
 
 /// Returns every combination of action, target and time that the policies can distinguish.
@@ -97,9 +97,9 @@ fn all_cells(space: &Space, facts: &Facts) -> Vec<Cell> {
 }
 
 fn applies_to_cell(template: &Template, places: &BTreeSet<Place>, cell: &Cell, facts: &Facts) -> bool {
-    places.iter().any(|place| place.contains_target(&cell.target, &facts.directory))
+    places.iter().any(|place| place.contains_target(&cell.target, &facts.resources))
         && template.protects(cell.action)
-        && template.conditions.matches_target(&cell.target, &facts.directory)
+        && template.conditions.matches_target(&cell.target, &facts.resources)
         && template.conditions.matches_time(cell.at, facts.settings.timezone)
 }
 
@@ -108,7 +108,7 @@ fn implied_cells(cell: &Cell, facts: &Facts) -> Vec<Cell> {
     if cell.action != Action::ProjectDelete || cell.target.environment.is_some() {
         return Vec::new();
     }
-    let own = facts.directory.environments().filter(|environment| Some(environment.project) == cell.target.project);
+    let own = facts.resources.environments().filter(|environment| Some(environment.project) == cell.target.project);
     let mut implied = Vec::new();
     for target in own.map(Target::for_environment).chain([cell.target]) {
         implied.push(Cell { target, ..*cell });
@@ -215,7 +215,7 @@ proptest! {
         let mut places: BTreeSet<Place> = facts.policies.bindings.iter().map(|binding| binding.place).collect();
         places.insert(Place::Organization);
         let templates = facts.policies.policies.iter().map(|policy| &policy.template);
-        let space = Space::new(templates, &places, &facts.directory, facts.settings.timezone, now());
+        let space = Space::new(templates, &places, &facts.resources, facts.settings.timezone, now());
         let all = all_cells(&space, facts);
         for policy in &facts.policies.policies {
             let bound: Vec<Place> = facts.policies.bindings_of(policy.id).map(|binding| binding.place).collect();
@@ -223,7 +223,7 @@ proptest! {
             let covered: BTreeSet<String> = space.cells(&coverage).map(|cell| format!("{cell:?}")).collect();
             prop_assert_eq!(covered.is_empty(), space.first(&coverage).is_none());
             for cell in picks.iter().map(|pick| pick.get(&all)) {
-                let found = resolve(&facts.policies, cell.action, &cell.target, &facts.directory, facts.settings.timezone, cell.at);
+                let found = resolve(&facts.policies, cell.action, &cell.target, &facts.resources, facts.settings.timezone, cell.at);
                 let matched = found.matched.iter().any(|matched| matched.policy.id == policy.id);
                 let is_covered = covered.contains(&format!("{cell:?}"));
                 let applies = |cell: &Cell| applies_to_cell(&policy.template, &bound.iter().copied().collect(), cell, facts);
@@ -265,7 +265,7 @@ proptest! {
         let mut all = places.clone();
         all.insert(Place::Organization);
         let templates = [&old.template, &new.template].into_iter();
-        let space = Space::new(templates, &all, &facts.directory, facts.settings.timezone, now());
+        let space = Space::new(templates, &all, &facts.resources, facts.settings.timezone, now());
         let applies = |one: &Policy, other: &Policy| -> Applicability {
             let matches = |policy: &Policy, cell| applies_to_cell(&policy.template, &places, cell, &facts);
             let cells = all_cells(&space, &facts);

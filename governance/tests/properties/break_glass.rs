@@ -169,7 +169,7 @@ proptest! {
             prop_assert_eq!(decision.gate, Gate::Bypassed, "a reason was given");
             let bypass = decision.bypass.unwrap();
             prop_assert!(scene.covers(&bypass.session, scene.effective_now()));
-            prop_assert_eq!(bypass.freezes, plain.violations);
+            prop_assert_eq!(bypass.skipped, plain.violations);
             prop_assert_eq!(decision.matched, plain.matched);
         }
     }
@@ -223,7 +223,7 @@ proptest! {
         let clock = newest - TimeDelta::seconds(back.unwrap_or_default());
         facts.sessions = Sessions::new(scene.sessions.clone(), Some(newest));
         if let Some(which) = frozen {
-            facts.directory = with_freeze_toggled(&facts.directory, crate::properties::world::ENVIRONMENTS[which], newest);
+            facts.resources = with_freeze_toggled(&facts.resources, crate::properties::world::ENVIRONMENTS[which], newest);
         }
         let claim = ClaimId(Uuid::from_u128(1));
         let by = Actor::member(request.requester);
@@ -256,7 +256,7 @@ fn random_scenarios_cover_every_kind_of_bypass_decision() {
         if let Some(bypass) = &decision.bypass {
             bypassed += 1;
             by_token += usize::from(scene.actor.token_id().is_some());
-            freezes += usize::from(!bypass.freezes.is_empty());
+            freezes += usize::from(!bypass.skipped.is_empty());
         } else if scene.sessions.iter().any(|session| scene.covers(session, scene.clock)) {
             // Count the cases in which only a clock that went back makes a session seem to cover the request.
             revived += usize::from(scene.sessions.iter().all(|session| !scene.covers(session, scene.effective_now())));

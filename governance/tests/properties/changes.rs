@@ -63,9 +63,9 @@ proptest! {
         });
         let Ok(applied) = set.apply(facts) else { return Ok(()) };
         let touched = set.affected_targets(facts);
-        for at in facts.directory.environments().map(Target::for_environment).filter(|target| !touched.contains(target)) {
+        for at in facts.resources.environments().map(Target::for_environment).filter(|target| !touched.contains(target)) {
             for action in Action::BUILT_IN {
-                let gates = |set| resolve(set, action, &at, &facts.directory, facts.settings.timezone, world.at).matched;
+                let gates = |set| resolve(set, action, &at, &facts.resources, facts.settings.timezone, world.at).matched;
                 prop_assert_eq!(gates(&facts.policies), gates(&applied.policies));
             }
         }
@@ -84,10 +84,10 @@ proptest! {
         let input = governance::request::RequestInput {
             action: Action::EnvironmentPolicyUpdate,
             target: Target::ORGANIZATION,
-            touches: facts.directory.environments().map(Target::for_environment).collect(),
+            touches: facts.resources.environments().map(Target::for_environment).collect(),
             ..world.request_input()
         };
-        let all: Vec<Target> = facts.directory.environments().map(Target::for_environment).collect();
+        let all: Vec<Target> = facts.resources.environments().map(Target::for_environment).collect();
         let (by, action, reason) = (input.actor(), input.action, &input.reason);
         let (assessment, options) = (Assessment::NO_PAYLOAD, &Default::default());
         let proposed = Proposed { by: &by, actions: &[action], targets: &all, assessment, reason: Some(reason), options };
@@ -103,21 +103,21 @@ proptest! {
         found.sort();
         prop_assert_eq!(&found, &expected);
         for (matched, finding) in found.iter().zip(decision.findings.iter().filter(|finding| finding.holds)) {
-            prop_assert!(finding.says.starts_with(&facts.policies.policy(*matched).unwrap().template.name));
+            prop_assert!(finding.description.starts_with(&facts.policies.policy(*matched).unwrap().template.name));
         }
     }
 
     #[test]
     fn resolving_several_targets_equals_the_union_of_resolving_each(world in any_world()) {
         let facts = &world.facts;
-        let all: Vec<Target> = facts.directory.environments().map(|environment| Target {
+        let all: Vec<Target> = facts.resources.environments().map(|environment| Target {
             project: Some(environment.project),
             environment: Some(environment.id),
             cluster: None,
         }).collect();
         let zone = facts.settings.timezone;
         let resolve_for = |targets: &[Target]| {
-            facts.policies.resolve(&ResolveInput::new(&[world.action], targets, world.at), &facts.directory, zone)
+            facts.policies.resolve(&ResolveInput::new(&[world.action], targets, world.at), &facts.resources, zone)
         };
         let together = resolve_for(&all);
         let apart: Vec<_> = all.iter().map(|target| resolve_for(std::slice::from_ref(target))).collect();

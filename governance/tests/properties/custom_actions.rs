@@ -52,7 +52,7 @@ fn with_custom_copy(world: &World) -> World {
     for policy in &mut later.facts.policies.policies {
         policy.template = replace_in_template(&policy.template, world.action, own);
     }
-    later.facts.directory = later.facts.directory.clone().with_actions(actions);
+    later.facts.resources = later.facts.resources.clone().with_actions(actions);
     later
 }
 
@@ -65,7 +65,7 @@ fn any_world_and_action() -> impl Strategy<Value = World> {
 /// Formats an outcome for comparison, with the custom action's key replaced by the built-in key.
 fn summarize(outcome: &Outcome, built_in: Action) -> Vec<String> {
     let request = &outcome.request;
-    let events = outcome.events().iter().map(|event| format!("{}: {:?}", event.subject, event.happening));
+    let events = outcome.events().iter().map(|event| format!("{}: {:?}", event.subject, event.detail));
     let matched = request.matched.iter().map(|matched| format!("{} {:?}", matched.policy.id, matched.mode));
     let told = events.chain(matched).chain([format!("{:?}", request.state)]);
     told.map(|text| text.replace(CUSTOM_ACTION_KEY, built_in.key())).collect()
@@ -104,10 +104,10 @@ fn with_session(world: &World) -> Facts {
 
 /// Returns every combination of project, environment and cluster that a request could target.
 fn all_targets(facts: &Facts) -> Vec<Target> {
-    let directory = &facts.directory;
-    let projects = directory.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
-    let clusters = directory.clusters().map(|cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION });
-    let environments = directory.environments().map(Target::for_environment);
+    let resources = &facts.resources;
+    let projects = resources.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
+    let clusters = resources.clusters().map(|cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION });
+    let environments = resources.environments().map(Target::for_environment);
     let mut all: Vec<Target> = projects.chain(environments).chain([Target::ORGANIZATION]).collect();
     let on: Vec<Target> = all
         .iter()
@@ -124,7 +124,7 @@ proptest! {
     fn custom_action_accepts_the_same_targets(world in any_world_and_action()) {
         let own = with_custom_copy(&world);
         for target in all_targets(&world.facts) {
-            let fits = |world: &World| world.facts.directory.check(world.action, &target);
+            let fits = |world: &World| world.facts.resources.check(world.action, &target);
             prop_assert_eq!(fits(&own), fits(&world), "{:?}", target);
         }
     }
@@ -136,7 +136,7 @@ proptest! {
             let reason = if without_reason { "" } else { "because" };
             let decision = decide(&facts, &Actor::member(world.requester), world.action, &world.target, reason, world.at);
             let matched: Vec<_> = decision.matched.iter().map(|matched| (matched.policy.id, matched.mode)).collect();
-            (decision.gate, matched, decision.violations, decision.bypass.map(|bypass| bypass.freezes))
+            (decision.gate, matched, decision.violations, decision.bypass.map(|bypass| bypass.skipped))
         };
         prop_assert_eq!(decided(&with_custom_copy(&world)), decided(&world));
     }
@@ -176,8 +176,8 @@ proptest! {
     #[test]
     fn custom_action_is_assigned_the_same_executor(world in any_world_and_action(), named in any::<bool>(), on_cluster in any::<bool>()) {
         let runs = |world: &World| {
-            let places = world.facts.directory.projects().map(|project| Place::Project(project.id));
-            let clusters = world.facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id));
+            let places = world.facts.resources.projects().map(|project| Place::Project(project.id));
+            let clusters = world.facts.resources.clusters().map(|cluster| Place::Cluster(cluster.id));
             let places: Vec<Place> = if on_cluster { clusters.collect() } else { places.collect() };
             let charge = |(number, place): (u128, Place)| ExecutorRoute {
                 id: ExecutorId(Uuid::from_u128(number)),
@@ -186,7 +186,7 @@ proptest! {
                 enabled: true,
             };
             let executors: Vec<ExecutorRoute> = (0..).zip(places).map(charge).collect();
-            find_executor(&executors, world.action, &world.target, &world.facts.directory).map(|charge| charge.id)
+            find_executor(&executors, world.action, &world.target, &world.facts.resources).map(|charge| charge.id)
         };
         prop_assert_eq!(runs(&with_custom_copy(&world)), runs(&world));
     }

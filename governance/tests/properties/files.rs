@@ -31,8 +31,8 @@ fn any_organization() -> impl Strategy<Value = Facts> {
             Actions::new(custom_action("own.first", first).into_iter().chain(custom_action("own.second", second)));
         let named =
             actions.all().map(|definition| definition.action).find(|action| matches!(action, Action::Custom(_)));
-        let directory = world.facts.directory.clone().with_actions(actions);
-        let mut facts = Facts { roster: with_all_members(&world.facts.roster), directory, ..world.facts };
+        let resources = world.facts.resources.clone().with_actions(actions);
+        let mut facts = Facts { roster: with_all_members(&world.facts.roster), resources, ..world.facts };
         let PolicySet { policies, bindings } = &mut *facts.policies;
         for policy in policies {
             for actions in [&mut policy.template.actions, &mut policy.template.except_actions] {
@@ -61,8 +61,8 @@ fn apply_file(file: &PolicyFile, facts: &Facts) -> Facts {
         Uuid::from_u128(last_id)
     });
     let applied = changes.unwrap().apply(facts).unwrap();
-    let directory = facts.directory.clone().with_actions(applied.actions);
-    Facts { policies: applied.policies.into(), directory, ..facts.clone() }
+    let resources = facts.resources.clone().with_actions(applied.actions);
+    Facts { policies: applied.policies.into(), resources, ..facts.clone() }
 }
 
 fn templates_by_name(facts: &Facts) -> Vec<&Template> {
@@ -82,8 +82,8 @@ proptest! {
     fn export_applied_to_an_empty_organization_recreates_its_policies(facts in any_organization()) {
         let file = PolicyFile::from_facts(&facts);
         prop_assert!(has_no_changes(&file, &facts));
-        let directory = facts.directory.clone().with_actions(Actions::default());
-        let copy = apply_file(&file, &Facts { policies: PolicySet::default().into(), directory, ..facts.clone() });
+        let resources = facts.resources.clone().with_actions(Actions::default());
+        let copy = apply_file(&file, &Facts { policies: PolicySet::default().into(), resources, ..facts.clone() });
         prop_assert_eq!(templates_by_name(&copy), templates_by_name(&facts));
         prop_assert_eq!(&PolicyFile::from_facts(&copy), &file);
         prop_assert!(has_no_changes(&file, &copy));
@@ -91,8 +91,8 @@ proptest! {
 
     #[test]
     fn applying_a_file_makes_any_organization_match_it(facts in any_organization(), other in any_organization()) {
-        let directory = facts.directory.clone().with_actions(other.directory.actions().clone());
-        let other = Facts { roster: facts.roster.clone(), directory, ..other };
+        let resources = facts.resources.clone().with_actions(other.resources.actions().clone());
+        let other = Facts { roster: facts.roster.clone(), resources, ..other };
         let mut file = PolicyFile::from_facts(&other);
         file.actions.get_or_insert_default();
         let after = apply_file(&file, &facts);
@@ -104,11 +104,11 @@ proptest! {
     #[test]
     fn file_without_actions_leaves_custom_actions_unchanged(facts in any_organization(), other in any_world()) {
         let file = PolicyFile { actions: None, ..PolicyFile::from_facts(&facts) };
-        let (roster, directory) = (facts.roster.clone(), facts.directory.clone());
-        let mut other = Facts { roster, directory, ..other.facts };
+        let (roster, resources) = (facts.roster.clone(), facts.resources.clone());
+        let mut other = Facts { roster, resources, ..other.facts };
         other.policies.bindings.clear();
         let after = apply_file(&file, &other);
-        prop_assert_eq!(after.directory.actions(), facts.directory.actions());
+        prop_assert_eq!(after.resources.actions(), facts.resources.actions());
     }
 
     #[test]

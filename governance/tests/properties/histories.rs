@@ -220,7 +220,7 @@ impl HistoryRun {
                 StepResult::NoOutcome
             }
             HistoryStep::ToggleFreeze(which) => {
-                self.world.facts.directory = with_freeze_toggled(&facts.directory, ENVIRONMENTS[which], now);
+                self.world.facts.resources = with_freeze_toggled(&facts.resources, ENVIRONMENTS[which], now);
                 StepResult::NoOutcome
             }
             HistoryStep::ToggleBindingMode(which) => {

@@ -153,7 +153,7 @@ fn check_step(
 }
 
 fn check_events(before: &Request, outcome: &Outcome) -> Result<(), TestCaseError> {
-    let kinds: Vec<_> = outcome.events().iter().map(|event| event.happening.kind()).collect();
+    let kinds: Vec<_> = outcome.events().iter().map(|event| event.detail.kind()).collect();
     prop_assert!(!kinds.is_empty(), "nothing happens unseen");
     prop_assert!(outcome.events().iter().all(|event| event.request == Some(before.id)));
     if outcome.request.state != before.state {
@@ -168,7 +168,7 @@ proptest! {
     #[test]
     fn every_transition_is_valid_and_recorded((world, steps) in any_history()) {
         let Some((mut run, outcome)) = HistoryRun::open(world) else { return Ok(()) };
-        prop_assert_eq!(outcome.events()[0].happening.kind(), EventKind::RequestOpened);
+        prop_assert_eq!(outcome.events()[0].detail.kind(), EventKind::RequestOpened);
         prop_assert!(run.request.state.name() != StateName::Approved || quorum_holds(&run.request, &run.world));
         for step in steps {
             let before = run.clone();
@@ -281,7 +281,7 @@ fn random_histories_reach_every_state_and_refusal() {
                 }
                 StepResult::Applied(outcome, None) => {
                     seen.insert(outcome.request.state.name().word().to_owned());
-                    seen.extend(outcome.events().iter().map(|event| event.happening.kind().key().to_owned()));
+                    seen.extend(outcome.events().iter().map(|event| event.detail.kind().key().to_owned()));
                 }
             }
         }

@@ -41,7 +41,7 @@ fn any_varied_world() -> impl Strategy<Value = World> {
             );
             let bound =
                 BoundSchedule { id: ScheduleId(Uuid::nil()), version: 1, schedule, bindings, environments: Vec::new() };
-            world.facts.directory = world.facts.directory.clone().with_schedules(vec![bound]);
+            world.facts.resources = world.facts.resources.clone().with_schedules(vec![bound]);
             world
         },
     )

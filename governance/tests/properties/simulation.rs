@@ -83,7 +83,7 @@ proptest! {
     #[test]
     fn replay_coverage_agrees_with_resolution(world in any_world()) {
         let facts = &world.facts;
-        let found = resolve(&facts.policies, world.action, &world.target, &facts.directory, facts.settings.timezone, world.at);
+        let found = resolve(&facts.policies, world.action, &world.target, &facts.resources, facts.settings.timezone, world.at);
         for policy in &facts.policies.policies {
             let places = enforced_places(&world, policy.id);
             let coverage = Coverage { template: &policy.template, places: &places, facts };

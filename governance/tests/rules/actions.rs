@@ -3,8 +3,8 @@
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::organization::action::{Actions, Executor};
 use governance::organization::resources::{Cluster, Environment, Project};
-use governance::samples::{API, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, directory};
-use governance::{Action, Category, Directory, Risk, Target};
+use governance::samples::{API, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, resources};
+use governance::{Action, Category, Resources, Risk, Target};
 use uuid::Uuid;
 
 #[test]
@@ -59,18 +59,18 @@ fn countersign_executes_five_actions_itself_and_leaves_the_others_to_the_caller(
     assert_eq!(self_executed, expected);
 }
 
-/// Returns the sample directory plus project `web` and cluster `us-1`, a target in `web`, and the new cluster's id.
-fn directory_with_web_project() -> (Directory, Target, ClusterId) {
+/// Returns the sample resources plus project `web` and cluster `us-1`, a target in `web`, and the new cluster's id.
+fn resources_with_web_project() -> (Resources, Target, ClusterId) {
     let (web, live, us_1) =
         (ProjectId(Uuid::from_u128(42)), EnvironmentId(Uuid::from_u128(53)), ClusterId(Uuid::from_u128(62)));
-    let directory = directory();
-    let projects = directory.projects().cloned().chain([Project {
+    let resources = resources();
+    let projects = resources.projects().cloned().chain([Project {
         id: web,
         slug: "web".into(),
         name: "Web".into(),
         aliases: Vec::new(),
     }]);
-    let environments = directory.environments().cloned().chain([Environment {
+    let environments = resources.environments().cloned().chain([Environment {
         id: live,
         project: web,
         name: "production".into(),
@@ -80,7 +80,7 @@ fn directory_with_web_project() -> (Directory, Target, ClusterId) {
         labels: Default::default(),
         counts_as: None,
     }]);
-    let clusters = directory.clusters().cloned().chain([Cluster {
+    let clusters = resources.clusters().cloned().chain([Cluster {
         id: us_1,
         slug: "us-1".into(),
         name: "United States 1".into(),
@@ -90,18 +90,18 @@ fn directory_with_web_project() -> (Directory, Target, ClusterId) {
         gate: None,
     }]);
     let all =
-        Directory::new(projects.collect::<Vec<_>>(), environments.collect::<Vec<_>>(), clusters.collect::<Vec<_>>());
+        Resources::new(projects.collect::<Vec<_>>(), environments.collect::<Vec<_>>(), clusters.collect::<Vec<_>>());
     (all, Target { project: Some(web), environment: Some(live), cluster: None }, us_1)
 }
 
 #[test]
 fn each_action_needs_a_target_of_its_kind() {
-    let directory = directory();
+    let resources = resources();
     let organization = Target::ORGANIZATION;
     let project = Target { project: Some(API), ..organization };
     let staging = Target { environment: Some(STAGING), ..project };
     let cluster = Target { cluster: Some(EU_1), ..organization };
-    let fits = |action: &str, target: &Target| directory.check(action.parse().unwrap(), target).is_ok();
+    let fits = |action: &str, target: &Target| resources.check(action.parse().unwrap(), target).is_ok();
     let table: [(&str, [bool; 5]); 5] = [
         // The tested targets, in order: organization, project, staging (no cluster), production (on eu-1), cluster.
         ("release.deploy", [false, false, true, true, false]),
@@ -118,34 +118,34 @@ fn each_action_needs_a_target_of_its_kind() {
 
 #[test]
 fn target_error_names_the_missing_field() {
-    let errors = directory().check(Action::ReleaseDeploy, &Target::ORGANIZATION).unwrap_err();
+    let errors = resources().check(Action::ReleaseDeploy, &Target::ORGANIZATION).unwrap_err();
     assert!(errors.message_for("target.project").is_some(), "{errors:?}");
     let project = Target { project: Some(API), ..Target::ORGANIZATION };
-    let errors = directory().check(Action::ReleaseDeploy, &project).unwrap_err();
+    let errors = resources().check(Action::ReleaseDeploy, &project).unwrap_err();
     assert!(errors.message_for("target.environment").is_some(), "{errors:?}");
 }
 
 #[test]
 fn target_cluster_must_match_the_cluster_that_hosts_the_environment() {
-    let (directory, _, us_1) = directory_with_web_project();
+    let (resources, _, us_1) = resources_with_web_project();
     let elsewhere = Target { cluster: Some(us_1), ..TO_PRODUCTION };
-    let errors = directory.check(Action::ManifestApply, &elsewhere).unwrap_err();
+    let errors = resources.check(Action::ManifestApply, &elsewhere).unwrap_err();
     assert_eq!(errors.message_for("target.cluster"), Some("this environment runs on eu-1"));
     let named = Target { cluster: Some(EU_1), ..TO_PRODUCTION };
-    assert_eq!(directory.check(Action::ManifestApply, &named), Ok(()));
+    assert_eq!(resources.check(Action::ManifestApply, &named), Ok(()));
     let hosted_nowhere = Target { environment: Some(STAGING), ..elsewhere };
-    assert_eq!(directory.check(Action::ManifestApply, &hosted_nowhere), Ok(()));
+    assert_eq!(resources.check(Action::ManifestApply, &hosted_nowhere), Ok(()));
 }
 
 #[test]
 fn target_environment_must_belong_to_the_target_project() {
-    let (directory, web, _) = directory_with_web_project();
+    let (resources, web, _) = resources_with_web_project();
     for project in [Some(API), None] {
         let mixed = Target { project, ..web };
-        let errors = directory.check(Action::ReleaseDeploy, &mixed).unwrap_err();
+        let errors = resources.check(Action::ReleaseDeploy, &mixed).unwrap_err();
         assert_eq!(errors.message_for("target.environment"), Some("this environment belongs to another project"));
     }
-    assert_eq!(directory.check(Action::ReleaseDeploy, &web), Ok(()));
-    assert_eq!(directory.name(&TO_PRODUCTION), "api / production");
-    assert!(directory.check(Action::ReleaseDeploy, &Target { environment: Some(PRODUCTION), ..web }).is_err());
+    assert_eq!(resources.check(Action::ReleaseDeploy, &web), Ok(()));
+    assert_eq!(resources.name(&TO_PRODUCTION), "api / production");
+    assert!(resources.check(Action::ReleaseDeploy, &Target { environment: Some(PRODUCTION), ..web }).is_err());
 }

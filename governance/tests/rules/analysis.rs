@@ -9,7 +9,7 @@ use governance::policy::{Approvers, Conditions, Hours, Quorum, TimeMatch, Unknow
 use governance::samples::{
     ANA, API, BO, CY, DI, EU_1, PRODUCTION, SECURITY, SRE, STAGING, TECH_LEAD, binding, facts_with, noon, policy,
 };
-use governance::{Action, Directory, Facts, Mode, Place, Policy, Scope, Template};
+use governance::{Action, Facts, Mode, Place, Policy, Resources, Scope, Template};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -72,7 +72,7 @@ fn policy_that_cannot_match_at_its_binding_is_never_active() {
     });
     let facts = facts_with([(elsewhere, Place::Environment(STAGING))]);
     assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::NeverActive, "Gate"));
-    let message = &findings(&facts, noon())[0].says;
+    let message = &findings(&facts, noon())[0].description;
     assert_eq!(
         message,
         "No request at api / staging is for an environment named production, so it never applies there."
@@ -84,7 +84,7 @@ fn policy_that_cannot_match_at_its_binding_is_never_active() {
     // A request for an environment without a cluster can name any cluster, so this policy can match.
     assert_eq!(finding_summaries(&facts_with([(scaling.clone(), Place::Environment(STAGING))])), []);
     let mut facts = facts_with([(scaling, Place::Environment(STAGING))]);
-    facts.directory = Directory::new(facts.directory.projects().cloned(), facts.directory.environments().cloned(), []);
+    facts.resources = Resources::new(facts.resources.projects().cloned(), facts.resources.environments().cloned(), []);
     assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::NeverActive, "Gate"), "nothing to scale");
 }
 
@@ -94,7 +94,7 @@ fn organization_policy_can_exist_before_the_resources_it_protects() {
         edit_policy(policy(1, "Gate", Scope::Organization, quorum_of(1)), |t| t.conditions = in_environments(&[name]))
     };
     let mut facts = facts_with([(gate("production"), Place::Organization)]);
-    facts.directory = Directory::default();
+    facts.resources = Resources::default();
     assert_eq!(finding_summaries(&facts), []);
     facts.policies.policies = vec![gate("prodution")];
     assert_eq!(
@@ -111,12 +111,12 @@ fn unknown_environment_name_is_reported() {
     };
     let facts = facts_with([(policy_for(&["PRODUCTION", "prod"]), Place::Organization)]);
     assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::UnknownEnvironment, "Gate"));
-    assert!(findings(&facts, noon())[0].says.contains("named prod,"));
+    assert!(findings(&facts, noon())[0].description.contains("named prod,"));
     let mut aliased = facts_with([(policy_for(&["staging", "prod/eu"]), Place::Organization)]);
     assert!(!findings(&aliased, noon())[0].advice.contains("production"));
-    let production = aliased.directory.environment(PRODUCTION).unwrap().clone();
-    aliased.directory = aliased
-        .directory
+    let production = aliased.resources.environment(PRODUCTION).unwrap().clone();
+    aliased.resources = aliased
+        .resources
         .with_environment(governance::Environment { aliases: vec!["Prod/EU".to_owned()], ..production });
     assert_eq!(findings(&aliased, noon())[0].advice, "Did you mean production?", "conditions know no other names");
 
@@ -130,11 +130,11 @@ fn unknown_environment_name_is_reported() {
             labels: Default::default(),
             gate: None,
         };
-        let directory = &facts.directory;
-        facts.directory = Directory::new(
-            directory.projects().cloned().collect::<Vec<_>>(),
-            directory.environments().cloned().collect::<Vec<_>>(),
-            directory.clusters().cloned().chain([extra]).collect::<Vec<_>>(),
+        let resources = &facts.resources;
+        facts.resources = Resources::new(
+            resources.projects().cloned().collect::<Vec<_>>(),
+            resources.environments().cloned().collect::<Vec<_>>(),
+            resources.clusters().cloned().chain([extra]).collect::<Vec<_>>(),
         );
     };
     let mut labelled = facts.clone();
@@ -243,7 +243,7 @@ fn policy_with_a_binding_that_the_stricter_one_lacks_is_not_shadowed() {
 fn compare_versions(old: &Policy, new: &Policy, place: Place) -> (Change, Option<String>, Option<String>) {
     let facts = facts_with([(old.clone(), place)]);
     let found = compare(&old.template, &new.template, &[place], &facts, noon());
-    (found.change(), found.weaker.map(|example| example.says), found.stronger.map(|example| example.says))
+    (found.change(), found.weaker.map(|example| example.description), found.stronger.map(|example| example.description))
 }
 
 fn some_text(text: &str) -> Option<String> {
@@ -492,6 +492,6 @@ fn unbound_template_is_compared_as_if_bound_everywhere() {
     let mut facts = facts_with([]);
     let compared = |facts: &Facts| compare(&old.template, &new.template, &[], facts, noon()).weaker.unwrap();
     assert_eq!(compared(&facts).target_name, "api / staging");
-    facts.directory = Directory::default();
+    facts.resources = Resources::default();
     assert_eq!(compared(&facts).target_name, "any project / any environment", "where there is nothing yet");
 }

@@ -8,7 +8,7 @@ use chrono::TimeDelta;
 use governance::delivery::audience::{
     Audience, audience, expiry_warning_period, expiry_warning_recipients, why_notified,
 };
-use governance::event::{Actor, AttributedEvent, EventKind, Happening, Notice, NotificationKind};
+use governance::event::{Actor, AttributedEvent, EventDetail, EventKind, Notice, NotificationKind};
 use governance::ids::{ClaimId, MemberId};
 use governance::payloads::payload;
 use governance::policy::Quorum;
@@ -39,7 +39,7 @@ fn awaited_members(notified: &Audience) -> &Members {
 /// Returns each notification as its kind, its event's kind and its recipients.
 fn notifications(notified: &Audience, outcome: &Outcome) -> Vec<(NotificationKind, EventKind, Members)> {
     let items = notified.news.iter();
-    items.map(|news| (news.kind, outcome.events()[news.event].happening.kind(), news.to.clone())).collect()
+    items.map(|news| (news.kind, outcome.events()[news.event].detail.kind(), news.to.clone())).collect()
 }
 
 fn claim_as_requester(request: Request, facts: &Facts) -> Outcome {
@@ -207,7 +207,7 @@ fn lost_approval_notifies_and_makes_the_request_wait_again() {
     let waiting = heard.waiting.unwrap();
     assert_eq!(waiting.on, member_set(&[ANA]));
     assert!(waiting.again);
-    assert_eq!(outcome.events()[waiting.event].happening.kind(), EventKind::RequestReopened);
+    assert_eq!(outcome.events()[waiting.event].detail.kind(), EventKind::RequestReopened);
 }
 
 #[test]
@@ -224,7 +224,7 @@ fn refused_claim_notifies_only_if_it_was_for_an_executor() {
         notifications(&notified, &refused.outcome),
         [(decided, EventKind::ClaimRefused, member_set(&[ANA, EL]))]
     );
-    let deed = Some(AttributedEvent { actor: "Countersign", happening: &refused.outcome.events()[0].happening });
+    let deed = Some(AttributedEvent { actor: "Countersign", detail: &refused.outcome.events()[0].detail });
     let notice = Notice { kind: decided, own: true, pending: false, deed, handled: None, superseded_by: None };
     let expected = "Your request is approved, but couldn't be sent to the executor of project api (deploy.example.com): \
                 the payload isn't the one that was approved";
@@ -283,18 +283,18 @@ fn expiry_warning_goes_to_the_requester_and_the_awaited_approvers() {
 #[test]
 fn notifications_render_as_sentences() {
     use NotificationKind::{Commented, Decided, Expiring, Lapsed, Waiting};
-    let approved = Happening::RequestReviewed {
+    let approved = EventDetail::RequestReviewed {
         verdict: Verdict::Approve,
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
         via: None,
     };
-    let rejected = Happening::RequestRejected;
-    let expired = Happening::RequestExpired { approved: true, session_over: false };
-    let commented = Happening::RequestCommented { comment: "Why now?".into(), changes_requested: false };
-    let retracted = Happening::ReviewRetracted;
-    let deed = |actor, happening| Some(AttributedEvent { actor, happening });
+    let rejected = EventDetail::RequestRejected;
+    let expired = EventDetail::RequestExpired { approved: true, session_over: false };
+    let commented = EventDetail::RequestCommented { comment: "Why now?".into(), changes_requested: false };
+    let retracted = EventDetail::ReviewRetracted;
+    let deed = |actor, detail| Some(AttributedEvent { actor, detail });
     let render = |kind, own, pending, deed, handled| {
         Notice { kind, own, pending, deed, handled, superseded_by: None }.sentence()
     };
@@ -324,7 +324,7 @@ fn notifications_render_as_sentences() {
     let bare = Notice { kind: Commented, own: true, pending: true, deed: None, handled: None, superseded_by: None };
     let notice = Notice { deed: deed("Bo", &commented), ..bare };
     assert_eq!(notice.text(), Some("Why now?"));
-    let rejection = Happening::RequestReviewed {
+    let rejection = EventDetail::RequestReviewed {
         verdict: Verdict::Reject,
         comment: "Not on a Friday".into(),
         on_behalf_of: None,
@@ -346,31 +346,31 @@ fn notifications_render_as_sentences() {
 #[test]
 fn notification_describes_the_request_outcome_from_its_event() {
     use NotificationKind::{Commented, Decided, Lapsed, Waiting};
-    let approve = Happening::RequestReviewed {
+    let approve = EventDetail::RequestReviewed {
         verdict: Verdict::Approve,
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
         via: None,
     };
-    let reject = Happening::RequestReviewed {
+    let reject = EventDetail::RequestReviewed {
         verdict: Verdict::Reject,
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
         via: None,
     };
-    let approved = Happening::RequestApproved { basis: Basis::Quorum };
-    let bypassed = Happening::RequestApproved { basis: Basis::BreakGlass };
-    let expired = Happening::RequestExpired { approved: false, session_over: false };
-    let failed = Happening::RequestFailed { detail: "exit 1".into(), executor: None, given_up: None };
-    let reopened = Happening::RequestReopened { violations: Vec::new() };
-    let fate = |kind, pending, happening, handled: bool| {
-        let deed = Some(AttributedEvent { actor: "Bo", happening });
+    let approved = EventDetail::RequestApproved { basis: Basis::Quorum };
+    let bypassed = EventDetail::RequestApproved { basis: Basis::BreakGlass };
+    let expired = EventDetail::RequestExpired { approved: false, session_over: false };
+    let failed = EventDetail::RequestFailed { detail: "exit 1".into(), executor: None, given_up: None };
+    let reopened = EventDetail::RequestReopened { violations: Vec::new() };
+    let fate = |kind, pending, detail, handled: bool| {
+        let deed = Some(AttributedEvent { actor: "Bo", detail });
         let handled = handled.then_some(deed);
         Notice { kind, own: false, pending, deed, handled, superseded_by: None }.outcome_phrase()
     };
-    for (kind, pending, happening, handled, expected) in [
+    for (kind, pending, detail, handled, expected) in [
         (Waiting, false, &approve, true, Some("was approved")),
         (Waiting, false, &reject, true, Some("was rejected")),
         (Waiting, false, &expired, true, Some("has expired")),
@@ -382,7 +382,7 @@ fn notification_describes_the_request_outcome_from_its_event() {
         (Lapsed, true, &reopened, false, Some("is pending again")),
         (Commented, false, &failed, false, None),
     ] {
-        assert_eq!(fate(kind, pending, happening, handled), expected, "{kind:?} {happening:?}");
+        assert_eq!(fate(kind, pending, detail, handled), expected, "{kind:?} {detail:?}");
     }
 }
 

@@ -392,7 +392,7 @@ fn rewritten_log_reports_the_range_since_the_last_valid_checkpoint() {
         } else {
             let fault = checked.unwrap_err();
             assert_eq!((fault.kind, fault.sequence), (FaultKind::CheckpointMismatch, 41));
-            assert!(fault.says.ends_with("The change is among #41 to #80"), "{fault}");
+            assert!(fault.description.ends_with("The change is among #41 to #80"), "{fault}");
         }
     }
 }
@@ -464,7 +464,7 @@ fn checkpoint_signed_by_a_former_key_is_verified_with_that_key() {
     let disguised = Checkpoint { key: former.public().id(), ..sign_checkpoint(&stranger) };
     assert_eq!(unwrap_fault(verified(keys, sign_checkpoint(&former), disguised)), (FaultKind::ForgedCheckpoint, 30));
     let fault = TrustedKeys::default().verify(&sign_checkpoint(&former)).unwrap_err();
-    assert!(fault.says.contains(&former.public().id().to_string()), "{fault}");
+    assert!(fault.description.contains(&former.public().id().to_string()), "{fault}");
 }
 
 #[test]
@@ -616,7 +616,7 @@ fn malformed_line_is_reported_with_its_line_number() {
         let mut lines = lines.clone();
         lines[line] = text;
         let fault = verify_lines(&header, &lines).unwrap_err();
-        (fault.kind, fault.says)
+        (fault.kind, fault.description)
     };
     let event = &lines[1];
     let unreadable = [

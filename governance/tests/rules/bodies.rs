@@ -3,7 +3,7 @@
 use governance::FieldErrors;
 use governance::Target;
 use governance::payloads::payload;
-use governance::samples::{API, EU_1, PRODUCTION, TO_PRODUCTION, directory};
+use governance::samples::{API, EU_1, PRODUCTION, TO_PRODUCTION, resources};
 use governance::wire::requests::{OpenBody, PayloadBody, TargetBody};
 
 fn resolve_target(
@@ -12,7 +12,7 @@ fn resolve_target(
     cluster: Option<&str>,
 ) -> Result<Target, FieldErrors> {
     let text = |text: Option<&str>| text.map(str::to_owned);
-    TargetBody { project: text(project), environment: text(environment), cluster: text(cluster) }.resolve(&directory())
+    TargetBody { project: text(project), environment: text(environment), cluster: text(cluster) }.resolve(&resources())
 }
 
 #[test]

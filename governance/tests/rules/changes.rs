@@ -13,7 +13,7 @@ use governance::samples::{
     ANA, API, BO, DI, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts, facts_with, noon, policy, production_gate,
     request_input,
 };
-use governance::{Directory, Facts, Mode, Place, Policy, Refusal, Request, Scope, StateName, Target};
+use governance::{Facts, Mode, Place, Policy, Refusal, Request, Resources, Scope, StateName, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -148,8 +148,8 @@ fn reevaluated_request_uses_the_newer_version_and_keeps_its_reviews() {
     assert_eq!(request.newer_version(gate, &later), Some(2));
 
     let outcome = request.reevaluate(&later, Actor::member(DI), noon()).unwrap();
-    assert_eq!(outcome.events()[0].happening.kind(), EventKind::RequestReevaluated);
-    let sentence = outcome.events()[0].happening.sentence();
+    assert_eq!(outcome.events()[0].detail.kind(), EventKind::RequestReevaluated);
+    let sentence = outcome.events()[0].detail.sentence();
     assert_eq!(sentence, "updated the policies of the request: version 2 of Gate applies");
     assert_eq!((outcome.request.matched[0].policy.version, outcome.request.reviews.len()), (2, 1));
     let done = outcome.request.review(ReviewInput::new(BO, Verdict::Approve), &later, noon()).unwrap();
@@ -171,7 +171,7 @@ fn reevaluation_approves_if_the_new_version_is_satisfied_or_inapplicable() {
     let outcome = request.reevaluate(&elsewhere, Actor::member(DI), noon()).unwrap();
     assert!(outcome.request.matched.is_empty());
     assert_eq!(outcome.request.state.name(), StateName::Approved);
-    assert!(outcome.events()[0].happening.sentence().ends_with("Gate no longer applies"));
+    assert!(outcome.events()[0].detail.sentence().ends_with("Gate no longer applies"));
 }
 
 #[test]
@@ -223,8 +223,8 @@ fn change_affects_the_resource_itself_if_it_has_no_environments() {
         (policy(1, "Cluster gate", Scope::Cluster, approvals(1)), Place::Cluster(EU_1)),
         (policy(2, "Project gate", Scope::Project, approvals(1)), Place::Project(API)),
     ]);
-    let directory = &facts.directory;
-    facts.directory = Directory::new(directory.projects().cloned(), [], directory.clusters().cloned());
+    let resources = &facts.resources;
+    facts.resources = Resources::new(resources.projects().cloned(), [], resources.clusters().cloned());
     let unbind = |place| {
         let binding = facts.policies.bindings.iter().find(|binding| binding.place == place).unwrap().id;
         ChangeSet::from(Change::Unbind { binding }).affected_targets(&facts)
@@ -238,9 +238,9 @@ fn change_affects_the_resource_itself_if_it_has_no_environments() {
 #[test]
 fn request_that_left_out_an_empty_cluster_covers_it_unless_it_has_a_further_guard() {
     let mut facts = facts_with([(policy(1, "Gate", Scope::Organization, approvals(1)), Place::Organization)]);
-    let directory = &facts.directory;
-    let unhosted = directory.environments().map(|one| governance::Environment { cluster: None, ..one.clone() });
-    facts.directory = Directory::new(directory.projects().cloned(), unhosted, directory.clusters().cloned());
+    let resources = &facts.resources;
+    let unhosted = resources.environments().map(|one| governance::Environment { cluster: None, ..one.clone() });
+    facts.resources = Resources::new(resources.projects().cloned(), unhosted, resources.clusters().cloned());
     let set = ChangeSet::from(Change::Unbind { binding: facts.policies.bindings[0].id });
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
     let mut touches = set.affected_targets(&facts);
@@ -271,11 +271,11 @@ fn binding_a_stale_policy_version_is_a_conflict() {
     assert!(bind(2).is_ok());
 }
 
-/// Returns the directory with `change` applied to the production environment.
-fn with_changed_production(facts: &Facts, change: impl Fn(&mut Environment)) -> Directory {
-    let mut production = facts.directory.environment(PRODUCTION).unwrap().clone();
+/// Returns the resources with `change` applied to the production environment.
+fn with_changed_production(facts: &Facts, change: impl Fn(&mut Environment)) -> Resources {
+    let mut production = facts.resources.environment(PRODUCTION).unwrap().clone();
     change(&mut production);
-    facts.directory.clone().with_environment(production)
+    facts.resources.clone().with_environment(production)
 }
 
 #[test]
@@ -289,8 +289,8 @@ fn rename_or_move_reports_the_policies_a_protected_environment_would_lose() {
     let mut on_cluster = policy(5, "On the cluster", Scope::Cluster, approvals(1));
     on_cluster.template.actions.insert(governance::Action::ReleaseDeploy);
     bind(&mut facts, 5, &on_cluster, Place::Cluster(EU_1), Mode::Enforce);
-    let lost = |facts: &Facts, after: &Directory| -> Vec<String> {
-        facts.policies.coverage_losses(&facts.directory, after).into_iter().map(|loss| loss.policy).collect()
+    let lost = |facts: &Facts, after: &Resources| -> Vec<String> {
+        facts.policies.coverage_losses(&facts.resources, after).into_iter().map(|loss| loss.policy).collect()
     };
     let renamed = with_changed_production(&facts, |production| production.name = "prod".into());
     let moved = with_changed_production(&facts, |production| production.cluster = None);
@@ -301,17 +301,17 @@ fn rename_or_move_reports_the_policies_a_protected_environment_would_lose() {
     bind(&mut facts, 6, &guard, Place::Environment(PRODUCTION), Mode::Enforce);
     assert_eq!(lost(&facts, &renamed), ["By name"]);
     assert_eq!(lost(&facts, &moved), ["On the cluster"]);
-    assert_eq!(lost(&facts, &facts.directory), Vec::<String>::new());
+    assert_eq!(lost(&facts, &facts.resources), Vec::<String>::new());
 }
 
 #[test]
 fn protected_policy_with_hours_but_no_zone_depends_on_the_org_time_zone() {
     let hours = |gate: &mut Policy| gate.template.conditions.hours = governance::policy::Hours::new(18, 9).ok();
     let facts = org_facts([custom_policy(1, hours)]);
-    assert_eq!(facts.policies.using_organization_zone(&facts.directory), ["Gate"]);
+    assert_eq!(facts.policies.using_organization_zone(&facts.resources), ["Gate"]);
     let own = org_facts([custom_policy(1, |gate| {
         hours(gate);
         gate.template.conditions.timezone = Some(governance::timing::zone::Tz::UTC);
     })]);
-    assert!(own.policies.using_organization_zone(&own.directory).is_empty());
+    assert!(own.policies.using_organization_zone(&own.resources).is_empty());
 }

@@ -35,8 +35,8 @@ fn review_counts_and_says_that_it_came_from_slack() {
         (state(&outcome.request), outcome.request.reviews[0].via),
         (StateName::Approved, Some(ReviewChannel::Slack))
     );
-    assert!(outcome.events()[0].happening.sentence().ends_with(" in Slack"));
-    assert_eq!(serde_json::to_value(&outcome.events()[0].happening).unwrap()["detail"]["via"], "slack");
+    assert!(outcome.events()[0].detail.sentence().ends_with(" in Slack"));
+    assert_eq!(serde_json::to_value(&outcome.events()[0].detail).unwrap()["detail"]["via"], "slack");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::rules::fixtures::{
     violation_codes, violations,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::ClaimId;
 use governance::payloads::payload;
 use governance::payloads::payload::Digest;
@@ -273,9 +273,9 @@ fn claim_reports_all_violations_at_once() {
     bind(&mut facts, 9, &other_policy(2), Place::Organization, Mode::Enforce);
     let decision = approved.claim(&facts, Actor::member(EL), CLAIM, Digest::compute("other"), noon()).unwrap();
     assert_eq!(refusal_codes(&decision), ["payload-mismatch", "environment-frozen", "policy-added", "quorum-lost"]);
-    let Happening::RequestReopened { violations } = &decision.outcome.events()[1].happening else { panic!() };
+    let EventDetail::RequestReopened { violations } = &decision.outcome.events()[1].detail else { panic!() };
     assert_eq!(violation_codes(violations), ["quorum-lost"]);
-    let sentence = decision.outcome.events()[0].happening.sentence();
+    let sentence = decision.outcome.events()[0].detail.sentence();
     assert!(
         sentence.starts_with("couldn't run the request: the payload isn't the one that was approved; "),
         "{sentence}"

@@ -1,10 +1,10 @@
 //! Tests of the conditions under which a policy applies (docs/reference/rules.md, section 4).
 
-use crate::rules::fixtures::{directory_with_cluster_environment, policy_needing, timestamp};
+use crate::rules::fixtures::{policy_needing, resources_with_cluster_environment, timestamp};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
 use governance::samples::{API, EU_1, STAGING, TO_PRODUCTION, binding};
 use governance::timing::zone::Tz;
-use governance::{Action, Directory, Place, PolicySet, Target};
+use governance::{Action, Place, PolicySet, Resources, Target};
 use std::collections::BTreeSet;
 
 fn days(names: &[&str]) -> BTreeSet<Weekday> {
@@ -155,36 +155,36 @@ fn weekdays_are_full_names_or_three_letters_in_any_case() {
 }
 
 /// Returns 1 if a policy limited to the environment `production` matches `target`, and 0 otherwise.
-fn count_production_matches(directory: &Directory, target: Target) -> usize {
+fn count_production_matches(resources: &Resources, target: Target) -> usize {
     let mut policy = policy_needing(1);
     policy.template.conditions.environments = BTreeSet::from(["Production".to_owned()]);
     let set = PolicySet { bindings: vec![binding(1, &policy, Place::Organization)], policies: vec![policy] };
     let when = timestamp("2026-01-07T12:00:00Z");
-    resolve(&set, Action::ManifestApply, &target, directory, Tz::UTC, when).matched.len()
+    resolve(&set, Action::ManifestApply, &target, resources, Tz::UTC, when).matched.len()
 }
 
 #[test]
 fn target_without_an_environment_matches_by_its_clusters_environment_name() {
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("production")), cluster), 1);
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("PRODUCTION")), cluster), 1);
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("staging")), cluster), 0);
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(None), cluster), 0);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("production")), cluster), 1);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("PRODUCTION")), cluster), 1);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("staging")), cluster), 0);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(None), cluster), 0);
 }
 
 #[test]
 fn target_environment_takes_precedence_over_its_clusters_environment_name() {
     let staging = Target { project: Some(API), environment: Some(STAGING), cluster: Some(EU_1) };
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("production")), staging), 0);
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("staging")), TO_PRODUCTION), 1);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("production")), staging), 0);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("staging")), TO_PRODUCTION), 1);
 }
 
 #[test]
 fn a_target_without_environment_and_cluster_matches_no_environment() {
     let project = Target { project: Some(API), ..Target::ORGANIZATION };
-    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("production")), project), 0);
+    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("production")), project), 0);
     assert_eq!(
-        count_production_matches(&directory_with_cluster_environment(Some("production")), Target::ORGANIZATION),
+        count_production_matches(&resources_with_cluster_environment(Some("production")), Target::ORGANIZATION),
         0
     );
 }

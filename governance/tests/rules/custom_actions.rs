@@ -3,7 +3,7 @@
 use crate::rules::fixtures::{IN_PRODUCTION, approvals, custom_policy, open_request, violation_codes};
 use governance::authoring::changes::ChangeError;
 use governance::authoring::policy_file::{PolicyFile, Verb};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::TemplateId;
 use governance::organization::action::{ActionBody, Actions, CustomAction};
 use governance::organization::resources::Freeze;
@@ -26,13 +26,13 @@ fn action_with_targets(key: &str, targets: &[&str]) -> CustomAction {
 }
 
 fn with_custom_actions(facts: Facts, actions: impl IntoIterator<Item = CustomAction>) -> Facts {
-    Facts { directory: facts.directory.clone().with_actions(Actions::new(actions)), ..facts }
+    Facts { resources: facts.resources.clone().with_actions(Actions::new(actions)), ..facts }
 }
 
 fn with_production_frozen(facts: Facts) -> Facts {
-    let mut environment = facts.directory.environment(PRODUCTION).unwrap().clone();
+    let mut environment = facts.resources.environment(PRODUCTION).unwrap().clone();
     environment.freeze = Some(Freeze { at: noon(), by: BO, reason: "Quarter end".to_owned() });
-    Facts { directory: facts.directory.clone().with_environment(environment), ..facts }
+    Facts { resources: facts.resources.clone().with_environment(environment), ..facts }
 }
 
 fn policy_for_action(action: Action) -> Policy {
@@ -40,13 +40,13 @@ fn policy_for_action(action: Action) -> Policy {
 }
 
 /// Applies one change and returns its events, or the reason why it's refused.
-fn apply_change(facts: &Facts, change: Change) -> Result<Vec<Happening>, ChangeError> {
+fn apply_change(facts: &Facts, change: Change) -> Result<Vec<EventDetail>, ChangeError> {
     let applied = ChangeSet::from(change).apply(facts)?;
-    Ok(applied.steps.into_iter().map(|step| step.happening).collect())
+    Ok(applied.steps.into_iter().map(|step| step.detail).collect())
 }
 
-fn update_action(facts: &Facts, after: &CustomAction) -> Result<Vec<Happening>, ChangeError> {
-    let base = facts.directory.actions().custom_for(after.definition.action).unwrap().digest();
+fn update_action(facts: &Facts, after: &CustomAction) -> Result<Vec<EventDetail>, ChangeError> {
+    let base = facts.resources.actions().custom_for(after.definition.action).unwrap().digest();
     apply_change(facts, Change::ChangeAction { action: after.clone(), base })
 }
 
@@ -56,13 +56,13 @@ fn action_can_be_created_once_then_archived_and_restored() {
     let key = terraform.definition.action;
     let empty = facts_with([]);
     let create = || Change::CreateAction { action: terraform.clone() };
-    assert_eq!(apply_change(&empty, create()), Ok(vec![Happening::ActionCreated]));
+    assert_eq!(apply_change(&empty, create()), Ok(vec![EventDetail::ActionCreated]));
     let existing = with_custom_actions(empty.clone(), [terraform.clone()]);
     assert!(matches!(apply_change(&existing, create()), Err(ChangeError::Field("key", _))));
     assert_eq!(apply_change(&existing, Change::RestoreAction { action: key }), Ok(Vec::new()));
-    assert_eq!(apply_change(&existing, Change::ArchiveAction { action: key }), Ok(vec![Happening::ActionArchived]));
+    assert_eq!(apply_change(&existing, Change::ArchiveAction { action: key }), Ok(vec![EventDetail::ActionArchived]));
     let archived = with_custom_actions(empty.clone(), [CustomAction { archived: true, ..terraform.clone() }]);
-    assert_eq!(apply_change(&archived, Change::RestoreAction { action: key }), Ok(vec![Happening::ActionRestored]));
+    assert_eq!(apply_change(&archived, Change::RestoreAction { action: key }), Ok(vec![EventDetail::ActionRestored]));
     let Err(ChangeError::Field("key", message)) = apply_change(&archived, create()) else {
         panic!("expected an error on the key")
     };
@@ -86,7 +86,7 @@ fn update_describes_the_differences_and_is_refused_after_a_concurrent_edit() {
     let after = after.check().unwrap();
     let change = "renamed the action from Terraform Apply to Apply; changed the verb from Terraform Apply on to Apply on; \
                   changed the risk from high to critical; let it run during freezes; added a payload schema";
-    assert_eq!(update_action(&facts, &after), Ok(vec![Happening::ActionChanged { change: change.to_owned() }]));
+    assert_eq!(update_action(&facts, &after), Ok(vec![EventDetail::ActionChanged { change: change.to_owned() }]));
     assert_eq!(update_action(&facts, &before), Ok(Vec::new()));
     let stale = apply_change(&facts, Change::ChangeAction { action: after, base: other.digest() }).unwrap_err();
     assert!(stale.message().starts_with("someone else changed terraform.apply"), "{}", stale.message());
@@ -120,7 +120,11 @@ fn policy_cannot_reference_an_unknown_or_archived_action() {
     assert!(both.affected_targets(&none).is_empty(), "nothing is gated by it yet");
     let planned = both.planned(&none, noon());
     assert_eq!(planned[0].headline(), "Create the action Terraform Apply (terraform.apply)");
-    assert!(planned[1].says.as_ref().unwrap().starts_with("Terraform Apply actions need"), "{:?}", planned[1].says);
+    assert!(
+        planned[1].description.as_ref().unwrap().starts_with("Terraform Apply actions need"),
+        "{:?}",
+        planned[1].description
+    );
 }
 
 #[test]

@@ -26,7 +26,7 @@ fn bound(policies: &[Policy]) -> governance::Facts {
 fn the_condition_fails_closed_and_says_why() {
     let explain = |condition: Danger, dangers: &[Danger], doubt| {
         let finding = Assessment::new(dangers.iter().copied().collect(), doubt).check(condition.into()).unwrap();
-        (finding.holds, finding.says)
+        (finding.holds, finding.description)
     };
     let no_before = Some(Doubt::NoBefore);
     assert_eq!(explain(Destroy, &[Destroy, Exposure], no_before), (true, "the change destroys something".into()));
@@ -70,7 +70,7 @@ fn fewer_kinds_of_change_make_a_policy_weaker() {
     assert_eq!(compared(&[Destroy], &[Privilege]).change(), Change::Both);
     let example = compared(&[Destroy, Privilege], &[Destroy]).weaker.unwrap();
     assert_eq!(example.dangers, Some(Privilege.into()));
-    assert!(example.says.contains("(the change affects privileges)"), "{}", example.says);
+    assert!(example.description.contains("(the change affects privileges)"), "{}", example.description);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use crate::rules::fixtures::{
     approve, custom_policy, deactivate, event_kinds, only_approvers, open_request, org_facts,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, Event, EventKind, Happening, MemberRef, affected_members};
+use governance::event::{Actor, Event, EventDetail, EventKind, MemberRef, affected_members};
 use governance::ids::{DelegationId, MemberId};
 use governance::organization::people::Delegation;
 use governance::policy::{Approval, Policy};
@@ -199,7 +199,7 @@ fn a_request_waits_for_delegates_as_well() {
     assert!(request.clone().request_changes(&facts, CY, "Smaller steps", noon()).is_ok());
     let done = approve_for(request, &facts, CY, ANA).unwrap();
     assert_eq!(event_kinds(&done), [EventKind::RequestReviewed, EventKind::RequestApproved]);
-    assert_eq!(done.events()[0].happening.sentence(), "approved for Ana");
+    assert_eq!(done.events()[0].detail.sentence(), "approved for Ana");
     assert_eq!(done.events()[0].actor, Actor::member(CY));
 }
 
@@ -295,8 +295,8 @@ fn delegation_events_notify_the_members_involved() {
         last_day: "2026-01-09".parse().unwrap(),
         note: "Skiing".to_owned(),
     };
-    let describe = |happening: Happening| {
-        let sentence = happening.sentence();
+    let describe = |detail: EventDetail| {
+        let sentence = detail.sentence();
         let event = Event {
             at: noon(),
             actor: Actor::member(ANA),
@@ -305,19 +305,19 @@ fn delegation_events_notify_the_members_involved() {
             target: None,
             subject: String::new(),
             concerns: None,
-            happening,
+            detail,
         };
         (sentence, affected_members(&event, &roster()).into_iter().collect::<Vec<_>>())
     };
     let reference = || delegation.clone();
     let days = "made Bo their delegate from 7 January 2026 to 9 January 2026";
-    assert_eq!(describe(Happening::DelegationCreated { delegation: reference() }), (days.to_owned(), vec![ANA, BO]));
+    assert_eq!(describe(EventDetail::DelegationCreated { delegation: reference() }), (days.to_owned(), vec![ANA, BO]));
     let started = "started the delegation: Bo can approve for Ana until 9 January 2026";
-    assert_eq!(describe(Happening::DelegationStarted { delegation: reference() }), (started.to_owned(), vec![BO]));
+    assert_eq!(describe(EventDetail::DelegationStarted { delegation: reference() }), (started.to_owned(), vec![BO]));
     let ended = "ended the delegation: Bo no longer approves for Ana".to_owned();
     assert_eq!(
-        describe(Happening::DelegationEnded { delegation: reference(), early: true }),
+        describe(EventDetail::DelegationEnded { delegation: reference(), early: true }),
         (ended.clone(), vec![ANA, BO])
     );
-    assert_eq!(describe(Happening::DelegationEnded { delegation: reference(), early: false }), (ended, vec![]));
+    assert_eq!(describe(EventDetail::DelegationEnded { delegation: reference(), early: false }), (ended, vec![]));
 }

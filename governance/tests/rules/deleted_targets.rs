@@ -8,7 +8,7 @@ use governance::ids::EnvironmentId;
 use governance::organization::resources::Environment;
 use governance::policy::{Change, ChangeSet};
 use governance::samples::{API, DI, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy};
-use governance::{Action, Directory, Facts, Mode, Place, Policy, Scope, Target};
+use governance::{Action, Facts, Mode, Place, Policy, Resources, Scope, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -29,7 +29,7 @@ fn production_guard() -> Policy {
 
 /// Deletes `production`, and says that these previews were deleted, too.
 fn delete_production(facts: &mut Facts, previews: u128) {
-    let production = facts.directory.environment(PRODUCTION).unwrap().clone();
+    let production = facts.resources.environment(PRODUCTION).unwrap().clone();
     change_environments(facts, |all| all.retain(|one| one.id != PRODUCTION));
     let preview = |number| Environment {
         id: EnvironmentId(Uuid::from_u128(1_000 + number)),
@@ -38,7 +38,7 @@ fn delete_production(facts: &mut Facts, previews: u128) {
         ..production.clone()
     };
     let deleted = (0..previews).map(preview).chain([production.clone()]);
-    facts.directory = facts.directory.clone().with_deleted(Directory::new([], deleted, []));
+    facts.resources = facts.resources.clone().with_deleted(Resources::new([], deleted, []));
 }
 
 fn affected_by_archiving(policy: &Policy, facts: &Facts) -> BTreeSet<Target> {
@@ -96,7 +96,7 @@ fn deleting_a_project_needs_the_policies_of_each_environment_that_it_has_or_had(
             assert_eq!(!matched_names(&facts, Action::ProjectDelete, &TO_API).is_empty(), applies, "{place:?}");
             let need = ProtectionAnalysis::new(&facts, noon()).need(Action::ProjectDelete, TO_API);
             assert_eq!(need == ApprovalNeed::Always, applies, "{place:?}");
-            if facts.directory.environment(PRODUCTION).is_some() {
+            if facts.resources.environment(PRODUCTION).is_some() {
                 delete_production(&mut facts, 0);
             }
         }

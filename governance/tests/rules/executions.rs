@@ -5,11 +5,11 @@ use chrono::TimeDelta;
 use governance::delivery::execution::{
     ExecutionClosed, ExecutionProgress, ExecutionState as S, Report, ReportEffect, SendAttemptResult,
 };
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::ClaimId;
 use governance::payloads::payload;
 use governance::policy::Scope;
-use governance::samples::{ANA, API, EU_1, PRODUCTION, directory, noon};
+use governance::samples::{ANA, API, EU_1, PRODUCTION, noon, resources};
 use governance::wire::executors::{ExecutorBody, ExecutorChange};
 use governance::{Place, Refusal, StateName, Timestamp};
 use serde_json::json;
@@ -140,8 +140,8 @@ fn claim_for_an_executor_records_the_executor_and_runs_the_claim_checks() {
         .claim_for_executor(&facts, executor_name, CLAIM, payload::digest(None), noon())
         .unwrap();
     assert_eq!(decision.answer, Ok(CLAIM));
-    let claimed = &decision.outcome.events()[0].happening;
-    assert_eq!(*claimed, Happening::RequestClaimed { claim: CLAIM, executor: Some(executor_name.to_owned()) });
+    let claimed = &decision.outcome.events()[0].detail;
+    assert_eq!(*claimed, EventDetail::RequestClaimed { claim: CLAIM, executor: Some(executor_name.to_owned()) });
     assert_eq!(claimed.sentence(), format!("sent the request to the executor of {executor_name}"));
     let mut frozen = facts.clone();
     freeze(&mut frozen, PRODUCTION, "Quarter end");
@@ -156,15 +156,15 @@ fn claim_for_an_executor_records_the_executor_and_runs_the_claim_checks() {
 fn an_executor_belongs_to_one_project_or_one_cluster() {
     let place = |project: &str, cluster: &str| {
         let body = ExecutorBody { project: Some(project.into()), cluster: Some(cluster.into()), ..Default::default() };
-        body.place(&directory()).map_err(|errors| (errors.0[0].field.clone(), errors.0[0].message.clone()))
+        body.place(&resources()).map_err(|errors| (errors.0[0].field.clone(), errors.0[0].message.clone()))
     };
     let field_error = |field: &str, text: &str| Err((field.to_owned(), text.to_owned()));
     assert_eq!(place("api", ""), Ok(Place::Project(API)));
     assert_eq!(place("", "eu-1"), Ok(Place::Cluster(EU_1)));
     assert_eq!(place("", " "), field_error("project", "is required without a cluster"));
     assert_eq!(place("api", "eu-1"), field_error("cluster", "can't be combined with a project"));
-    assert_eq!(place("nope", ""), field_error("project", &directory().project_lookup_error("nope")));
-    assert_eq!(place("", "nope"), field_error("cluster", &directory().cluster_lookup_error("nope")));
+    assert_eq!(place("nope", ""), field_error("project", &resources().project_lookup_error("nope")));
+    assert_eq!(place("", "nope"), field_error("cluster", &resources().cluster_lookup_error("nope")));
     assert_eq!(Place::Project(API).scope(), Scope::Project);
 }
 

@@ -9,10 +9,10 @@ use governance::policy::Approvers;
 use governance::policy::Quorum;
 use governance::request::ReviewInput;
 use governance::request::{Outcome, Verdict};
-use governance::samples::{BO, PRODUCTION, binding, directory, facts_with, noon, policy, request_input};
+use governance::samples::{BO, PRODUCTION, binding, facts_with, noon, policy, request_input, resources};
 use governance::wire::simulations::{Scenario, SimulationView};
 use governance::{
-    Action, Binding, Confirmation, Directory, Factor, Facts, Mode, Permission, Place, Policy, Refusal, Request, Roster,
+    Action, Binding, Confirmation, Factor, Facts, Mode, Permission, Place, Policy, Refusal, Request, Resources, Roster,
     Scope, StateName, Target, Timestamp, Violation,
 };
 
@@ -70,10 +70,10 @@ pub fn leave_team(facts: &mut Facts, id: MemberId, team: TeamId) {
 }
 
 pub fn change_environments(facts: &mut Facts, change: impl FnOnce(&mut Vec<Environment>)) {
-    let mut environments: Vec<Environment> = facts.directory.environments().cloned().collect();
+    let mut environments: Vec<Environment> = facts.resources.environments().cloned().collect();
     change(&mut environments);
-    facts.directory =
-        Directory::new(facts.directory.projects().cloned(), environments, facts.directory.clusters().cloned());
+    facts.resources =
+        Resources::new(facts.resources.projects().cloned(), environments, facts.resources.clusters().cloned());
 }
 
 pub fn freeze(facts: &mut Facts, id: EnvironmentId, reason: &str) {
@@ -100,7 +100,7 @@ pub fn approve(request: Request, facts: &Facts, by: MemberId) -> Result<Outcome,
 }
 
 pub fn event_kinds(outcome: &Outcome) -> Vec<EventKind> {
-    outcome.events().iter().map(|event| event.happening.kind()).collect()
+    outcome.events().iter().map(|event| event.detail.kind()).collect()
 }
 
 pub fn violation_codes(violations: &[Violation]) -> Vec<&str> {
@@ -145,14 +145,14 @@ pub fn grant(facts: &mut Facts, members: &[MemberId], permissions: &[Permission]
     facts.roster = Roster::new(holders.collect::<Vec<_>>(), facts.roster.teams().cloned(), roles.collect::<Vec<_>>());
 }
 
-/// Returns the sample directory in which each cluster has `label` as the environment name for policy conditions.
-pub fn directory_with_cluster_environment(label: Option<&str>) -> Directory {
-    let directory = directory();
-    let clusters = directory.clusters().cloned().map(|mut cluster| {
+/// Returns the sample resources in which each cluster has `label` as the environment name for policy conditions.
+pub fn resources_with_cluster_environment(label: Option<&str>) -> Resources {
+    let resources = resources();
+    let clusters = resources.clusters().cloned().map(|mut cluster| {
         cluster.environment = label.map(str::to_owned);
         cluster
     });
-    Directory::new(directory.projects().cloned(), directory.environments().cloned(), clusters.collect::<Vec<_>>())
+    Resources::new(resources.projects().cloned(), resources.environments().cloned(), clusters.collect::<Vec<_>>())
 }
 
 pub fn simulation_view(scenario: &Scenario, facts: &Facts) -> SimulationView {

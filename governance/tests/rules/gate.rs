@@ -5,7 +5,7 @@ use crate::rules::fixtures::{
     violation_codes, violations,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::{RequestId, TokenId};
 use governance::policy::Hours;
 use governance::request::{Basis, RequestInput, State};
@@ -42,7 +42,7 @@ fn with_a_matching_policy_a_request_is_pending_for_at_most_a_week() {
     assert_eq!(outcome.request.state, State::Pending { expires_at: noon() + TimeDelta::days(7) });
     assert_eq!(event_kinds(&outcome), [EventKind::RequestOpened]);
     assert_eq!(outcome.events()[0].subject, "#42 release.deploy to api / production");
-    assert_eq!(outcome.events()[0].happening.sentence(), "requested approval");
+    assert_eq!(outcome.events()[0].detail.sentence(), "requested approval");
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn resubmission_references_the_original_request() {
     )
     .unwrap();
     assert_eq!(outcome.request.resubmission_of, before);
-    let Happening::RequestOpened { resubmission_of, .. } = &outcome.events()[0].happening else { panic!() };
+    let EventDetail::RequestOpened { resubmission_of, .. } = &outcome.events()[0].detail else { panic!() };
     assert_eq!(*resubmission_of, Some(41));
 }
 
@@ -238,7 +238,8 @@ fn decision_has_a_finding_for_every_policy_matched_or_not() {
         Mode::Enforce,
     );
     let decision = governance::gate::decide(&facts, &Actor::System, Action::ReleaseDeploy, &TO_PRODUCTION, "", noon());
-    let summaries: Vec<_> = decision.findings.iter().map(|finding| (finding.says.as_str(), finding.holds)).collect();
+    let summaries: Vec<_> =
+        decision.findings.iter().map(|finding| (finding.description.as_str(), finding.holds)).collect();
     assert_eq!(summaries, [("Production Deploy Gate applies", true), ("Staging doesn't apply", false)]);
     assert_eq!(decision.matched.len(), 1);
 }

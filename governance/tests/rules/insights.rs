@@ -1,7 +1,7 @@
 //! Tests of insights: how wait times are measured, and which approval patterns are flagged.
 
 use chrono::TimeDelta;
-use governance::event::{Happening, PolicyRef};
+use governance::event::{EventDetail, PolicyRef};
 use governance::gate::Gate;
 use governance::ids::MemberId;
 use governance::reporting::insights::{Counts, FinishedWait, HistoryEvent, Period, WaitOutcome};
@@ -9,21 +9,21 @@ use governance::request::{Basis, Verdict};
 use governance::samples::{ANA, API, BO, CY, EL, PLATFORM, SRE, noon, production_gate, roster};
 
 /// An event as its offset in seconds after noon, its actor and its content.
-type TimedEvent = (i64, MemberId, Happening);
+type TimedEvent = (i64, MemberId, EventDetail);
 
 fn event_history(events: &[TimedEvent]) -> Vec<HistoryEvent> {
-    let to_record = |(sequence, (seconds, by, happening)): (i64, &TimedEvent)| HistoryEvent {
+    let to_record = |(sequence, (seconds, by, detail)): (i64, &TimedEvent)| HistoryEvent {
         sequence,
         at: noon() + TimeDelta::seconds(*seconds),
         by: Some(*by),
         project: Some(API),
-        happening: happening.clone(),
+        detail: detail.clone(),
     };
     (1..).zip(events).map(to_record).collect()
 }
 
 fn opened_event(by: MemberId, gate: Gate) -> TimedEvent {
-    let opened = Happening::RequestOpened {
+    let opened = EventDetail::RequestOpened {
         gate,
         policies: vec![PolicyRef::from(&production_gate())],
         observed: Vec::new(),
@@ -40,12 +40,18 @@ fn reviewed_event(seconds: i64, by: MemberId, verdict: Verdict) -> TimedEvent {
     (
         seconds,
         by,
-        Happening::RequestReviewed { verdict, comment: String::new(), on_behalf_of: None, confirmed: None, via: None },
+        EventDetail::RequestReviewed {
+            verdict,
+            comment: String::new(),
+            on_behalf_of: None,
+            confirmed: None,
+            via: None,
+        },
     )
 }
 
 fn approved_event(seconds: i64, by: MemberId) -> TimedEvent {
-    (seconds, by, Happening::RequestApproved { basis: Basis::Quorum })
+    (seconds, by, EventDetail::RequestApproved { basis: Basis::Quorum })
 }
 
 /// Returns a request by `requester` that `approver` approved after `seconds`.
@@ -64,10 +70,10 @@ fn wait_time_ends_at_the_first_decision() {
     let events = [
         opened_event(EL, Gate::Pending),
         reviewed_event(60, ANA, Verdict::Approve),
-        (90, ANA, Happening::ReviewRetracted),
+        (90, ANA, EventDetail::ReviewRetracted),
         reviewed_event(600, BO, Verdict::Approve),
         approved_event(600, BO),
-        (700, BO, Happening::RequestReopened { violations: Vec::new() }),
+        (700, BO, EventDetail::RequestReopened { violations: Vec::new() }),
         approved_event(800, CY),
     ];
     let ended = FinishedWait::from_events(&event_history(&events)).unwrap();
@@ -84,7 +90,7 @@ fn allowed_and_bypassed_requests_are_not_counted() {
     for gate in [Gate::Allowed, Gate::Bypassed] {
         assert_eq!(FinishedWait::from_events(&event_history(&[opened_event(EL, gate), approved_event(0, EL)])), None);
     }
-    let skipped = (5, EL, Happening::RequestApproved { basis: Basis::BreakGlass });
+    let skipped = (5, EL, EventDetail::RequestApproved { basis: Basis::BreakGlass });
     assert_eq!(FinishedWait::from_events(&event_history(&[opened_event(EL, Gate::Pending), skipped])), None);
 }
 

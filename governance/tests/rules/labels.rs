@@ -14,7 +14,7 @@ use governance::samples::{
     ANA, API, BO, CY, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy, request_input, roster,
 };
 use governance::timing::zone::Tz;
-use governance::{Action, Directory, Facts, Place, Policy, Request, Scope, Target};
+use governance::{Action, Facts, Place, Policy, Request, Resources, Scope, Target};
 use serde_json::{Value, json};
 
 const TO_STAGING: Target = Target { project: Some(API), environment: Some(STAGING), cluster: None };
@@ -33,13 +33,13 @@ fn critical_tier_policy() -> Policy {
     label_policy(json!({ "tier": ["critical"] }))
 }
 
-fn relabel_directory(directory: &Directory, place: Place, labels: &[(&str, &str)]) -> Directory {
+fn relabel_resources(resources: &Resources, place: Place, labels: &[(&str, &str)]) -> Resources {
     let labels: Labels = labels.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
-    directory.clone().with_labels(place, labels)
+    resources.clone().with_labels(place, labels)
 }
 
 fn relabel_facts(mut facts: Facts, place: Place, labels: &[(&str, &str)]) -> Facts {
-    facts.directory = relabel_directory(&facts.directory, place, labels);
+    facts.resources = relabel_resources(&facts.resources, place, labels);
     facts
 }
 
@@ -74,7 +74,7 @@ fn finding_names_the_missing_label() {
     let message = |target: &Target| {
         let decision = decide(&facts, &Actor::System, Action::ManifestApply, target, "because", noon());
         let missing = decision.findings[0].because.iter().find(|finding| !finding.holds).unwrap();
-        missing.says.clone()
+        missing.description.clone()
     };
     assert_eq!(message(&TO_PRODUCTION), "needs label tier: critical; this environment has tier: standard");
     assert_eq!(message(&TO_EU_1), "needs label tier: critical; this cluster has no label tier");
@@ -94,23 +94,23 @@ fn label_change_reports_protected_targets_that_would_lose_a_policy() {
     let cluster = Place::Cluster(EU_1);
     let production = Place::Environment(PRODUCTION);
     let guarded = relabel_facts(org_facts([critical_tier_policy()]), cluster, &[("tier", "critical")]);
-    let lost = |facts: &Facts, after: &Directory| -> Vec<String> {
-        facts.policies.coverage_losses(&facts.directory, after).into_iter().map(|loss| loss.target).collect()
+    let lost = |facts: &Facts, after: &Resources| -> Vec<String> {
+        facts.policies.coverage_losses(&facts.resources, after).into_iter().map(|loss| loss.target).collect()
     };
-    let before = &guarded.directory;
-    assert_eq!(lost(&guarded, &relabel_directory(before, production, &[("tier", "standard")])), ["api / production"]);
-    assert!(lost(&guarded, &relabel_directory(before, cluster, &[])).contains(&"api / production".to_owned()));
+    let before = &guarded.resources;
+    assert_eq!(lost(&guarded, &relabel_resources(before, production, &[("tier", "standard")])), ["api / production"]);
+    assert!(lost(&guarded, &relabel_resources(before, cluster, &[])).contains(&"api / production".to_owned()));
     let mut moved = before.environment(PRODUCTION).unwrap().clone();
     moved.cluster = None;
     assert_eq!(lost(&guarded, &before.clone().with_environment(moved)), ["api / production"]);
     // Labels can change if the policy still matches, or if the policy doesn't use them.
     assert!(
-        lost(&guarded, &relabel_directory(before, production, &[("tier", "Critical"), ("team", "data")])).is_empty()
+        lost(&guarded, &relabel_resources(before, production, &[("tier", "Critical"), ("team", "data")])).is_empty()
     );
 
     let mut free = guarded.clone();
     free.policies.policies[0].template.except_actions = RECOVERY_ACTIONS.into();
-    assert!(lost(&free, &relabel_directory(before, cluster, &[])).is_empty(), "nothing protects changes of policies");
+    assert!(lost(&free, &relabel_resources(before, cluster, &[])).is_empty(), "nothing protects changes of policies");
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn environment_without_a_cluster_is_protected_on_every_possible_cluster() {
     let staging = Place::Environment(STAGING);
     let facts = relabel_facts(org_facts([both]), Place::Cluster(EU_1), &[("tier", "critical")]);
     let facts = relabel_facts(facts, staging, &[("team", "payments")]);
-    let lost = facts.policies.coverage_losses(&facts.directory, &relabel_directory(&facts.directory, staging, &[]));
+    let lost = facts.policies.coverage_losses(&facts.resources, &relabel_resources(&facts.resources, staging, &[]));
     assert_eq!(lost.iter().map(|loss| loss.target.as_str()).collect::<Vec<_>>(), ["api / staging on eu-1"]);
 }
 
@@ -127,7 +127,7 @@ fn environment_without_a_cluster_is_protected_on_every_possible_cluster() {
 fn label_that_no_resource_has_is_reported() {
     let found = |facts: &Facts| -> Vec<(PolicyFlaw, String, String)> {
         let found = findings(facts, noon()).into_iter();
-        found.map(|finding| (finding.code, finding.says, finding.advice)).collect()
+        found.map(|finding| (finding.code, finding.description, finding.advice)).collect()
     };
     let facts = org_facts([critical_tier_policy()]);
     let message = "No environment and no cluster has the label tier: critical, so the policy applies to nothing yet.";
@@ -149,7 +149,7 @@ fn policy_is_never_active_if_no_bound_resource_has_its_labels() {
     assert_eq!(found.iter().map(|finding| finding.code).collect::<Vec<_>>(), [PolicyFlaw::NeverActive]);
     let message = "No request at api / staging is for an environment or a cluster labelled tier: critical, so it never \
                 applies there.";
-    assert_eq!(found[0].says, message);
+    assert_eq!(found[0].description, message);
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn adding_a_label_condition_is_weaker_even_if_all_resources_match_now() {
     let compared = |place| compare(&old.template, &new.template, &[place], &facts, noon());
     let found = compared(Place::Organization);
     assert_eq!(found.change(), Change::Weaker);
-    let message = found.weaker.unwrap().says;
+    let message = found.weaker.unwrap().description;
     assert!(
         message.contains("on any project / any environment (no tier): the old version needs 1 approval"),
         "{message}"
@@ -185,7 +185,7 @@ fn adding_a_label_condition_is_weaker_even_if_all_resources_match_now() {
     assert_eq!(compared(Place::Environment(PRODUCTION)).change(), Change::Same);
     let unlabelled = org_facts([]);
     let found = compare(&old.template, &new.template, &[Place::Organization], &unlabelled, noon());
-    assert!(found.weaker.unwrap().says.contains("on api / staging (no tier)"));
+    assert!(found.weaker.unwrap().description.contains("on api / staging (no tier)"));
 }
 
 #[test]

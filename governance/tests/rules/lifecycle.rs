@@ -4,7 +4,7 @@ use crate::rules::fixtures::{
     approve, approved_by, deactivate, event_kinds, grant, open_request, org_facts, policy_needing, state,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::{ClaimId, TokenId};
 use governance::payloads::payload;
 use governance::request::State;
@@ -21,7 +21,7 @@ fn the_requester_cancels_a_pending_or_an_approved_request() {
         let outcome = request.cancel(&facts, Actor::member(EL), " not needed ", noon()).unwrap();
         assert_eq!(event_kinds(&outcome), [EventKind::RequestCancelled]);
         assert_eq!(outcome.request.state, State::Cancelled { at: noon(), by: EL });
-        assert_eq!(outcome.events()[0].happening.text(), Some("not needed"));
+        assert_eq!(outcome.events()[0].detail.text(), Some("not needed"));
     }
 }
 
@@ -78,7 +78,7 @@ fn pending_request_expires_exactly_at_its_deadline() {
     assert_eq!(open_request(&facts).expire(&facts, before), None);
     let outcome = open_request(&facts).expire(&facts, deadline).unwrap();
     assert_eq!(outcome.request.state, State::Expired { at: deadline, approved: false, refused: false });
-    assert_eq!(outcome.events()[0].happening, Happening::RequestExpired { approved: false, session_over: false });
+    assert_eq!(outcome.events()[0].detail, EventDetail::RequestExpired { approved: false, session_over: false });
     assert_eq!(outcome.events()[0].actor, Actor::System);
 }
 
@@ -90,7 +90,7 @@ fn approval_expires_at_its_deadline_and_the_event_says_it_was_approved() {
     assert_eq!(approved.state_at(deadline - TimeDelta::nanoseconds(1)), StateName::Approved);
     assert_eq!(approved.state_at(deadline), StateName::Expired);
     let outcome = approved.expire(&facts, deadline).unwrap();
-    assert_eq!(outcome.events()[0].happening, Happening::RequestExpired { approved: true, session_over: false });
+    assert_eq!(outcome.events()[0].detail, EventDetail::RequestExpired { approved: true, session_over: false });
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn comment_records_an_event_and_leaves_the_request_unchanged() {
     let outcome = open_request(&facts).comment(CY, " why now? ", noon()).unwrap();
     assert_eq!(event_kinds(&outcome), [EventKind::RequestCommented]);
     assert_eq!(outcome.request, open_request(&facts));
-    assert_eq!(outcome.events()[0].happening.text(), Some("why now?"));
+    assert_eq!(outcome.events()[0].detail.text(), Some("why now?"));
     let cancelled = open_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(cancelled.comment(CY, "too late", noon()), Err(Refusal::RequestNotFound));
 }
@@ -134,8 +134,8 @@ fn requesting_changes_leaves_the_request_pending() {
     let facts = org_facts([policy_needing(1)]);
     let outcome = open_request(&facts).request_changes(&facts, ANA, " Two replicas, please. ", noon()).unwrap();
     assert_eq!(event_kinds(&outcome), [EventKind::RequestCommented]);
-    let happening = &outcome.events()[0].happening;
-    assert_eq!((happening.sentence().as_str(), happening.text()), ("requested changes", Some("Two replicas, please.")));
+    let detail = &outcome.events()[0].detail;
+    assert_eq!((detail.sentence().as_str(), detail.text()), ("requested changes", Some("Two replicas, please.")));
     assert_eq!(outcome.request, open_request(&facts));
     assert_eq!(approve(outcome.request, &facts, ANA).unwrap().request.state.name(), StateName::Approved);
     assert_eq!(
@@ -150,9 +150,9 @@ fn requesting_changes_leaves_the_request_pending() {
 #[test]
 fn comment_stored_without_the_changes_requested_flag_round_trips() {
     let stored = r#"{"kind":"request.commented","detail":{"comment":"Why now?"}}"#;
-    let happening: Happening = serde_json::from_str(stored).unwrap();
-    assert_eq!(happening, Happening::RequestCommented { comment: "Why now?".into(), changes_requested: false });
-    assert_eq!(serde_json::to_string(&happening).unwrap(), stored);
+    let detail: EventDetail = serde_json::from_str(stored).unwrap();
+    assert_eq!(detail, EventDetail::RequestCommented { comment: "Why now?".into(), changes_requested: false });
+    assert_eq!(serde_json::to_string(&detail).unwrap(), stored);
 }
 
 #[test]

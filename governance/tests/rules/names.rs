@@ -5,9 +5,9 @@ use governance::authoring::changes::ChangeError;
 use governance::authoring::policy_file::{BindingEntry, PolicyFile, Verb};
 use governance::ids::{EnvironmentId, TeamId, TemplateId};
 use governance::policy::{Change, ChangeSet, PolicyBody};
-use governance::samples::{ANA, API, DATA, EU_1, PRODUCTION, STAGING, directory, noon, policy, roster};
+use governance::samples::{ANA, API, DATA, EU_1, PRODUCTION, STAGING, noon, policy, resources, roster};
 use governance::wire::requests::TargetBody;
-use governance::{Directory, Environment, Facts, Place, Policy, Roster, Scope, Target, Team, Template};
+use governance::{Environment, Facts, Place, Policy, Resources, Roster, Scope, Target, Team, Template};
 use uuid::Uuid;
 
 const COMPOSED_NAME: &str = "Café gate";
@@ -34,9 +34,9 @@ fn target(project: &str, environment: &str, cluster: &str) -> TargetBody {
 
 #[test]
 fn target_is_resolved_case_insensitively_and_by_aliases() {
-    let plain = directory();
+    let plain = resources();
     let arn = "arn:aws:eks:eu-west-1:123456789012:cluster/prod";
-    let directory = directory()
+    let resources = resources()
         .with_environment(Environment { aliases: vec!["review/login".into()], ..environment(STAGING, "Produção") })
         .with_project(governance::Project { aliases: vec!["acme/api".into()], ..plain.project(API).unwrap().clone() })
         .with_cluster(governance::Cluster { aliases: vec![arn.into()], ..plain.cluster(EU_1).unwrap().clone() });
@@ -45,15 +45,15 @@ fn target_is_resolved_case_insensitively_and_by_aliases() {
         ("API", "PRODUC\u{327}A\u{303}O", "EU-1"),
         ("Acme/API", "Review/Login", "arn:aws:eks:eu-west-1:123456789012:cluster/prod"),
     ] {
-        assert_eq!(target(project, environment, cluster).resolve(&directory), Ok(staging));
+        assert_eq!(target(project, environment, cluster).resolve(&resources), Ok(staging));
         let entry = BindingEntry { environment: Some(format!("{project}/{environment}")), ..BindingEntry::default() };
-        assert_eq!(entry.place(&directory, "this organization"), Ok(Place::Environment(STAGING)));
+        assert_eq!(entry.place(&resources, "this organization"), Ok(Place::Environment(STAGING)));
     }
 }
 
 #[test]
 fn unknown_name_error_says_where_to_add_an_alias() {
-    let errors = target("acme/api", "production", "arn:aws:eks:x").resolve(&directory()).unwrap_err();
+    let errors = target("acme/api", "production", "arn:aws:eks:x").resolve(&resources()).unwrap_err();
     assert_eq!(
         errors.message_for("target.project"),
         Some("project `acme/api` not found. Check the spelling, or add it under Other names in the project's settings")
@@ -62,13 +62,13 @@ fn unknown_name_error_says_where_to_add_an_alias() {
     assert!(
         errors.message_for("target.cluster").unwrap().ends_with("another name of a cluster in Settings → Clusters")
     );
-    let errors = target("api", "review/login", "").resolve(&directory()).unwrap_err();
+    let errors = target("api", "review/login", "").resolve(&resources()).unwrap_err();
     assert!(errors.message_for("target.environment").unwrap().contains("Other names in the environment's settings"));
 }
 
 #[test]
 fn ambiguous_name_resolves_only_by_exact_spelling_or_id() {
-    let twins: Directory = directory()
+    let twins: Resources = resources()
         .with_environment(environment(PRODUCTION, COMPOSED_NAME))
         .with_environment(environment(SAME_NAME_ENVIRONMENT, DECOMPOSED_NAME));
     let found = |text: &str| twins.find_environment(Some(API), text).map(|environment| environment.id);

@@ -5,7 +5,7 @@ use crate::rules::fixtures::{
     policy_needing,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::MemberId;
 use governance::organization::people::summarize_names;
 use governance::policy::Quorum;
@@ -29,8 +29,8 @@ fn two_of_three_facts() -> Facts {
 }
 
 fn nudged_members(outcome: &Outcome) -> (Vec<MemberId>, u64) {
-    match &outcome.events()[0].happening {
-        Happening::RequestNudged { members, count } => (members.iter().map(|member| member.id).collect(), *count),
+    match &outcome.events()[0].detail {
+        EventDetail::RequestNudged { members, count } => (members.iter().map(|member| member.id).collect(), *count),
         other => panic!("{other:?}"),
     }
 }
@@ -41,7 +41,7 @@ fn nudge_event_lists_the_members_whose_approval_is_still_needed() {
     let all = nudge(open_request(&facts), &facts, EL, hours_after_noon(25)).unwrap();
     assert_eq!(event_kinds(&all), [EventKind::RequestNudged]);
     assert_eq!(nudged_members(&all), (vec![ANA, BO, CY], 3));
-    assert_eq!(all.events()[0].happening.sentence(), "nudged Ana, Bo and Cy");
+    assert_eq!(all.events()[0].detail.sentence(), "nudged Ana, Bo and Cy");
     assert_eq!(all.request, Request { nudged_at: Some(hours_after_noon(25)), ..open_request(&facts) });
     let open = nudge(approved_by(&facts, &[BO]), &facts, EL, hours_after_noon(25)).unwrap();
     assert_eq!(nudged_members(&open), (vec![ANA, CY], 2), "who approved already is left in peace");

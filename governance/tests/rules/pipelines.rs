@@ -49,7 +49,7 @@ fn job_starter_is_the_requester_and_cannot_approve() {
     let facts = facts([policy_needing(1)]);
     let outcome = Request::open(job_input(DEPLOYMENTS, Some(CY)), &facts, noon()).unwrap();
     assert_eq!(outcome.events()[0].actor, Actor::Member { id: DEPLOYMENTS, token: TOKEN });
-    assert_eq!(outcome.events()[0].happening.sentence(), "requested approval for a job that Cy started");
+    assert_eq!(outcome.events()[0].detail.sentence(), "requested approval for a job that Cy started");
     let request = outcome.request;
     assert_eq!((request.requester, request.eligibility(CY, &facts.roster)), (CY, Err(IneligibilityReason::Requester)));
     assert_eq!(approve(request.clone(), &facts, CY), Err(Refusal::NotEligible));

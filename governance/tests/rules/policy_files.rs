@@ -114,7 +114,7 @@ fn policy_missing_from_the_file_is_archived_and_unbound() {
 #[test]
 fn plan_warns_about_problems_in_the_policies_it_changes() {
     let warnings_for = |change: fn(&mut PolicyFile)| -> Vec<(String, String)> {
-        plan(change).warnings.into_iter().map(|warning| (warning.code, warning.says)).collect()
+        plan(change).warnings.into_iter().map(|warning| (warning.code, warning.description)).collect()
     };
     // Expect two warnings: the environment doesn't exist, so the policy never applies.
     let typo_warnings = warnings_for(|file| file.policies[0].conditions.environments.push("Prodution".into()));
@@ -125,7 +125,7 @@ fn plan_warns_about_problems_in_the_policies_it_changes() {
     let nobody = |file: &mut PolicyFile| file.policies[0].approvers = Some(ApproversBody::default());
     let [(code, message)] = &warnings_for(nobody)[..] else { panic!("{:?}", warnings_for(nobody)) };
     assert!(code == "cannot-be-satisfied" && message.starts_with("Not enough people can approve this: "), "{message}");
-    let sentence = plan(nobody).changes[0].says.clone().unwrap();
+    let sentence = plan(nobody).changes[0].description.clone().unwrap();
     assert!(sentence.contains("1 approval that no one can give"), "{sentence}");
 
     assert_eq!(warnings_for(|file| file.policies[0].description = "Fine".into()), []);

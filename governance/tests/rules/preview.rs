@@ -9,7 +9,7 @@ use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::reminders::RemindersBody;
 use governance::samples::{ANA, API, SECURITY, STAGING, facts, noon, production_gate_body, roster};
 use governance::timing::zone::Tz;
-use governance::wire::studio::{Draft, EditorData, StudioFacts};
+use governance::wire::editor::{Draft, EditorData, EditorFacts};
 
 fn draft(body: &PolicyBody) -> DraftPreview {
     DraftPreview::new(body, &roster(), &Actions::default(), Tz::UTC, noon())
@@ -107,8 +107,8 @@ fn preview_shows_when_the_policy_applies_in_its_time_zone() {
 #[test]
 fn browser_and_server_compute_the_same_preview() {
     let server = facts();
-    let sent = serde_json::to_string(&StudioFacts::from_facts(&server, noon())).unwrap();
-    let browser: StudioFacts = serde_json::from_str(&sent).unwrap();
+    let sent = serde_json::to_string(&EditorFacts::from_facts(&server, noon())).unwrap();
+    let browser: EditorFacts = serde_json::from_str(&sent).unwrap();
     let browser_roster = browser.roster();
     let body = production_gate_body();
     let browser_draft = DraftPreview::with_clocks(
@@ -125,7 +125,7 @@ fn browser_and_server_compute_the_same_preview() {
 
 #[test]
 fn a_team_that_is_created_with_the_policy_has_its_creator_as_first_member() {
-    let facts = StudioFacts::from_facts(&facts(), noon()).with_editor(ANA);
+    let facts = EditorFacts::from_facts(&facts(), noon()).with_editor(ANA);
     let approvers_in = |team: &str| {
         let approvers = Some(ApproversBody { teams: vec![team.to_owned()], ..ApproversBody::default() });
         let body = PolicyBody { approvers, quorum: QuorumBody::default(), ..production_gate_body() };
@@ -140,15 +140,15 @@ fn a_team_that_is_created_with_the_policy_has_its_creator_as_first_member() {
 fn browser_and_server_agree_on_the_approvers_of_a_restricted_project() {
     let mut server = facts();
     server.roster = server.roster.with_access([(API.into(), ResourceAccess::for_team(SECURITY))]);
-    server.directory = server.directory.with_counts_as(STAGING, Some("live".to_owned()));
+    server.resources = server.resources.with_counts_as(STAGING, Some("live".to_owned()));
     let conditions = ConditionsBody { environments: vec!["live".to_owned()], ..ConditionsBody::default() };
     let quorum = QuorumBody { min_approvals: 2, ..QuorumBody::default() };
     let body = PolicyBody { actions: vec!["release.deploy".to_owned()], conditions, quorum, ..PolicyBody::default() };
     let mut draft = Draft::new(body, Vec::new());
     draft.place = Some(Place::Organization);
 
-    let sent = serde_json::to_string(&StudioFacts::from_facts(&server, noon())).unwrap();
-    let browser: StudioFacts = serde_json::from_str(&sent).unwrap();
+    let sent = serde_json::to_string(&EditorFacts::from_facts(&server, noon())).unwrap();
+    let browser: EditorFacts = serde_json::from_str(&sent).unwrap();
     let shown = browser.to_editor_data().summarize_with_clocks(&draft, &browser.clocks, browser.now).preview;
     assert_eq!(shown, EditorData::new(&server, ANA, noon()).summarize(&draft).preview);
     let preview = shown.preview.unwrap();

@@ -27,7 +27,7 @@ fn bound(all: impl IntoIterator<Item = Value>) -> Facts {
 }
 
 fn production(facts: &Facts) -> Target {
-    Target::for_environment(facts.directory.find_environment_path("api/production").unwrap())
+    Target::for_environment(facts.resources.find_environment_path("api/production").unwrap())
 }
 
 fn deploying(facts: &Facts) -> Protection {
@@ -72,7 +72,7 @@ fn each_kind_of_protection_has_its_label() {
 
 #[test]
 fn gap_says_when_it_is() {
-    let says = deploying(&bound([weekends()])).gap.unwrap().says;
+    let says = deploying(&bound([weekends()])).gap.unwrap().description;
     assert!(says.starts_with("A request can run without anyone else's approval: Monday to Friday, all day"), "{says}");
 }
 
@@ -126,7 +126,11 @@ fn change_warns_only_of_the_gaps_that_it_opens() {
     assert_eq!(warnings(&bound([deploy.clone(), deploy.clone()])), []);
     let [warning] = &warnings(&bound([deploy, weekends()]))[..] else { panic!() };
     assert_eq!((warning.code.as_str(), warning.policy.as_str()), ("opens-gap", "Policy 1"));
-    assert!(warning.says.starts_with("Opens a gap: Deploy can then run on api / production"), "{}", warning.says);
+    assert!(
+        warning.description.starts_with("Opens a gap: Deploy can then run on api / production"),
+        "{}",
+        warning.description
+    );
 }
 
 #[test]

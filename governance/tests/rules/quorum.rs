@@ -238,8 +238,8 @@ fn summary_of_remaining_approvals_does_not_double_count_members() {
 #[test]
 fn verdict_explains_each_requirement_in_a_tree_of_findings() {
     let finding = verdict(&production_gate(), &[BO]).finding;
-    assert_eq!((finding.holds, finding.says.as_str()), (false, "Production Deploy Gate isn't satisfied yet"));
-    let actual: Vec<_> = finding.because.iter().map(|reason| (reason.holds, reason.says.as_str())).collect();
+    assert_eq!((finding.holds, finding.description.as_str()), (false, "Production Deploy Gate isn't satisfied yet"));
+    let actual: Vec<_> = finding.because.iter().map(|reason| (reason.holds, reason.description.as_str())).collect();
     assert_eq!(
         actual,
         [
@@ -254,7 +254,7 @@ fn verdict_explains_each_requirement_in_a_tree_of_findings() {
 #[test]
 fn findings_report_approvals_beyond_the_minimum() {
     let messages = |policy: &Policy| -> Vec<String> {
-        verdict(policy, &[ANA, BO]).finding.because.into_iter().map(|reason| reason.says).collect()
+        verdict(policy, &[ANA, BO]).finding.because.into_iter().map(|reason| reason.description).collect()
     };
     assert_eq!(messages(&policy_needing(1)), ["2 approvals, 1 needed"]);
     assert_eq!(messages(&policy_needing(2)), ["2 of 2 approvals"]);

@@ -124,7 +124,7 @@ fn only_members_whose_approval_is_awaited_are_reminded() {
     let request = approved_by(&facts, &[BO]);
     let outcome = request.clone().remind(&facts.roster, hours_after_noon(4)).unwrap();
     assert_eq!(recipients_of(&request, &outcome, &facts), ([ANA, CY].into(), vec![]));
-    let sentence = outcome.events()[0].happening.sentence();
+    let sentence = outcome.events()[0].detail.sentence();
     assert!(sentence.starts_with("reminded 2 members to review the request for "), "{sentence}");
     assert_eq!(outcome.request.next_reminder_check(), None, "nothing more is to come");
 }
@@ -158,7 +158,7 @@ fn escalation_notifies_active_team_members_except_the_requester() {
         ([].into(), vec![[BO, CY].into()]),
         "Bo could finish it, too"
     );
-    let sentence = outcome.events()[0].happening.sentence();
+    let sentence = outcome.events()[0].detail.sentence();
     assert!(sentence.starts_with("escalated the request to platform: still no approval for "), "{sentence}");
     leave_team(&mut facts, CY, PLATFORM);
     let outcome = reminded.clone().remind(&facts.roster, hours_after_noon(24)).unwrap();
@@ -216,7 +216,7 @@ fn escalation_to_an_empty_or_deleted_team_is_still_recorded() {
     })]);
     let sentence_for = |facts: &Facts| {
         let outcome = open_request(facts).remind(&facts.roster, hours_after_noon(2)).unwrap();
-        outcome.events()[0].happening.sentence()
+        outcome.events()[0].detail.sentence()
     };
     assert!(
         sentence_for(&facts).starts_with("escalated the request to data, where no one could be notified: "),

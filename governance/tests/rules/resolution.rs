@@ -151,7 +151,7 @@ fn finding_explains_why_a_policy_applies_or_not() {
         let finding = decision.findings.into_iter().next().unwrap();
         assert_eq!(finding.rule, Rule::Policy);
         let reasons: Vec<_> = finding.because.into_iter().map(|reason| (reason.rule, reason.holds)).collect();
-        (finding.says, reasons)
+        (finding.description, reasons)
     };
     let staging = Target { environment: Some(STAGING), ..TO_PRODUCTION };
     let (applies, does_not_apply) = ("Gate applies".to_owned(), "Gate doesn't apply".to_owned());
@@ -170,5 +170,8 @@ fn finding_lists_the_bindings_and_marks_those_in_observe_mode() {
     bind(&mut facts, 9, &gate, Place::Environment(PRODUCTION), Mode::Observe);
     let decision = decide(&facts, &Actor::System, Action::ReleaseDeploy, &TO_PRODUCTION, "", noon());
     let bound = &decision.findings[0].because[0];
-    assert_eq!(bound.says, "bound to the organization (organization) and api / production (environment, test mode)");
+    assert_eq!(
+        bound.description,
+        "bound to the organization (organization) and api / production (environment, test mode)"
+    );
 }

@@ -43,7 +43,7 @@ fn policy_counts_the_approvers_of_the_targets_that_it_covers() {
     let roster = with_cluster_for_sre(&facts);
     let mut of_syncs = policy;
     of_syncs.template.actions = [Action::ClusterSync].into();
-    let pools = BindingPools::at_targets(&of_syncs.template, [CLUSTER], &roster, &facts.directory);
+    let pools = BindingPools::at_targets(&of_syncs.template, [CLUSTER], &roster, &facts.resources);
     assert_eq!(pools.count_eligible(&of_syncs), 2);
 }
 

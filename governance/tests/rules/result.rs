@@ -3,7 +3,7 @@
 use crate::rules::fixtures::{approved_by, deactivate, event_kinds, open_request, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::delivery::execution::GiveUpReason;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::ClaimId;
 use governance::payloads::payload;
 use governance::request::{Outcome, State};
@@ -41,8 +41,8 @@ fn result_event_names_the_executor_or_says_that_countersign_gave_up() {
     let facts = org_facts([policy_needing(1)]);
     let executor_name = "project api";
     let describe = |outcome: &Outcome| {
-        let happening = &outcome.events()[0].happening;
-        (format!("{} {}", happening.system_actor_name(), happening.sentence()), happening.text().map(str::to_owned))
+        let detail = &outcome.events()[0].detail;
+        (format!("{} {}", detail.system_actor_name(), detail.sentence()), detail.text().map(str::to_owned))
     };
     let failed = executing_request(&facts)
         .report_for_executor(&facts, executor_name, CLAIM, Err("exit 1".into()), noon())
@@ -55,9 +55,9 @@ fn result_event_names_the_executor_or_says_that_countersign_gave_up() {
                 request";
     assert_eq!(describe(&timed_out), (expected.to_owned(), None));
     assert_eq!(timed_out.request.state, State::Failed { at: noon(), claim: CLAIM, detail: why.message() });
-    let stored = serde_json::to_value(&timed_out.events()[0].happening).unwrap();
+    let stored = serde_json::to_value(&timed_out.events()[0].detail).unwrap();
     assert_eq!(stored["detail"]["givenUp"], serde_json::json!({ "because": "unacknowledged", "minutes": 60 }));
-    assert_eq!(serde_json::from_value::<Happening>(stored).unwrap(), timed_out.events()[0].happening);
+    assert_eq!(serde_json::from_value::<EventDetail>(stored).unwrap(), timed_out.events()[0].detail);
     assert_eq!(describe(&report(&facts, CLAIM, Ok("")).unwrap()), ("Countersign reported success".to_owned(), None));
 }
 

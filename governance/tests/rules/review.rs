@@ -5,7 +5,7 @@ use crate::rules::fixtures::{
     open_request, org_facts, policy_needing, state, timestamp,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::MemberId;
 use governance::request::ReviewInput;
 use governance::request::{Basis, Outcome, State, Verdict};
@@ -41,7 +41,7 @@ fn one_eligible_rejection_rejects_the_request_despite_approvals() {
     let outcome = reject(approved_by(&facts, &[ANA, BO]), &facts, CY).unwrap();
     assert_eq!(event_kinds(&outcome), [EventKind::RequestReviewed, EventKind::RequestRejected]);
     assert_eq!(outcome.request.state, State::Rejected { at: noon(), by: CY });
-    assert_eq!(outcome.events()[0].happening.text(), Some("too risky"));
+    assert_eq!(outcome.events()[0].detail.text(), Some("too risky"));
 }
 
 #[test]
@@ -213,7 +213,7 @@ fn review_comment_is_trimmed() {
         )
         .unwrap();
     assert_eq!(outcome.request.reviews[0].comment, "fine");
-    let Happening::RequestReviewed { comment, .. } = &outcome.events()[0].happening else { panic!() };
+    let EventDetail::RequestReviewed { comment, .. } = &outcome.events()[0].detail else { panic!() };
     assert_eq!(comment, "fine");
 }
 

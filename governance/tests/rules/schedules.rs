@@ -100,7 +100,7 @@ fn guarded_environment_can_not_take_the_name_that_must_come_before_it() {
             all.iter_mut().find(|one| one.id == PRODUCTION).unwrap().name = name.into()
         });
         assert_eq!(
-            !before.policies.coverage_losses(&before.directory, &after.directory).is_empty(),
+            !before.policies.coverage_losses(&before.resources, &after.resources).is_empty(),
             is_refused,
             "{name}"
         );

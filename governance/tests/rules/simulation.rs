@@ -28,10 +28,10 @@ fn simulation_explains_why_each_policy_applies_or_not() {
     let other = policy(9, "Another", Scope::Environment, policy_needing(1).template.quorum);
     bind(&mut facts, 9, &other, Place::Environment(STAGING), Mode::Enforce);
     let simulation = simulate_reviews(&facts, &[]);
-    let summaries: Vec<_> = simulation.policies.iter().map(|tried| tried.why.says.as_str()).collect();
+    let summaries: Vec<_> = simulation.policies.iter().map(|tried| tried.why.description.as_str()).collect();
     assert_eq!(summaries, ["Another doesn't apply", "Production Deploy Gate applies"]);
     assert!(simulation.policies[0].standing.is_none());
-    assert_eq!(simulation.policies[0].why.because[0].says, "doesn't apply to this target");
+    assert_eq!(simulation.policies[0].why.because[0].description, "doesn't apply to this target");
     let standing = simulation.policies[1].standing.as_ref().unwrap();
     let eligible: Vec<_> = standing.eligible.iter().map(|(member, _)| *member).collect();
     assert_eq!(eligible, [ANA, BO, CY, DI], "the requester is not among them");
@@ -125,7 +125,7 @@ fn members_resolve_by_name_or_email_and_actor_and_time_have_defaults() {
     let scenario = SimulationBody { actor: None, ..simulation_body() }.check(&facts, DI, noon()).unwrap();
     assert_eq!(scenario.input.requester, DI);
     let view = simulation_view(&simulation_body().check(&facts, DI, noon()).unwrap(), &facts);
-    assert_eq!(view.finish.unwrap().says, "Ana");
+    assert_eq!(view.finish.unwrap().description, "Ana");
     assert_eq!(view.policies[0].standing.as_ref().unwrap().eligible[0].ground, "member of SRE");
     assert_eq!(view.target.name, "api / production");
 }

@@ -4,7 +4,7 @@
 use crate::rules::fixtures::{
     approvals, approve, approved_by, bind, event_kinds, only_approvers, open_request, org_facts, policy_needing, state,
 };
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::gate::Gate;
 use governance::ids::MemberId;
 use governance::request::ReviewInput;
@@ -68,7 +68,7 @@ fn observed_policy_is_recorded_but_does_not_require_approval() {
     assert_eq!(outcome.request.gate, Gate::Allowed);
     assert!(matches!(outcome.request.state, State::Approved { basis: Basis::NoPolicy, .. }));
     assert_eq!(event_kinds(&outcome), [EventKind::RequestOpened, EventKind::RequestApproved]);
-    let Happening::RequestOpened { policies, observed, .. } = &outcome.events()[0].happening else { panic!() };
+    let EventDetail::RequestOpened { policies, observed, .. } = &outcome.events()[0].detail else { panic!() };
     assert!(policies.is_empty());
     assert_eq!(observed[0].name, "Gate");
     assert_eq!(outcome.request.matched[0].mode, Mode::Observe);

@@ -6,7 +6,7 @@ use crate::rules::fixtures::{
 };
 use chrono::TimeDelta;
 use governance::break_glass::Limits;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::MemberId;
 use governance::policy::Approval;
 use governance::request::ReviewInput;
@@ -51,7 +51,7 @@ fn approval_needs_a_passkey_or_code_from_the_last_five_minutes() {
 fn approval_event_names_the_confirming_factor() {
     let sentence_for = |facts: &Facts| {
         let approved = approve_with(open_request(facts), facts, ANA, confirmed_with(Factor::Passkey, 0)).unwrap();
-        approved.events()[0].happening.sentence()
+        approved.events()[0].detail.sentence()
     };
     assert_eq!(sentence_for(&org_facts([step_up_policy(1)])), "approved, confirmed with a passkey");
     assert_eq!(sentence_for(&org_facts([policy_needing(1)])), "approved", "no policy requires it");
@@ -89,7 +89,7 @@ fn delegated_approval_is_confirmed_by_the_delegate() {
             &facts,
             noon(),
         );
-        let sentence = result.map(|outcome| outcome.events()[0].happening.sentence());
+        let sentence = result.map(|outcome| outcome.events()[0].detail.sentence());
         assert_eq!(sentence, expected.map(str::to_owned), "{case}");
     }
 }
@@ -121,10 +121,10 @@ fn unconfirmed_approvals_are_dropped_if_a_newer_version_requires_step_up() {
     gate.template.require_step_up = true;
     let outcome = request.reevaluate(&later, Actor::member(DI), noon()).unwrap();
     assert!(outcome.request.reviews.is_empty());
-    let Happening::RequestReevaluated { unconfirmed, .. } = &outcome.events()[0].happening else { panic!() };
+    let EventDetail::RequestReevaluated { unconfirmed, .. } = &outcome.events()[0].detail else { panic!() };
     assert_eq!(unconfirmed.iter().map(|member| member.id).collect::<Vec<_>>(), [ANA]);
     assert_eq!(
-        outcome.events()[0].happening.sentence(),
+        outcome.events()[0].detail.sentence(),
         "updated the policies of the request: version 2 of Gate applies, Ana must approve again under the new rules"
     );
     let again = approve(outcome.request, &later, ANA).unwrap().request;
@@ -143,7 +143,7 @@ fn starting_a_session_needs_step_up_if_the_organization_requires_it() {
 
 #[test]
 fn factor_added_sentence_does_not_repeat_a_default_device_name() {
-    let sentence_for = |factor, name: &str| Happening::FactorAdded { factor, name: name.to_owned() }.sentence();
+    let sentence_for = |factor, name: &str| EventDetail::FactorAdded { factor, name: name.to_owned() }.sentence();
     assert_eq!(sentence_for(Factor::Code, "Phone"), "added the authenticator app Phone");
     assert_eq!(sentence_for(Factor::Code, "Authenticator app"), "added an authenticator app");
     assert_eq!(sentence_for(Factor::Passkey, "Passkey"), "added a passkey");

@@ -4,7 +4,7 @@ use crate::rules::fixtures::{
     approvals, approve, approved_by, event_kinds, grant, open_request, org_facts, policy_needing, state,
 };
 use chrono::TimeDelta;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::{ClaimId, RequestId};
 use governance::organization::action::Definition;
 use governance::payloads::payload;
@@ -127,13 +127,13 @@ fn older_request_is_marked_or_cancelled_depending_on_the_setting() {
     let event = &marked.events()[0];
     assert!(!event.prominent());
     assert_eq!(event.actor, Actor::member(BO));
-    assert_eq!(event.happening.sentence(), "opened #45, which supersedes this request");
+    assert_eq!(event.detail.sentence(), "opened #45, which supersedes this request");
 
     facts.settings.superseding = Superseding::Cancel;
     let cancelled = open_request(&facts).supersede_by(&newer, &facts, noon()).unwrap();
     assert_eq!(event_kinds(&cancelled), [EventKind::RequestSuperseded, EventKind::RequestCancelled]);
     assert_eq!(cancelled.request.state, State::Cancelled { at: noon(), by: BO });
-    assert_eq!(cancelled.events()[1].happening, Happening::RequestCancelled { comment: "Superseded by #45".into() });
+    assert_eq!(cancelled.events()[1].detail, EventDetail::RequestCancelled { comment: "Superseded by #45".into() });
 
     assert_eq!(newer.supersede_by(&open_request(&facts), &facts, noon()), None, "an older one takes nobody's place");
 }

@@ -20,10 +20,10 @@ fn role_can_have_the_actions_of_a_cluster_but_no_release() {
 #[test]
 fn role_needs_no_gate_and_other_access_does() {
     let role = Access::with_audiences([Action::CommandExecute], 30, &["vault".to_owned()]).unwrap();
-    assert_eq!(role.place(TO_PRODUCTION, &samples::directory()), Ok(TO_PRODUCTION));
+    assert_eq!(role.place(TO_PRODUCTION, &samples::resources()), Ok(TO_PRODUCTION));
 
     let access = Access::new([Action::CommandExecute], 30).unwrap();
-    assert!(access.place(TO_PRODUCTION, &samples::directory()).is_err());
+    assert!(access.place(TO_PRODUCTION, &samples::resources()).is_err());
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn access_cannot_be_ended_before_it_runs() {
 #[test]
 fn rollback_from_a_gate_names_its_application() {
     let facts = org_facts([]);
-    let mut summary = Access::new([Action::ClusterRollback], 30).unwrap().summary(&facts.directory);
+    let mut summary = Access::new([Action::ClusterRollback], 30).unwrap().summary(&facts.resources);
     summary.headline = "Roll back Application argocd/shop".into();
     let mut request = open_request(&facts);
     request.action = Action::ClusterRollback;

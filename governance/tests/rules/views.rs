@@ -188,7 +188,7 @@ fn remaining_approvers_are_shown_only_while_the_request_is_pending() {
     let finish =
         |request: &Request, now| view_at(request, &facts, ANA, now).with_finish(request, ANA, &facts.roster).finish;
     let found = finish(&approved_by(&facts, &[CY]), noon()).unwrap();
-    assert_eq!((found.says.as_str(), found.members.len(), found.proven), ("one of Ana, Bo or Di", 1, true));
+    assert_eq!((found.description.as_str(), found.members.len(), found.proven), ("one of Ana, Bo or Di", 1, true));
     assert_eq!(finish(&approved_by(&facts, &[CY, ANA]), noon()), None, "it is approved");
     assert_eq!(finish(&open_request(&facts), noon() + TimeDelta::days(8)), None, "it has expired");
     assert_eq!(view_for(&open_request(&facts), &facts, ANA).finish, None, "lists leave it out");

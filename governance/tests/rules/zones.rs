@@ -28,7 +28,7 @@ fn hours_follow_recently_changed_time_zone_rules() {
         let word = if inside { "inside" } else { "outside" };
         for (conditions, organization) in [(office_hours(Some(zone)), Tz::UTC), (office_hours(None), zone)] {
             let [finding] = &conditions.check(timestamp(when), None, organization)[..] else { panic!("{zone}") };
-            assert_eq!(finding.says, format!("{clock} in {zone} is {word} 09:00 to 17:00"));
+            assert_eq!(finding.description, format!("{clock} in {zone} is {word} 09:00 to 17:00"));
             assert_eq!(finding.holds, inside, "{zone}");
         }
     }
@@ -45,7 +45,7 @@ fn simulator_follows_recently_changed_time_zone_rules() {
             ..SimulationBody::default()
         };
         let view = simulation_view(&body.check(&facts, DI, noon()).unwrap(), &facts);
-        assert_eq!(view.policies[0].matched, inside, "{zone}: {}", view.says);
+        assert_eq!(view.policies[0].matched, inside, "{zone}: {}", view.description);
     }
 }
 

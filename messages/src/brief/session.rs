@@ -5,7 +5,7 @@ use governance::Timestamp;
 use governance::break_glass::Session;
 use governance::event::EventKind;
 use governance::organization::people::Roster;
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::timing::time::day_in_words;
 use governance::timing::zone::Tz;
 use governance::wire::events::EventView;
@@ -22,8 +22,8 @@ pub struct SessionBrief {
 }
 
 impl SessionBrief {
-    pub fn new(session: &Session, roster: &Roster, directory: &Directory) -> Self {
-        let places = session.grant.scope.iter().map(|place| place.describe(directory));
+    pub fn new(session: &Session, roster: &Roster, resources: &Resources) -> Self {
+        let places = session.grant.scope.iter().map(|place| place.describe(resources));
         Self {
             holder: roster.member_name(session.holder).to_owned(),
             scope: places.collect::<Vec<_>>().join(", "),

@@ -3,7 +3,7 @@
 //! Countersign's own types.
 
 use super::cloud_event::{ApprovalStep, page_url};
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::policy::Scope;
 use governance::request::Verdict;
 use governance::wire::events::EventView;
@@ -68,11 +68,11 @@ pub(super) fn subject_content(approval: ApprovalStep, event: &EventView, public_
 /// Returns the draft's `decision` value. The draft requires one even if no one decided, so cancelled and expired
 /// requests are `deferred`.
 fn decision(approval: ApprovalStep, event: &EventView) -> &'static str {
-    match (approval, event.happening()) {
+    match (approval, event.detail()) {
         (ApprovalStep::Closed(status @ ("approved" | "rejected")), _) => status,
-        (_, Some(Happening::RequestReviewed { verdict: Verdict::Approve, .. })) => "approved",
-        (_, Some(Happening::RequestReviewed { verdict: Verdict::Reject, .. })) => "rejected",
-        (_, Some(Happening::RequestEscalated { .. })) => "escalated",
+        (_, Some(EventDetail::RequestReviewed { verdict: Verdict::Approve, .. })) => "approved",
+        (_, Some(EventDetail::RequestReviewed { verdict: Verdict::Reject, .. })) => "rejected",
+        (_, Some(EventDetail::RequestEscalated { .. })) => "escalated",
         _ => "deferred",
     }
 }

@@ -4,7 +4,7 @@ use super::cloud_event::{envelope, source_url};
 use governance::Timestamp;
 use governance::ids::{ClaimId, ExecutionId};
 use governance::organization::people::Roster;
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::payloads::payload::Payload;
 use governance::request::Request;
 use governance::wire::Ref;
@@ -40,13 +40,13 @@ pub struct ExecutionHandover<'a> {
 pub fn execution_event(
     handover: &ExecutionHandover<'_>,
     organization: &OrganizationRef,
-    directory: &Directory,
+    resources: &Resources,
     roster: &Roster,
     public_url: &str,
 ) -> serde_json::Result<String> {
     let ExecutionHandover { id, request, payload, claim, claimed_at: at, .. } = *handover;
     let target =
-        TargetView { name: request.target_name.clone(), ..TargetView::from_target(&request.target, directory) };
+        TargetView { name: request.target_name.clone(), ..TargetView::from_target(&request.target, resources) };
     let mut data = json!({
         "organization": organization,
         "request": {

@@ -5,7 +5,7 @@ use governance::event::{Alert, EventKind};
 use governance::ids::{ClusterId, ProjectId};
 use governance::organization::grants::Resource;
 use governance::support::fields::FieldErrors;
-use governance::{Directory, Request, Roster, Target};
+use governance::{Request, Resources, Roster, Target};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -68,9 +68,9 @@ impl TargetFilter {
         &self,
         projects: Option<&[String]>,
         clusters: Option<&[String]>,
-        directory: &Directory,
+        resources: &Resources,
     ) -> Result<Self, FieldErrors> {
-        let (stored, mut errors, mut all) = (self.names(directory), FieldErrors::default(), BTreeSet::new());
+        let (stored, mut errors, mut all) = (self.names(resources), FieldErrors::default(), BTreeSet::new());
         let mut add = |field: &str, names: &[String], find: &dyn Fn(&str) -> Result<Resource, String>| {
             if names.len() > MAX_NAMES {
                 return errors.add(field, t!(webhooks.too_many_targets, most = MAX_NAMES));
@@ -84,27 +84,27 @@ impl TargetFilter {
         };
         let kept = |resource: Option<Resource>| resource.filter(|resource| self.0.contains(resource));
         add("projects", projects.unwrap_or(&stored.projects), &|name| {
-            let found = directory.find_project(name).map(|project| project.id.into());
+            let found = resources.find_project(name).map(|project| project.id.into());
             let found = found.or_else(|| kept(name.parse::<ProjectId>().ok().map(Resource::from)));
-            found.ok_or_else(|| directory.project_lookup_error(name))
+            found.ok_or_else(|| resources.project_lookup_error(name))
         });
         add("clusters", clusters.unwrap_or(&stored.clusters), &|name| {
-            let found = directory.find_cluster(name).map(|cluster| cluster.id.into());
+            let found = resources.find_cluster(name).map(|cluster| cluster.id.into());
             let found = found.or_else(|| kept(name.parse::<ClusterId>().ok().map(Resource::from)));
-            found.ok_or_else(|| directory.cluster_lookup_error(name))
+            found.ok_or_else(|| resources.cluster_lookup_error(name))
         });
         errors.or(Self(all))
     }
 
-    pub fn names(&self, directory: &Directory) -> TargetNames {
+    pub fn names(&self, resources: &Resources) -> TargetNames {
         let mut names = TargetNames::default();
         for resource in &self.0 {
             let id = resource.id();
             let (list, slug) = match resource {
                 Resource::Project { .. } => {
-                    (&mut names.projects, directory.project(ProjectId(id)).map(|one| &one.slug))
+                    (&mut names.projects, resources.project(ProjectId(id)).map(|one| &one.slug))
                 }
-                Resource::Cluster(_) => (&mut names.clusters, directory.cluster(ClusterId(id)).map(|one| &one.slug)),
+                Resource::Cluster(_) => (&mut names.clusters, resources.cluster(ClusterId(id)).map(|one| &one.slug)),
             };
             list.push(slug.map_or_else(|| id.to_string(), String::clone));
         }

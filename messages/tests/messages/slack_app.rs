@@ -150,7 +150,7 @@ fn reason_that_is_cut_after_its_first_lines_says_so() {
     for bullet in ["", "*"] {
         let brief =
             request_brief(&format!("{}Causes downtime", format!("{bullet}step\n").repeat(13)), StateName::Pending);
-        let event = crate::outgoing::slack::event(&governance::event::Happening::RequestReady, None);
+        let event = crate::outgoing::slack::event(&governance::event::EventDetail::RequestReady, None);
         let channel = messages::outgoing::slack::event_message(
             &event,
             Some(&brief),

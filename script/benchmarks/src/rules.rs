@@ -12,7 +12,7 @@ use governance::organization::resources::{Cluster, Environment, Project};
 use governance::policy::{Conditions, Hours, Quorum, TimeMatch, Weekday};
 use governance::samples::{EL, SECURITY, SRE, TECH_LEAD, binding, noon, policy};
 use governance::timing::zone::Tz;
-use governance::{Action, Binding, Directory, Facts, Mode, Place, PolicySet, Scope, Settings, Target, Timestamp};
+use governance::{Action, Binding, Facts, Mode, Place, PolicySet, Resources, Scope, Settings, Target, Timestamp};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::hint::black_box;
@@ -52,7 +52,7 @@ const CASES: [Case; 7] = [
 pub fn measure() -> Result<()> {
     let facts = Facts {
         settings: Settings { timezone: Tz::Europe__Istanbul, ..Settings::default() },
-        directory: directory(),
+        resources: resources(),
         policies: policies().into(),
         ..Facts::default()
     };
@@ -150,7 +150,7 @@ fn id(name: &str) -> Uuid {
     Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes())
 }
 
-fn directory() -> Directory {
+fn resources() -> Resources {
     let projects =
         PROJECTS.map(|(slug, _)| Project { id: id(slug).into(), slug: slug.to_owned(), name: slug.to_owned() });
     let environments = PROJECTS.into_iter().flat_map(|(project, cluster)| {
@@ -168,7 +168,7 @@ fn directory() -> Directory {
         name: slug.to_owned(),
         environment: Some("production".to_owned()),
     });
-    Directory::new(projects, environments, clusters)
+    Resources::new(projects, environments, clusters)
 }
 
 /// Parses an environment (`project/name`) or a cluster.
@@ -222,7 +222,7 @@ fn policies() -> PolicySet {
 
 // ---- Cedar and Rego
 
-/// Builds the same directory as Cedar entities.
+/// Builds the same resources as Cedar entities.
 fn entities() -> Value {
     let mut all = Vec::new();
     for (project, cluster) in PROJECTS {

@@ -13,7 +13,7 @@ use governance::timing::options::OptionsBody;
 use governance::wire::break_glass::{
     FollowUpBody, ReviewBody as SessionReview, RevokeBody, ScopeBody, StartBody, Started,
 };
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
 use service::clock::ManualClock;
 use service::requests::Submission;
@@ -259,7 +259,7 @@ async fn start_scenario(
     let environment = |name: &str| {
         world.environments.get(name).copied().ok_or_else(|| Error::internal(format!("unknown demo environment {name}")))
     };
-    let gated = match &scenario.kind {
+    let outcome = match &scenario.kind {
         ScenarioKind::Request { body, resubmits: follows, label: name } => {
             let earlier = follows.map(|name| named.get(name).copied().ok_or(Error::NotFound("story"))).transpose()?;
             let commits = scenario.run.map(|run| STANDARD.encode(run.history));
@@ -280,9 +280,9 @@ async fn start_scenario(
             requests::gated::unfreeze(system, caller, environment(name)?, reason).await?
         }
     };
-    let id = match gated {
-        Gated::Pending { request, .. } | Gated::Done { request: Some(request) } => request,
-        Gated::Done { request: None } => return Err(Error::NotFound("request")),
+    let id = match outcome {
+        ChangeOutcome::Pending { request, .. } | ChangeOutcome::Done { request: Some(request) } => request,
+        ChangeOutcome::Done { request: None } => return Err(Error::NotFound("request")),
     };
     let view = requests::show(system, caller, id).await?;
     Ok((ScenarioRequest { id, digest: view.payload.digest, claim: None, session: None }, None))

@@ -7,7 +7,7 @@ use governance::ids::{BindingId, TemplateId};
 use governance::payloads::payload::Digest;
 use governance::policy::Mode;
 use governance::wire::Page;
-use governance::wire::policies::{BindBody, BindingView, Gated};
+use governance::wire::policies::{BindBody, BindingView, ChangeOutcome};
 use serde::{Deserialize, Serialize};
 use service::policies::ChangeReason;
 use service::{System, bindings};
@@ -16,7 +16,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-use super::common::{Paging, created, gated_response};
+use super::common::{Paging, created, outcome_response};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
@@ -106,7 +106,7 @@ async fn list(
 /// it's approved.
 #[utoipa::path(post, path = "/policy-bindings", tag = "Policy bindings", params(IdempotencyHeader), responses(
     (status = 201, description = "The binding", body = BindingView),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn bind(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -117,10 +117,10 @@ async fn bind(
     let Binding { policy, organization, project, environment, cluster, mode, reason, confirm } = body;
     let body = BindBody { policy, organization, project, environment, cluster, mode };
     match bindings::bind(&system, &caller, &body, ChangeReason::new(reason, confirm), key.as_ref()).await? {
-        (id, Gated::Done { .. }) => {
+        (id, ChangeOutcome::Done { .. }) => {
             Ok(created(&format!("/policy-bindings/{id}"), bindings::show(&system, &caller, id).await?))
         }
-        (_, pending) => Ok(gated_response(pending)),
+        (_, pending) => Ok(outcome_response(pending)),
     }
 }
 
@@ -141,7 +141,7 @@ async fn show(
 /// it's approved.
 #[utoipa::path(patch, path = "/policy-bindings/{id}", tag = "Policy bindings", responses(
     (status = 200, description = "The changed binding", body = BindingView),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn set_mode(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -150,8 +150,8 @@ async fn set_mode(
 ) -> Result<Response, Problem> {
     let ModeChange { mode, reason, confirm } = body;
     match bindings::set_mode(&system, &caller, id, mode, ChangeReason::new(reason, confirm)).await? {
-        Gated::Done { .. } => Ok(Json(bindings::show(&system, &caller, id).await?).into_response()),
-        pending @ Gated::Pending { .. } => Ok(gated_response(pending)),
+        ChangeOutcome::Done { .. } => Ok(Json(bindings::show(&system, &caller, id).await?).into_response()),
+        pending @ ChangeOutcome::Pending { .. } => Ok(outcome_response(pending)),
     }
 }
 
@@ -160,13 +160,13 @@ async fn set_mode(
 /// Needs `policies.manage` and `requests.open`. If a policy requires approval for this change, it takes effect once
 /// it's approved.
 #[utoipa::path(delete, path = "/policy-bindings/{id}", tag = "Policy bindings", params(ReasonQuery), responses(
-    (status = 200, description = "Unbound", body = Gated),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 200, description = "Unbound", body = ChangeOutcome),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn unbind(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<BindingId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(gated_response(bindings::unbind(&system, &caller, id, &query.reason).await?))
+    Ok(outcome_response(bindings::unbind(&system, &caller, id, &query.reason).await?))
 }

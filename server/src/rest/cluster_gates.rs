@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use governance::wire::cluster_gates::{ClusterGateInput, ClusterGateView, ConnectionBody, ConnectionView};
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde::Deserialize;
 use service::directory::slugs;
 use service::{System, cluster_gates};
@@ -12,7 +12,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::gated_response;
+use super::common::outcome_response;
 use super::extract::{Authenticated, Id, Json, OptionalJson, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -51,8 +51,8 @@ async fn show_gate(
 /// This is a change of policy, so it needs approval where a policy protects `environment.policy_update`. Connect the
 /// cluster again after you change the mode, or what the gate trusts or exempts. Needs `policies.manage`.
 #[utoipa::path(patch, path = "/clusters/{id}/gate", tag = "Clusters", params(GateReason), responses(
-    (status = 200, description = "The change took effect", body = Gated),
-    (status = 202, description = "The change waits for approval", body = Gated)))]
+    (status = 200, description = "The change took effect", body = ChangeOutcome),
+    (status = 202, description = "The change waits for approval", body = ChangeOutcome)))]
 async fn change_gate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -61,7 +61,7 @@ async fn change_gate(
     Json(body): Json<ClusterGateInput>,
 ) -> Result<Response, Problem> {
     let id = slugs::cluster_id(&system, &caller, &name).await?;
-    Ok(gated_response(cluster_gates::update(&system, &caller, id, body, &reason.unwrap_or_default()).await?))
+    Ok(outcome_response(cluster_gates::update(&system, &caller, id, body, &reason.unwrap_or_default()).await?))
 }
 
 /// Connect a cluster

@@ -5,7 +5,7 @@ use axum::response::{IntoResponse, Response};
 use governance::FieldErrors;
 use governance::payloads::payload::Digest;
 use governance::wire::Page;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde::{Deserialize, Serialize};
 use service::page::{MAX_PAGE_SIZE, PageRequest};
 use std::str::FromStr;
@@ -24,14 +24,14 @@ pub fn created(path: &str, body: impl Serialize) -> Response {
 
 /// Builds the response to a change that can require approval: 200 if it took effect, or 202 with the `Location` of the
 /// pending request.
-pub fn gated_response(gated: Gated) -> Response {
-    gated_response_with(&gated, &gated)
+pub fn outcome_response(outcome: ChangeOutcome) -> Response {
+    outcome_response_with(&outcome, &outcome)
 }
 
-pub(super) fn gated_response_with(gated: &Gated, body: impl Serialize) -> Response {
-    match gated {
-        Gated::Done { .. } => Json(body).into_response(),
-        Gated::Pending { request, .. } => {
+pub(super) fn outcome_response_with(outcome: &ChangeOutcome, body: impl Serialize) -> Response {
+    match outcome {
+        ChangeOutcome::Done { .. } => Json(body).into_response(),
+        ChangeOutcome::Pending { request, .. } => {
             let location = format!("{BASE_PATH}/requests/{request}");
             (StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(body)).into_response()
         }

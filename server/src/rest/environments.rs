@@ -7,7 +7,7 @@ use governance::ids::EnvironmentId;
 use governance::wire::Page;
 use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use service::System;
 use service::directory::{Consent, environments};
 use service::requests::gated;
@@ -102,28 +102,28 @@ async fn delete(
 /// Blocks deployments until you unfreeze the environment. Policies can require approval for a freeze. The body is
 /// optional. Needs `resources.manage` and `requests.open`.
 #[utoipa::path(post, path = "/environments/{id}/freeze", tag = "Environments", request_body = ReasonBody, responses(
-    (status = 200, description = "Frozen", body = Gated),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 200, description = "Frozen", body = ChangeOutcome),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn freeze(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
     OptionalJson(body): OptionalJson<ReasonBody>,
 ) -> Result<Response, Problem> {
-    Ok(common::gated_response(gated::freeze(&system, &caller, id, &body.reason).await?))
+    Ok(common::outcome_response(gated::freeze(&system, &caller, id, &body.reason).await?))
 }
 
 /// Unfreeze an environment
 ///
 /// Policies can require approval for ending a freeze. Needs `resources.manage` and `requests.open`.
 #[utoipa::path(delete, path = "/environments/{id}/freeze", tag = "Environments", params(ReasonQuery), responses(
-    (status = 200, description = "Unfrozen", body = Gated),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 200, description = "Unfrozen", body = ChangeOutcome),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn unfreeze(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(common::gated_response(gated::unfreeze(&system, &caller, id, &query.reason).await?))
+    Ok(common::outcome_response(gated::unfreeze(&system, &caller, id, &query.reason).await?))
 }

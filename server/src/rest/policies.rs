@@ -5,14 +5,14 @@ use axum::response::Response;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::wire::Page;
-use governance::wire::policies::{Gated, PolicyView, VersionBody, VersionView};
+use governance::wire::policies::{ChangeOutcome, PolicyView, VersionBody, VersionView};
 use serde::Deserialize;
 use service::{System, policies};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{created, gated_response, parse_pagination};
+use super::common::{created, outcome_response, parse_pagination};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::policy_warnings::PolicyWarnings;
 use super::problem::Problem;
@@ -117,7 +117,7 @@ struct Versions {
 /// policy is bound. If a policy requires approval for this change, the change takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions", tag = "Approval policies", responses(
     (status = 201, description = "The policy in its new version", body = PolicyView),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn save(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -127,7 +127,7 @@ async fn save(
     let saved = policies::save(&system, &caller, id, &body).await?;
     let warnings = PolicyWarnings::new([&body.policy]);
     match saved.outcome {
-        Some(pending @ Gated::Pending { .. }) => Ok(warnings.gated_response(&pending)),
+        Some(pending @ ChangeOutcome::Pending { .. }) => Ok(warnings.outcome_response(&pending)),
         _ => Ok(created(&format!("/approval-policies/{id}"), warnings.add_to(saved.policy))),
     }
 }
@@ -139,13 +139,13 @@ async fn save(
 /// the change takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/archival", tag = "Approval policies", params(ReasonQuery),
     responses(
-        (status = 200, description = "Archived", body = Gated),
-        (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+        (status = 200, description = "Archived", body = ChangeOutcome),
+        (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn archive(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<TemplateId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(gated_response(policies::archive(&system, &caller, id, &query.reason).await?))
+    Ok(outcome_response(policies::archive(&system, &caller, id, &query.reason).await?))
 }

@@ -6,7 +6,7 @@ use governance::Digest;
 use governance::authoring::policy_file::{Plan, PolicyFile};
 use governance::organization::action::ActionBody;
 use governance::policy::{Mode, PolicyBody};
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde::{Deserialize, Serialize};
 use service::System;
 use service::policies::files::{self, ApplyOptions};
@@ -129,8 +129,8 @@ async fn plan(
 /// and replaces all bindings. The update is atomic. Needs `policies.manage`, and `requests.open` if bindings or bound
 /// policies change. If any change requires approval, all changes wait for approval in one request.
 #[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(ApplyQuery, IdempotencyHeader), responses(
-    (status = 200, description = "Policies and bindings match the file", body = Gated),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 200, description = "Policies and bindings match the file", body = ChangeOutcome),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn apply(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -141,6 +141,6 @@ async fn apply(
     let key = key.for_body("policy-set", &(&options, &file))?;
     let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
     let options = ApplyOptions { prune, base, reason, confirmed };
-    let gated = files::apply(&system, &caller, &file, &options, key.as_ref()).await?;
-    Ok(PolicyWarnings::new(&file.policies).gated_response(&gated))
+    let outcome = files::apply(&system, &caller, &file, &options, key.as_ref()).await?;
+    Ok(PolicyWarnings::new(&file.policies).outcome_response(&outcome))
 }

@@ -3,11 +3,11 @@
 use axum::response::Response;
 use governance::authoring::changes::PolicyWarning;
 use governance::policy::PolicyBody;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-use super::common::gated_response_with;
+use super::common::outcome_response_with;
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct PolicyWarnings {
@@ -34,7 +34,7 @@ impl PolicyWarnings {
         WithWarnings { body, warnings: self }
     }
 
-    pub(super) fn gated_response(self, gated: &Gated) -> Response {
-        gated_response_with(gated, self.add_to(gated))
+    pub(super) fn outcome_response(self, outcome: &ChangeOutcome) -> Response {
+        outcome_response_with(outcome, self.add_to(outcome))
     }
 }

@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use governance::wire::Page;
 use governance::wire::directory::{ProjectBody, ProjectView};
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::project_lists::{ProjectImport, ProjectListBody};
 use service::System;
 use service::directory::projects;
@@ -13,7 +13,7 @@ use service::requests::gated::delete_project;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{Paging, created, gated_response};
+use super::common::{Paging, created, outcome_response};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
@@ -102,8 +102,8 @@ async fn update(
 /// deletion. Needs `resources.manage` and `requests.open`, and `policies.manage` if policies are bound to the project
 /// or its environments.
 #[utoipa::path(delete, path = "/projects/{id}", tag = "Projects", params(ReasonQuery), responses(
-    (status = 200, description = "Deleted", body = Gated),
-    (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+    (status = 200, description = "Deleted", body = ChangeOutcome),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn delete(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -111,5 +111,5 @@ async fn delete(
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
     let id = slugs::project_id(&system, &caller, &name).await?;
-    Ok(gated_response(delete_project(&system, &caller, id, &query.reason).await?))
+    Ok(outcome_response(delete_project(&system, &caller, id, &query.reason).await?))
 }

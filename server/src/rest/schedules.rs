@@ -6,7 +6,7 @@ use axum::response::{IntoResponse, Response};
 use chrono::NaiveDate;
 use governance::ids::ScheduleId;
 use governance::wire::Page;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::TargetBody;
 use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::ScheduleView;
@@ -19,7 +19,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{Paging, created, gated_response, parse_pagination};
+use super::common::{Paging, created, outcome_response, parse_pagination};
 use super::extract::{Authenticated, Id, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
@@ -64,8 +64,8 @@ async fn create(
 ) -> Result<Response, Problem> {
     let saved = schedules::save(&system, &caller, None, &body).await?;
     Ok(match saved.change {
-        Gated::Done { .. } => created(&format!("/schedules/{}", saved.id), saved),
-        Gated::Pending { .. } => (StatusCode::ACCEPTED, Json(saved)).into_response(),
+        ChangeOutcome::Done { .. } => created(&format!("/schedules/{}", saved.id), saved),
+        ChangeOutcome::Pending { .. } => (StatusCode::ACCEPTED, Json(saved)).into_response(),
     })
 }
 
@@ -113,30 +113,30 @@ async fn show(
 /// Replaces the schedule and all its bindings with a new version. It needs approval like a new schedule. Needs
 /// `policies.manage`.
 #[utoipa::path(put, path = "/schedules/{id}", tag = "Schedules", responses(
-    (status = 200, description = "The change took effect", body = Gated),
-    (status = 202, description = "The change waits for approval", body = Gated)))]
+    (status = 200, description = "The change took effect", body = ChangeOutcome),
+    (status = 202, description = "The change waits for approval", body = ChangeOutcome)))]
 async fn save(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<ScheduleId>,
     Json(body): Json<SaveScheduleBody>,
 ) -> Result<Response, Problem> {
-    Ok(gated_response(schedules::save(&system, &caller, Some(id), &body).await?.change))
+    Ok(outcome_response(schedules::save(&system, &caller, Some(id), &body).await?.change))
 }
 
 /// Archive a schedule
 ///
 /// Its bindings end. Fails while a policy applies during the schedule. Needs `policies.manage`.
 #[utoipa::path(delete, path = "/schedules/{id}", tag = "Schedules", params(ReasonQuery), responses(
-    (status = 200, description = "The change took effect", body = Gated),
-    (status = 202, description = "The change waits for approval", body = Gated)))]
+    (status = 200, description = "The change took effect", body = ChangeOutcome),
+    (status = 202, description = "The change waits for approval", body = ChangeOutcome)))]
 async fn archive(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<ScheduleId>,
     Query(ReasonQuery { reason }): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(gated_response(schedules::archive(&system, &caller, id, &reason).await?))
+    Ok(outcome_response(schedules::archive(&system, &caller, id, &reason).await?))
 }
 
 /// List a schedule's versions

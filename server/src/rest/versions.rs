@@ -6,7 +6,7 @@ use governance::authoring::analysis::PolicyFinding;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::wire::comparisons::ComparisonView;
-use governance::wire::policies::{Gated, PolicyView, VersionView};
+use governance::wire::policies::{ChangeOutcome, PolicyView, VersionView};
 use serde::{Deserialize, Serialize};
 use service::policies::ChangeReason;
 use service::{System, policies};
@@ -14,7 +14,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{created, gated_response};
+use super::common::{created, outcome_response};
 use super::extract::{Authenticated, Id, IdAndNumber, Json, OptionalJson, Query};
 use super::problem::Problem;
 use super::reason::RestoreBody;
@@ -68,7 +68,7 @@ async fn version(
     params(("version" = u32, Path, description = "The number of the version to restore.")),
     request_body = RestoreBody, responses(
         (status = 201, description = "The policy in its new version", body = PolicyView),
-        (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
+        (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn restore(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
@@ -77,7 +77,7 @@ async fn restore(
 ) -> Result<Response, Problem> {
     let saved = policies::restore(&system, &caller, id, number, ChangeReason::new(body.reason, body.confirm)).await?;
     match saved.outcome {
-        Some(pending @ Gated::Pending { .. }) => Ok(gated_response(pending)),
+        Some(pending @ ChangeOutcome::Pending { .. }) => Ok(outcome_response(pending)),
         _ => Ok(created(&format!("/approval-policies/{id}"), saved.policy)),
     }
 }

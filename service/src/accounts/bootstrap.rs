@@ -8,7 +8,7 @@ use crate::store::identity::logins::Login;
 use crate::store::organization::organizations;
 use crate::{Error, System, input, tokens};
 use governance::FieldErrors;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::timing::zone::Tz;
 use secrecy::{ExposeSecret, SecretString};
 
@@ -63,7 +63,7 @@ async fn create(system: &System, config: Bootstrap) -> Result<bool, Error> {
     let owner = add_member(&tx, system, created.id, &login, &login.name, [created.owner_role], []).await?;
     let subject = t!(subjects.organization, name = organization);
     let actor = Actor::member(owner);
-    events::record_as(&tx, system, created.id, actor, subject, Happening::OrganizationCreated).await?;
+    events::record_as(&tx, system, created.id, actor, subject, EventDetail::OrganizationCreated).await?;
     if let Some(token) = config.token {
         tokens::bootstrap(&tx, system, created.id, owner, token.expose_secret()).await?;
     }

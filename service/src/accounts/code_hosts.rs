@@ -3,7 +3,7 @@
 use crate::store::audit::events;
 use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::organization::people::account_name;
 use governance::support::fields::required_line;
 use governance::support::letters::lower;
@@ -55,8 +55,8 @@ pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Resu
         });
     }
     if !descriptions.is_empty() {
-        let happening = Happening::MemberChanged { change: descriptions.join("; ") };
-        events::record(&tx, system, caller, t!(subjects.member, name = caller.name), happening).await?;
+        let detail = EventDetail::MemberChanged { change: descriptions.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.member, name = caller.name), detail).await?;
     }
     let roster = facts::roster(&tx, caller.organization).await?;
     tx.commit().await?;

@@ -19,7 +19,7 @@ use crate::store::outgoing::account_mails::{self, AccountMail, AccountMailKind};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::FieldErrors;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{LoginId, MemberId};
 use messages::mail::AccountEmail;
 use secrecy::SecretString;
@@ -179,9 +179,8 @@ pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str)
     logins::change_email(tx, login.id, email, Some(now)).await?;
     for (organization, member, name) in memberships {
         let change = t!(subjects.changed_email, before = login.email, after = email);
-        let happening = Happening::MemberChanged { change };
-        events::record_as(tx, system, organization, Actor::member(member), t!(subjects.member, name), happening)
-            .await?;
+        let detail = EventDetail::MemberChanged { change };
+        events::record_as(tx, system, organization, Actor::member(member), t!(subjects.member, name), detail).await?;
     }
     let about = AccountMailKind::AddressChanged { to: email.to_owned() };
     account_mails::enqueue(tx, Some(login.id), &login.email, &about, now).await

@@ -17,7 +17,7 @@ use crate::store::organization::{facts, first_approval, organizations};
 use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{InvitationId, MemberId, OrgRoleId, OrganizationId};
 use governance::organization::people::Roster;
 use governance::wire::Ref;
@@ -90,7 +90,7 @@ pub(super) async fn insert(
     let about = AccountMailKind::Invitation { organization: caller.organization, id };
     account_mails::enqueue(tx, None, &invitation.email, &about, system.now()).await?;
     let subject = t!(subjects.invitation, email = invitation.email);
-    events::record(tx, system, caller, subject, Happening::MemberInvited).await?;
+    events::record(tx, system, caller, subject, EventDetail::MemberInvited).await?;
     Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) })
 }
 
@@ -178,7 +178,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
     let invitation = invitations::lock(&tx, caller.organization, id, system.now()).await?;
     invitations::revoke(&tx, id, system.now()).await?;
     let subject = t!(subjects.invitation, email = invitation.email);
-    events::record(&tx, system, caller, subject, Happening::InvitationRevoked).await?;
+    events::record(&tx, system, caller, subject, EventDetail::InvitationRevoked).await?;
     tx.commit().await
 }
 
@@ -277,7 +277,7 @@ async fn join(
     invitations::accept(tx, invitation.id, system.now()).await?;
     record_given_right(tx, &invitation, member).await?;
     let (actor, subject) = (Actor::member(member), t!(subjects.member, name));
-    events::record_as(tx, system, invitation.organization, actor, subject, Happening::MemberJoined).await?;
+    events::record_as(tx, system, invitation.organization, actor, subject, EventDetail::MemberJoined).await?;
     Ok(invitation.organization)
 }
 

@@ -6,7 +6,7 @@ use crate::store::audit::events;
 use crate::store::identity::logins;
 use crate::{Error, System, input};
 use governance::FieldErrors;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::timing::zone::Tz;
 
 /// Creates an organization, and returns a message that describes the result. If `owner_email` is the verified address
@@ -34,7 +34,8 @@ pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<St
         let url = invitations::invite_first_owner(&tx, system, id, &email, owner).await?;
         (Actor::System, t!(accounts.organization_created_with_link, name, url))
     };
-    events::record_as(&tx, system, id, actor, t!(subjects.organization, name), Happening::OrganizationCreated).await?;
+    events::record_as(&tx, system, id, actor, t!(subjects.organization, name), EventDetail::OrganizationCreated)
+        .await?;
     tx.commit().await?;
     Ok(sentence)
 }

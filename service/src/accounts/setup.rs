@@ -10,7 +10,7 @@ use crate::store::organization::organizations;
 use crate::{Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::FieldErrors;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::wire::accounts::SetupBody;
 use secrecy::SecretString;
 
@@ -71,7 +71,7 @@ pub async fn complete(system: &System, secret: &str, body: SetupBody) -> Result<
     logins::insert(&tx, &login, system.now()).await?;
     let owner = add_member(&tx, system, created.id, &login, &login.name, [created.owner_role], []).await?;
     let subject = t!(subjects.organization, name = organization);
-    events::record_as(&tx, system, created.id, Actor::member(owner), subject, Happening::OrganizationCreated).await?;
+    events::record_as(&tx, system, created.id, Actor::member(owner), subject, EventDetail::OrganizationCreated).await?;
     tx.commit().await?;
     Ok(SignedIn { login: login.id, organization: created.id })
 }

@@ -20,7 +20,7 @@ pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &Act
     let action = action_for_key(key);
     let faults = schema_errors(system, body).await?;
     make(system, caller, ChangeReason::default(), None, |facts| {
-        let before = facts.directory.actions().custom_for(action).ok_or_else(|| match action {
+        let before = facts.resources.actions().custom_for(action).ok_or_else(|| match action {
             Action::Custom(_) => Error::NotFound(t!(errors.action)),
             built_in => Error::Conflict(t!(actions.built_in, action = built_in)),
         })?;

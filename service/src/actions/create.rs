@@ -16,7 +16,7 @@ pub async fn create(system: &System, caller: &Caller, body: &ActionBody) -> Resu
     let action = with_schema_errors(body.check(), schema_errors(system, body).await?)?;
     let key = action.definition.action;
     change(system, caller, ChangeReason::default(), None, |facts| {
-        let same = facts.directory.actions().custom_for(key) == Some(&action);
+        let same = facts.resources.actions().custom_for(key) == Some(&action);
         Ok(if same { ChangeSet::default() } else { Change::CreateAction { action }.into() })
     })
     .await?;

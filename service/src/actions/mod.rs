@@ -26,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Actions, Error> {
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(facts::directory(&tx, caller.organization).await?.actions().clone())
+    Ok(facts::resources(&tx, caller.organization).await?.actions().clone())
 }
 
 #[operation]

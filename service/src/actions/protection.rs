@@ -17,7 +17,7 @@ pub async fn policy_counts(system: &System, caller: &Caller) -> Result<BTreeMap<
     let facts = facts::load(&tx, caller.organization).await?;
     let protected: Vec<_> = facts.policies.policies.iter().map(|policy| actions_protected_by(policy, &facts)).collect();
     let count = |action: Action| protected.iter().filter(|actions| actions.contains(&action)).count();
-    Ok(facts.directory.actions().all().map(|known| (known.action, count(known.action))).collect())
+    Ok(facts.resources.actions().all().map(|known| (known.action, count(known.action))).collect())
 }
 
 /// Returns the policies that protect an action on at least one target, sorted by name.
@@ -35,5 +35,5 @@ pub async fn protecting_policies(system: &System, caller: &Caller, action: Actio
 /// Returns the actions that a policy protects. Bindings in observe mode don't count.
 fn actions_protected_by(policy: &Policy, facts: &Facts) -> BTreeSet<Action> {
     let enforced = facts.policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce);
-    protected_actions(&policy.template, &enforced.map(|binding| binding.place).collect(), &facts.directory)
+    protected_actions(&policy.template, &enforced.map(|binding| binding.place).collect(), &facts.resources)
 }

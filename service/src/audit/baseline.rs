@@ -3,7 +3,7 @@
 use crate::store::audit::{baselines, events};
 use crate::store::organization::{facts, organizations};
 use crate::{Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 use governance::reporting::evidence::Evidence;
 
@@ -31,8 +31,8 @@ async fn record_baseline(system: &System, id: OrganizationId) -> Result<(), Erro
     baselines::mark_recorded(&tx, id, system.now()).await?;
     for part in Evidence::baseline(&facts) {
         *tx.evidence() = part;
-        let happening = Happening::OrganizationChanged { change: t!(audit.recorded_baseline).to_owned() };
-        events::record_as(&tx, system, id, Actor::System, t!(subjects.audit_log).to_owned(), happening).await?;
+        let detail = EventDetail::OrganizationChanged { change: t!(audit.recorded_baseline).to_owned() };
+        events::record_as(&tx, system, id, Actor::System, t!(subjects.audit_log).to_owned(), detail).await?;
     }
     tx.commit().await
 }

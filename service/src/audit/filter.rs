@@ -9,7 +9,7 @@ use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, OrganizationId, ProjectId, RequestId};
 use governance::organization::people::Roster;
-use governance::organization::resources::{Directory, Target};
+use governance::organization::resources::{Resources, Target};
 use governance::wire::events::EventView;
 
 /// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. Deleted
@@ -43,13 +43,13 @@ pub struct AuditFilter {
 pub(super) struct AuditContext {
     pub organization: OrganizationId,
     pub roster: Roster,
-    pub directory: Directory,
+    pub resources: Resources,
 }
 
 impl AuditContext {
     pub(super) async fn load(tx: &Tx, organization: OrganizationId) -> Result<Self, Error> {
         let roster = facts::roster(tx, organization).await?;
-        Ok(Self { organization, roster, directory: facts::directory(tx, organization).await? })
+        Ok(Self { organization, roster, resources: facts::resources(tx, organization).await? })
     }
 }
 
@@ -95,7 +95,7 @@ impl AuditFilter {
         Some(EventCriteria {
             actor,
             kinds,
-            target: resolve_target([&self.project, &self.environment, &self.cluster], &context.directory)?,
+            target: resolve_target([&self.project, &self.environment, &self.cluster], &context.resources)?,
             target_events: Vec::new(),
             request,
             session: self.session,
@@ -108,11 +108,11 @@ impl AuditFilter {
 
     /// Describes the filter in words, using current names. Returns an empty string if the filter matches everything.
     pub(super) fn describe(&self, context: &AuditContext) -> String {
-        let directory = &context.directory;
-        let project_id = non_blank(self.project.as_deref()).and_then(|text| resolve_project(text, directory));
+        let resources = &context.resources;
+        let project_id = non_blank(self.project.as_deref()).and_then(|text| resolve_project(text, resources));
         let at = |text: &str| {
-            let environment = directory.environment(resolve_environment(text, project_id, directory)?)?;
-            Some(directory.name(&Target::for_environment(environment)))
+            let environment = resources.environment(resolve_environment(text, project_id, resources)?)?;
+            Some(resources.name(&Target::for_environment(environment)))
         };
         let kinds = self.kinds.iter().map(|kind| format!("“{}”", kind.title())).collect::<Vec<_>>().join(t!(audit.or));
         let instant = |at: Timestamp| at.format("%-d %B %Y, %H:%M UTC").to_string();
@@ -126,12 +126,12 @@ impl AuditFilter {
             (t!(audit.of_kind), non_blank(Some(&kinds)).map(str::to_owned)),
             (
                 t!(audit.in_project),
-                display_value(&self.project, |text| directory.find_project(text).map(|found| found.slug.clone())),
+                display_value(&self.project, |text| resources.find_project(text).map(|found| found.slug.clone())),
             ),
             (t!(audit.in_environment), display_value(&self.environment, at)),
             (
                 t!(audit.at_cluster),
-                display_value(&self.cluster, |text| directory.find_cluster(text).map(|found| found.slug.clone())),
+                display_value(&self.cluster, |text| resources.find_cluster(text).map(|found| found.slug.clone())),
             ),
             (
                 t!(audit.of_request),
@@ -175,23 +175,23 @@ pub(crate) fn resolve_optional<T>(text: Option<&str>, find: impl FnOnce(&str) ->
 /// Resolves project, environment and cluster names to a target. Returns `None` if any of them is unknown.
 pub(crate) fn resolve_target(
     [in_project, in_environment, at_cluster]: [&Option<String>; 3],
-    directory: &Directory,
+    resources: &Resources,
 ) -> Option<Target> {
-    let project = resolve_optional(in_project.as_deref(), |text| resolve_project(text, directory))?;
+    let project = resolve_optional(in_project.as_deref(), |text| resolve_project(text, resources))?;
     let environment =
-        resolve_optional(in_environment.as_deref(), |text| resolve_environment(text, project, directory))?;
-    let cluster = resolve_optional(at_cluster.as_deref(), |text| resolve_cluster(text, directory))?;
+        resolve_optional(in_environment.as_deref(), |text| resolve_environment(text, project, resources))?;
+    let cluster = resolve_optional(at_cluster.as_deref(), |text| resolve_cluster(text, resources))?;
     Some(Target { project, environment, cluster })
 }
 
-fn resolve_project(text: &str, directory: &Directory) -> Option<ProjectId> {
-    directory.find_project(text).map(|project| project.id).or_else(|| text.parse().ok())
+fn resolve_project(text: &str, resources: &Resources) -> Option<ProjectId> {
+    resources.find_project(text).map(|project| project.id).or_else(|| text.parse().ok())
 }
 
-fn resolve_environment(text: &str, within: Option<ProjectId>, directory: &Directory) -> Option<EnvironmentId> {
-    let found = directory.find_environment(within, text).or_else(|| directory.find_environment_path(text));
+fn resolve_environment(text: &str, within: Option<ProjectId>, resources: &Resources) -> Option<EnvironmentId> {
+    let found = resources.find_environment(within, text).or_else(|| resources.find_environment_path(text));
     let found = found.or_else(|| {
-        let counting = matching_environments(text, directory).filter(|one| Some(one.project) == within);
+        let counting = matching_environments(text, resources).filter(|one| Some(one.project) == within);
         governance::support::names::only(&Vec::from_iter(counting))
     });
     // A deleted environment can only be found by its id.
@@ -199,8 +199,8 @@ fn resolve_environment(text: &str, within: Option<ProjectId>, directory: &Direct
     found.map(|environment| environment.id).or_else(id)
 }
 
-fn resolve_cluster(text: &str, directory: &Directory) -> Option<ClusterId> {
-    directory.find_cluster(text).map(|cluster| cluster.id).or_else(|| text.parse().ok())
+fn resolve_cluster(text: &str, resources: &Resources) -> Option<ClusterId> {
+    resources.find_cluster(text).map(|cluster| cluster.id).or_else(|| text.parse().ok())
 }
 
 async fn resolve_request(tx: &Tx, organization: OrganizationId, text: &str) -> Result<Option<RequestId>, Error> {

@@ -42,7 +42,7 @@ async fn build(
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;
     selection.timezone = facts::settings(&tx, caller.organization).await?.timezone;
-    let actions = facts::directory(&tx, caller.organization).await?.actions().clone();
+    let actions = facts::resources(&tx, caller.organization).await?.actions().clone();
     drop(tx);
     if selection.from.zip(selection.until).is_some_and(|(from, until)| from > until) {
         return Err(Error::field("from", t!(insights.from_after_until)));

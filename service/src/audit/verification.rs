@@ -14,7 +14,7 @@ use crate::store::audit::{self, ChainVerificationError, VerificationProgress, Ve
 use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use governance::audit::{Chain, Fault, Hash, SigningKey, TrustedKeys};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use governance::{Permission, Timestamp};
@@ -127,11 +127,11 @@ pub(super) async fn run_round(
 }
 
 async fn record_fault(tx: &Tx, system: &System, organization: OrganizationId, fault: &Fault) -> Result<(), Error> {
-    let Fault { sequence, kind, says } = fault.clone();
-    tracing::error!(%organization, sequence, fault = %kind, says, "the audit log failed its integrity check");
+    let Fault { sequence, kind, description } = fault.clone();
+    tracing::error!(%organization, sequence, fault = %kind, description, "the audit log failed its integrity check");
     repair_event_counter(tx, organization).await?;
-    let happening = Happening::AuditBroken { sequence, fault: kind, says };
-    record_as(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), happening).await
+    let detail = EventDetail::AuditBroken { sequence, fault: kind, description };
+    record_as(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), detail).await
 }
 
 struct RoundFindings {

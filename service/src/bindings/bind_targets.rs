@@ -6,7 +6,7 @@ use crate::store::database::idempotency::retry_on_conflict;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::TemplateId;
 use governance::policy::{ChangeSet, Place, Policy};
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::{Facts, Mode, Scope, Target};
 
 /// Binds a policy, at the level of its scope, wherever it would apply to one of the targets. If any binding needs approval,
@@ -22,7 +22,7 @@ pub async fn bind_targets(
     mode: Mode,
     reason: &ChangeReason,
     key: Option<&Idempotency>,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     bind_many(system, caller, &policy.to_string(), reason, key, |policy, facts| {
         Ok(ChangeSet::for_targets(policy, targets, mode, facts, || system.new_id()))
     })
@@ -39,21 +39,21 @@ pub async fn bind_named(
     mode: Mode,
     reason: &ChangeReason,
     key: Option<&Idempotency>,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     bind_many(system, caller, policy, reason, key, |policy, facts| {
-        let directory = &facts.directory;
+        let resources = &facts.resources;
         let find = |name: &String| match policy.template.scope {
-            Scope::Project => directory
+            Scope::Project => resources
                 .find_project(name)
                 .map(|one| Place::Project(one.id))
-                .ok_or_else(|| directory.project_lookup_error(name)),
-            Scope::Cluster => directory
+                .ok_or_else(|| resources.project_lookup_error(name)),
+            Scope::Cluster => resources
                 .find_cluster(name)
                 .map(|one| Place::Cluster(one.id))
-                .ok_or_else(|| directory.cluster_lookup_error(name)),
+                .ok_or_else(|| resources.cluster_lookup_error(name)),
             Scope::Environment | Scope::Organization => {
-                let found = directory.find_environment_path(name).map(|one| Place::Environment(one.id));
-                found.ok_or_else(|| directory.environment_path_lookup_error(name))
+                let found = resources.find_environment_path(name).map(|one| Place::Environment(one.id));
+                found.ok_or_else(|| resources.environment_path_lookup_error(name))
             }
         };
         let places = names.iter().map(find).collect::<Result<_, _>>().map_err(|why| Error::field("resources", why))?;
@@ -69,16 +69,16 @@ async fn bind_many(
     reason: &ChangeReason,
     key: Option<&Idempotency>,
     changes: impl Fn(&Policy, &Facts) -> Result<ChangeSet, Error> + Send + Sync,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     retry_on_conflict(key, || async {
         if let Some(earlier) = find_earlier(system, caller, key).await? {
             return Ok(earlier);
         }
-        let gated = change(system, caller, reason.clone(), key.map(|key| (key, system.new_id())), |facts| {
+        let outcome = change(system, caller, reason.clone(), key.map(|key| (key, system.new_id())), |facts| {
             let found = facts.policies.find(policy);
             changes(found.ok_or_else(|| Error::field("policy", facts.policies.lookup_error(policy)))?, facts)
         });
-        gated.await?.ok_or_else(|| Error::field("policy", t!(policies.nothing_to_bind)))
+        outcome.await?.ok_or_else(|| Error::field("policy", t!(policies.nothing_to_bind)))
     })
     .await
 }

@@ -14,11 +14,11 @@ use crate::store::organization::facts;
 use crate::store::{Tx, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::ids::{BindingId, RequestId, TemplateId};
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::payloads::payload::Payload;
 use governance::policy::{Change, ChangeSet};
 use governance::wire::directory::TokenScope;
-use governance::wire::policies::{BindBody, BindingView, Gated, PlaceBody};
+use governance::wire::policies::{BindBody, BindingView, ChangeOutcome, PlaceBody};
 use governance::{Facts, Mode, Permission, Place, Policy, Refusal, Timestamp};
 use uuid::Uuid;
 
@@ -66,7 +66,7 @@ pub async fn bind(
     body: &BindBody,
     reason: impl Into<ChangeReason>,
     key: Option<&Idempotency>,
-) -> Result<(BindingId, Gated), Error> {
+) -> Result<(BindingId, ChangeOutcome), Error> {
     let reason = &reason.into();
     retry_on_conflict(key, || async {
         let read = system.store.read().await?;
@@ -77,12 +77,12 @@ pub async fn bind(
         }
         drop(read);
         let id: BindingId = system.new_id();
-        let gated = change(system, caller, reason.clone(), key.map(|key| (key, id.0)), |facts| {
+        let outcome = change(system, caller, reason.clone(), key.map(|key| (key, id.0)), |facts| {
             let (policy, place) = resolve_policy_and_place(body, facts)?;
             Ok(Change::Bind { binding: id, policy: policy.id, version: policy.version, place, mode: body.mode }.into())
         })
         .await?;
-        Ok((id, gated.unwrap_or(Gated::Done { request: None })))
+        Ok((id, outcome.unwrap_or(ChangeOutcome::Done { request: None })))
     })
     .await
 }
@@ -95,9 +95,9 @@ async fn replay_earlier_bind(
     id: Uuid,
     facts: &Facts,
     now: Timestamp,
-) -> Result<(BindingId, Gated), Error> {
+) -> Result<(BindingId, ChangeOutcome), Error> {
     if facts.policies.bindings.iter().any(|binding| binding.id.0 == id) {
-        return Ok((BindingId(id), Gated::Done { request: None }));
+        return Ok((BindingId(id), ChangeOutcome::Done { request: None }));
     }
     let request = match requests::read(tx, caller.reader(), RequestId(id), now).await {
         Ok(request) => request,
@@ -110,7 +110,7 @@ async fn replay_earlier_bind(
     };
     let set: ChangeSet = json.read().or_internal()?;
     match set.changes.as_slice() {
-        [Change::Bind { binding, .. }] => Ok((*binding, Gated::from_request(&request))),
+        [Change::Bind { binding, .. }] => Ok((*binding, ChangeOutcome::from_request(&request))),
         _ => Err(Error::NotFound(t!(errors.binding))),
     }
 }
@@ -126,13 +126,13 @@ pub async fn set_mode(
     id: BindingId,
     mode: Mode,
     reason: impl Into<ChangeReason>,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     change_existing_binding(system, caller, reason.into(), Change::SetMode { binding: id, mode }, id).await
 }
 
 /// Removes a binding. Needs `policies.manage`.
 #[operation]
-pub async fn unbind(system: &System, caller: &Caller, id: BindingId, reason: &str) -> Result<Gated, Error> {
+pub async fn unbind(system: &System, caller: &Caller, id: BindingId, reason: &str) -> Result<ChangeOutcome, Error> {
     change_existing_binding(system, caller, reason.into(), Change::Unbind { binding: id }, id).await
 }
 
@@ -142,13 +142,13 @@ async fn change_existing_binding(
     reason: ChangeReason,
     binding_change: Change,
     id: BindingId,
-) -> Result<Gated, Error> {
-    let gated = change(system, caller, reason, None, |facts| {
+) -> Result<ChangeOutcome, Error> {
+    let outcome = change(system, caller, reason, None, |facts| {
         let exists = facts.policies.bindings.iter().any(|binding| binding.id == id);
         if exists { Ok(binding_change.into()) } else { Err(Error::NotFound(t!(errors.binding))) }
     })
     .await?;
-    Ok(gated.unwrap_or(Gated::Done { request: None }))
+    Ok(outcome.unwrap_or(ChangeOutcome::Done { request: None }))
 }
 
 fn resolve_policy_and_place<'a>(body: &BindBody, facts: &'a Facts) -> Result<(&'a Policy, Place), Error> {
@@ -156,27 +156,27 @@ fn resolve_policy_and_place<'a>(body: &BindBody, facts: &'a Facts) -> Result<(&'
         .policies
         .find(&body.policy)
         .ok_or_else(|| Error::field("policy", facts.policies.lookup_error(&body.policy)))?;
-    Ok((policy, resolve_place(&body.place(), &facts.directory)?))
+    Ok((policy, resolve_place(&body.place(), &facts.resources)?))
 }
 
-pub(crate) fn resolve_place(body: &PlaceBody, directory: &Directory) -> Result<Place, Error> {
+pub(crate) fn resolve_place(body: &PlaceBody, resources: &Resources) -> Result<Place, Error> {
     let given =
         |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
     let (project, environment, cluster) = (given(&body.project), given(&body.environment), given(&body.cluster));
     match (body.organization == Some(true), project, environment, cluster) {
         (true, None, None, None) => Ok(Place::Organization),
-        (false, Some(text), None, None) => directory
+        (false, Some(text), None, None) => resources
             .find_project(&text)
             .map(|project| Place::Project(project.id))
-            .ok_or_else(|| Error::field("project", directory.project_lookup_error(&text))),
-        (false, None, Some(text), None) => directory
+            .ok_or_else(|| Error::field("project", resources.project_lookup_error(&text))),
+        (false, None, Some(text), None) => resources
             .find_environment_path(&text)
             .map(|environment| Place::Environment(environment.id))
-            .ok_or_else(|| Error::field("environment", directory.environment_path_lookup_error(&text))),
-        (false, None, None, Some(text)) => directory
+            .ok_or_else(|| Error::field("environment", resources.environment_path_lookup_error(&text))),
+        (false, None, None, Some(text)) => resources
             .find_cluster(&text)
             .map(|cluster| Place::Cluster(cluster.id))
-            .ok_or_else(|| Error::field("cluster", directory.cluster_lookup_error(&text))),
+            .ok_or_else(|| Error::field("cluster", resources.cluster_lookup_error(&text))),
         _ => Err(Error::field("policy", t!(policies.needs_one_target))),
     }
 }

@@ -89,7 +89,7 @@ pub(super) async fn open_addition_request(
     let name = |id: &TokenId| Ref::new(id.0, names.get(id).cloned().unwrap_or_default());
     let token_refs = grant.tokens.iter().map(name).collect();
     let wider = NewSession { grant, length: session.ends_at - at };
-    let payload = SessionPayload::from_new_session(&wider, token_refs, &facts.directory);
+    let payload = SessionPayload::from_new_session(&wider, token_refs, &facts.resources);
     let payload = SessionPayload { purpose: Some(SessionPurpose::AddsTo { session: session.id }), ..payload };
     request::open(tx, system, caller, payload, reason, facts).await
 }

@@ -12,7 +12,7 @@ pub async fn can_freeze(system: &System, caller: &Caller, id: EnvironmentId) -> 
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let environment = facts.directory.environment(id).filter(|environment| environment.freeze.is_none());
+    let environment = facts.resources.environment(id).filter(|environment| environment.freeze.is_none());
     let targets = Vec::from_iter(environment.map(Target::for_environment));
     Ok(supplied_permission(&caller.actor(), Action::EnvironmentFreeze, &targets, &facts, system.now()).is_some())
 }

@@ -121,7 +121,7 @@ fn to_csv_row(session: &SessionView, roster: &Roster) -> [String; COLUMNS.len()]
         session.holder.name.clone(),
         email.unwrap_or_default(),
         state.to_owned(),
-        session.scope_says.clone(),
+        session.scope_description.clone(),
         session.actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", "),
         session.reason.clone(),
         session.bypassed.to_string(),

@@ -4,7 +4,7 @@ use crate::Caller;
 use crate::audit::filter::{resolve_optional, resolve_target, searchable_text};
 use crate::store::break_glass::{SessionCriteria, SessionStateFilter};
 use governance::break_glass::Session;
-use governance::organization::resources::{Directory, Target};
+use governance::organization::resources::{Resources, Target};
 use governance::support::names;
 use governance::wire::break_glass::SkippedView;
 use governance::{Facts, Place, Timestamp};
@@ -105,13 +105,13 @@ impl BreakGlassFilter {
             from: self.from,
             until: self.until,
         };
-        let target = resolve_target([&self.project, &self.environment, &self.cluster], &facts.directory)?;
+        let target = resolve_target([&self.project, &self.environment, &self.cluster], &facts.resources)?;
         // An environment already implies its project.
         let project = target.project.filter(|_| target.environment.is_none()).map(Place::Project);
         let places = [project, target.environment.map(Place::Environment), target.cluster.map(Place::Cluster)];
         Some(SessionSearch {
             criteria,
-            scopes: places.into_iter().flatten().map(|place| overlapping_places(place, &facts.directory)).collect(),
+            scopes: places.into_iter().flatten().map(|place| overlapping_places(place, &facts.resources)).collect(),
             text: resolve_optional(self.text.as_deref(), searchable_text)?.map(|text| names::search_key(&text)),
         })
     }
@@ -143,18 +143,18 @@ impl SessionSearch {
 }
 
 /// Returns the resources that overlap `place`. A session covers part of `place` if its scope contains one of them.
-fn overlapping_places(place: Place, directory: &Directory) -> BTreeSet<Place> {
+fn overlapping_places(place: Place, resources: &Resources) -> BTreeSet<Place> {
     let within =
-        directory.environments().map(Target::for_environment).filter(|target| place.contains_target(target, directory));
-    let targets = std::iter::once(place.target(directory)).chain(within);
-    targets.flat_map(|target| Place::for_target(&target, directory)).collect()
+        resources.environments().map(Target::for_environment).filter(|target| place.contains_target(target, resources));
+    let targets = std::iter::once(place.target(resources)).chain(within);
+    targets.flat_map(|target| Place::for_target(&target, resources)).collect()
 }
 
 fn contains_text(text: &str, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
     let holds = |whole: &str| names::search_key(whole).contains(text);
     holds(facts.roster.member_name(session.holder))
         || holds(&session.reason)
-        || holds(&session.grant.describe_scope(&facts.directory))
+        || holds(&session.grant.describe_scope(&facts.resources))
         || skipped.is_some_and(|skipped| {
             skipped.policies.iter().any(|policy| holds(&policy.name))
                 || skipped.freezes.iter().any(|freeze| holds(freeze))

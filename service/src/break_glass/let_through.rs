@@ -16,7 +16,7 @@ use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::timing::superseding::Cutoff;
 use governance::wire::break_glass::{AdditionBody, LetThroughBody, ScopeBody, StartBody};
 use governance::wire::requests::{RequestRef, RequestView};
-use governance::{Directory, Permission, Place, Request, Timestamp};
+use governance::{Permission, Place, Request, Resources, Timestamp};
 
 /// The caller's way to use break-glass on a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,17 +70,17 @@ pub(crate) async fn find_offer(
         reviewable: reviewers.any(|member| !Session::involves(member.id, &involved, &facts.roster)),
         session: session.map(|session| (session.id, request.is_within(session, facts))),
         has_tokens: session.is_some_and(|session| !session.grant.tokens.is_empty()),
-        start: narrowest_session(request, &facts.directory),
+        start: narrowest_session(request, &facts.resources),
         waits: request.skipped_waits(facts, now),
         ran_since: ran_since.map(|(id, number)| RequestRef { id, number }),
     }))
 }
 
-fn narrowest_session(request: &Request, directory: &Directory) -> StartBody {
+fn narrowest_session(request: &Request, resources: &Resources) -> StartBody {
     let mut grant = request.narrowest_grant();
     // A change of policies can affect a deleted target, which no session can name.
-    if !grant.scope.iter().all(|place| place.exists(directory)) {
-        let project = request.target.project.map(Place::Project).filter(|project| project.exists(directory));
+    if !grant.scope.iter().all(|place| place.exists(resources)) {
+        let project = request.target.project.map(Place::Project).filter(|project| project.exists(resources));
         grant.scope = [project.unwrap_or(Place::Organization)].into();
     }
     let mut scope = ScopeBody::default();

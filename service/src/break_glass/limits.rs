@@ -5,7 +5,7 @@ use crate::store::break_glass;
 use crate::store::organization::{facts, organizations};
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::wire::break_glass::LimitsBody;
 use governance::wire::directory::TokenScope;
 
@@ -38,8 +38,8 @@ pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> 
     let changes = describe_changes(&before, &after);
     if !changes.is_empty() {
         let name = organizations::load_view(&tx, caller.organization).await?.name;
-        let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, t!(subjects.organization, name), happening).await?;
+        let detail = EventDetail::OrganizationChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.organization, name), detail).await?;
     }
     tx.commit().await?;
     Ok(after)

@@ -39,7 +39,7 @@ pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Er
     };
     let own_tokens = tokens::usable_for_member(&tx, caller.organization, caller.member, now).await?;
     let (action, target, zone) = (Action::BreakGlassInitiate, Target::ORGANIZATION, facts.settings.timezone);
-    let resolution = resolve(&facts.policies, action, &target, &facts.directory, zone, now);
+    let resolution = resolve(&facts.policies, action, &target, &facts.resources, zone, now);
     let mut others = facts.roster.members().map(|member| member.id).filter(|id| *id != caller.member);
     let limits: &Limits = &facts.settings.break_glass;
     Ok(Readiness {

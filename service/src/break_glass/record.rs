@@ -58,7 +58,7 @@ fn validate(system: &System, body: &RecordBody, facts: &Facts) -> Result<(Sessio
     add_further_errors(&mut errors, stated.clone().map(drop));
     let stated = errors.or(()).and(stated)?;
     let session = NewSession { grant, length: TimeDelta::zero() };
-    let payload = SessionPayload::from_new_session(&session, Vec::new(), &facts.directory);
+    let payload = SessionPayload::from_new_session(&session, Vec::new(), &facts.resources);
     Ok((SessionPayload { purpose: Some(SessionPurpose::RecordedLater { stated }), ..payload }, reason))
 }
 
@@ -73,7 +73,7 @@ pub(super) async fn apply(
 ) -> Result<ActionResult, Error> {
     let (holder, origin) = (request.requester, (request.id, request.number));
     let step = Session::record_later(system.new_id(), grant, holder, origin, &request.reason, facts, system.now());
-    break_glass::insert_recorded(tx, organization, &step, stated, &facts.directory).await?;
+    break_glass::insert_recorded(tx, organization, &step, stated, &facts.resources).await?;
     outages::outdate_covered(tx, organization, request, &step.session.grant, facts, system.now()).await?;
     Ok(Ok(t!(break_glass.result_recorded).to_owned()))
 }

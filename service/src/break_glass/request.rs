@@ -25,9 +25,9 @@ pub(super) fn read_reason(errors: &mut FieldErrors, text: &str) -> String {
 
 /// Resolves the names of actions and targets. The grant has no tokens.
 pub(super) fn read_grant(errors: &mut FieldErrors, actions: &[String], scope: &ScopeBody, facts: &Facts) -> Grant {
-    let find = |text: &str| facts.directory.actions().find(text).map_err(|unknown| unknown.to_string());
+    let find = |text: &str| facts.resources.actions().find(text).map_err(|unknown| unknown.to_string());
     let actions = input::resolve_names(errors, "actions", actions, find);
-    let scope = scope.places(&facts.directory, t!(break_glass.whole_organization));
+    let scope = scope.places(&facts.resources, t!(break_glass.whole_organization));
     let scope = scope.map_err(|invalid| errors.0.extend(invalid.0)).unwrap_or_default();
     Grant { actions, scope, ..Grant::default() }
 }

@@ -64,7 +64,7 @@ pub(super) async fn open_start_request(
     let (new_session, token_refs, reason) = validate_start(tx, system, caller, body, &facts).await?;
     check_limits(tx, system, caller, &facts).await?;
     facts.settings.break_glass.check_step_up(caller.confirmed, system.now())?;
-    let payload = SessionPayload::from_new_session(&new_session, token_refs, &facts.directory);
+    let payload = SessionPayload::from_new_session(&new_session, token_refs, &facts.resources);
     request::open(tx, system, caller, payload, reason, facts).await
 }
 
@@ -174,7 +174,7 @@ pub(super) async fn activate(
         (request.id, request.number),
         &request.reason,
         (&past, limits),
-        &facts.directory,
+        &facts.resources,
         now,
     );
     break_glass::insert(tx, organization, &step).await?;

@@ -6,7 +6,7 @@ use crate::store::organization::facts;
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::break_glass::{OwedReview, ReviewUrgency};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{BreakGlassSessionId, FollowUpId, OrganizationId};
 
 /// Limit per round on expired sessions, on review reminders per organization, and on overdue follow-ups.
@@ -63,9 +63,9 @@ async fn send_review_reminder(
     };
     let Some(owed) = OwedReview::for_session(&stored.session, &limits, now) else { return Ok(()) };
     let due = owed.due;
-    let (happening, overdue) = match owed.urgency(now) {
-        ReviewUrgency::Overdue => (Happening::BreakGlassReviewOverdue { due }, true),
-        ReviewUrgency::DueSoon if stored.reminded_at.is_none() => (Happening::BreakGlassReviewDue { due }, false),
+    let (detail, overdue) = match owed.urgency(now) {
+        ReviewUrgency::Overdue => (EventDetail::BreakGlassReviewOverdue { due }, true),
+        ReviewUrgency::DueSoon if stored.reminded_at.is_none() => (EventDetail::BreakGlassReviewDue { due }, false),
         ReviewUrgency::DueSoon | ReviewUrgency::Owed => return Ok(()),
     };
     let tx = system.store.write().await?;
@@ -75,7 +75,7 @@ async fn send_review_reminder(
     if current != stored {
         return Ok(());
     }
-    let step = current.session.remind(happening, &facts.roster, facts.sessions.effective_now(now));
+    let step = current.session.remind(detail, &facts.roster, facts.sessions.effective_now(now));
     break_glass::record_review_notice(&tx, organization, &step, overdue, now).await?;
     tx.commit().await
 }

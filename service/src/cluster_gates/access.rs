@@ -69,20 +69,20 @@ pub(super) async fn idle_hint(step: &Enforcement<'_>) -> Result<Option<String>, 
 
 /// Returns the command for access under which a Helm release finishes, if repeating it can't help. `actions` are its own.
 pub(super) fn command_for(step: &Enforcement<'_>, release: &Release, actions: &[Action]) -> String {
-    let (cluster, directory) = (step.blank.cluster, &step.facts.directory);
+    let (cluster, resources) = (step.blank.cluster, &step.facts.resources);
     // After a failed try, any release can scale and delete.
     let further = actions.iter().chain(&[Action::ClusterScale, Action::ResourceDelete]);
     let further = BTreeSet::from_iter(further.filter(|action| **action != Action::ManifestApply));
     let allow = Vec::from_iter(further.into_iter().map(Action::key)).join(",");
     let whole_cluster = Target { cluster: Some(cluster), ..Target::ORGANIZATION };
-    let target = match Vec::from_iter(release.targets(cluster, directory))[..] {
+    let target = match Vec::from_iter(release.targets(cluster, resources))[..] {
         [only] if only.environment.is_some() => {
             let environment = Target { cluster: None, ..only };
-            let flag = format!("--environment {}", directory.name(&environment).replace(" / ", "/"));
-            let is_ambiguous = Access::locate(environment, directory).is_err();
-            if is_ambiguous { format!("{flag} --cluster {}", directory.name(&whole_cluster)) } else { flag }
+            let flag = format!("--environment {}", resources.name(&environment).replace(" / ", "/"));
+            let is_ambiguous = Access::locate(environment, resources).is_err();
+            if is_ambiguous { format!("{flag} --cluster {}", resources.name(&whole_cluster)) } else { flag }
         }
-        _ => format!("--cluster {}", directory.name(&whole_cluster)),
+        _ => format!("--cluster {}", resources.name(&whole_cluster)),
     };
     format!("countersign run --access 30m --action manifest.apply --allow {allow} {target} -- helm …")
 }
@@ -101,7 +101,7 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
                     != Gate::Allowed
         };
         hint = Some(if let Some(outside) = proposal.targets.iter().find(is_outside) {
-            t!(cluster_gate.access_elsewhere, number, target = step.facts.directory.name(outside))
+            t!(cluster_gate.access_elsewhere, number, target = step.facts.resources.name(outside))
         } else if let Some(action) = proposal.actions.iter().find(|action| !access.actions.contains(action)) {
             t!(cluster_gate.access_lacks_action, number, action)
         } else if let Some(policy) =

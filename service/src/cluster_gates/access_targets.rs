@@ -19,12 +19,12 @@ pub struct AccessTarget {
 pub async fn access_targets(system: &System, caller: &Caller) -> Result<Vec<AccessTarget>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let gated = directory.clusters().filter(|cluster| directory.gate(cluster.id).is_some());
-    let all = gated.flat_map(|cluster| directory.gate_targets(cluster.id));
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let gated = resources.clusters().filter(|cluster| resources.gate(cluster.id).is_some());
+    let all = gated.flat_map(|cluster| resources.gate_targets(cluster.id));
     let describe = |target| {
-        let target = Access::locate(target, &directory).ok()?;
-        Some(AccessTarget { cluster: target.cluster?, environment: target.environment, name: directory.name(&target) })
+        let target = Access::locate(target, &resources).ok()?;
+        Some(AccessTarget { cluster: target.cluster?, environment: target.environment, name: resources.name(&target) })
     };
     let mut targets: Vec<AccessTarget> = all.filter_map(describe).collect();
     targets.sort_by_cached_key(|target| {

@@ -7,7 +7,7 @@ use admission::SecretKey;
 use chrono::TimeDelta;
 use governance::Facts;
 use governance::ids::{ClusterId, OrganizationId};
-use governance::organization::resources::GateSettings;
+use governance::organization::resources::ClusterGateSettings;
 use governance::support::visible::one_line;
 
 /// The last call is recorded at most this often.
@@ -19,7 +19,7 @@ const KEY_OVERLAP: TimeDelta = TimeDelta::minutes(10);
 #[derive(Clone)]
 pub struct GateCaller {
     pub(super) row: GateRow,
-    pub(super) settings: GateSettings,
+    pub(super) settings: ClusterGateSettings,
     pub(super) facts: Facts,
 }
 
@@ -55,7 +55,7 @@ pub async fn authenticate(
         let is_valid = |row: &GateRow| row.key == key || row.previous_key_until.is_none_or(|until| now < until);
         let Some(row) = cluster_gates::find_by_key(&tx, key).await?.filter(is_valid) else { continue };
         let facts = facts::load(&tx, OrganizationId(row.organization_id)).await?;
-        let settings = facts.directory.gate(ClusterId(row.cluster_id));
+        let settings = facts.resources.gate(ClusterId(row.cluster_id));
         if let Some(settings) = settings.filter(|settings| is_token || !settings.require_token).cloned() {
             let gate = GateCaller { row, settings, facts };
             // Reading goes on without it, so the gate still answers while the database is full.

@@ -4,10 +4,10 @@ use crate::policies::ChangeReason;
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ClusterId;
-use governance::organization::resources::GateSettings;
+use governance::organization::resources::ClusterGateSettings;
 use governance::policy::Change;
 use governance::wire::cluster_gates::ClusterGateInput;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 
 /// Changes the settings that `input` names. Needs `policies.manage`.
 #[operation]
@@ -17,7 +17,7 @@ pub async fn update(
     id: ClusterId,
     input: ClusterGateInput,
     reason: &str,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     edit(system, caller, id, reason, |_, facts| Ok(input.apply_to(id, facts)?)).await
 }
 
@@ -26,13 +26,13 @@ pub(crate) async fn edit(
     caller: &Caller,
     id: ClusterId,
     reason: &str,
-    edit: impl FnOnce(&GateSettings, &Facts) -> Result<GateSettings, Error>,
-) -> Result<Gated, Error> {
+    edit: impl FnOnce(&ClusterGateSettings, &Facts) -> Result<ClusterGateSettings, Error>,
+) -> Result<ChangeOutcome, Error> {
     let prepare = |facts: &Facts| {
-        facts.directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-        let current = facts.directory.gate(id).cloned().unwrap_or_default();
+        facts.resources.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+        let current = facts.resources.gate(id).cloned().unwrap_or_default();
         Ok(Change::SetGate { cluster: id, base: current.digest(), settings: edit(&current, facts)? }.into())
     };
-    let gated = crate::policies::change::change(system, caller, ChangeReason::from(reason), None, prepare).await?;
-    Ok(gated.unwrap_or(Gated::Done { request: None }))
+    let outcome = crate::policies::change::change(system, caller, ChangeReason::from(reason), None, prepare).await?;
+    Ok(outcome.unwrap_or(ChangeOutcome::Done { request: None }))
 }

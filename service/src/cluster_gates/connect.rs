@@ -7,9 +7,9 @@ use crate::{Caller, Error, System};
 use admission::{Configuration, Endpoint};
 use governance::Permission;
 use governance::ids::ClusterId;
-use governance::organization::resources::{GateMode, GateSettings};
+use governance::organization::resources::{ClusterGateMode, ClusterGateSettings};
 use governance::wire::cluster_gates::{ConnectionBody, ConnectionView};
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 
 /// Makes the gate observe or enforce with its tolerances, and returns its configuration unless that needs approval
 /// first. It never weakens the mode. Needs `policies.manage`.
@@ -20,13 +20,13 @@ pub async fn connect(
     id: ClusterId,
     body: &ConnectionBody,
 ) -> Result<ConnectionView, Error> {
-    let at_least = if body.enforce { GateMode::Enforce } else { GateMode::Observe };
+    let at_least = if body.enforce { ClusterGateMode::Enforce } else { ClusterGateMode::Observe };
     let change = edit(system, caller, id, &body.reason, |current, _| {
         endpoint(system, &body.gate_url, &body.ca_certificate)?;
-        Ok(GateSettings { mode: current.mode.max(at_least), ..current.clone() }.with_tolerances())
+        Ok(ClusterGateSettings { mode: current.mode.max(at_least), ..current.clone() }.with_tolerances())
     })
     .await?;
-    if let Gated::Pending { .. } = change {
+    if let ChangeOutcome::Pending { .. } = change {
         return Ok(ConnectionView { change, mode: at_least, configuration: None, token: None });
     }
     Ok(ConnectionView { change, ..configuration(system, caller, id, &body.gate_url, &body.ca_certificate).await? })
@@ -47,11 +47,11 @@ pub async fn configuration(
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let row = cluster_gates::find(&tx, caller.organization, id).await?;
-    let (settings, row) = facts.directory.gate(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
+    let (settings, row) = facts.resources.gate(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
     let url_key = if settings.require_token { id.to_string() } else { row.key.clone() };
     let endpoint = endpoint(system, gate_url, ca_certificate)?;
     Ok(ConnectionView {
-        change: Gated::Done { request: None },
+        change: ChangeOutcome::Done { request: None },
         mode: settings.mode,
         configuration: Some(Configuration::new(settings, id, &facts).to_yaml(&endpoint, &row.key, &url_key)),
         token: settings.require_token.then_some(row.key),

@@ -119,7 +119,7 @@ pub(super) async fn read(
 
 impl ReadDraft {
     pub fn access_scope(&self, facts: &Facts) -> AccessScope {
-        current_access_scope(Action::ManifestApply, &Vec::from_iter(self.proposal.targets.clone()), &facts.directory)
+        current_access_scope(Action::ManifestApply, &Vec::from_iter(self.proposal.targets.clone()), &facts.resources)
     }
 }
 

@@ -85,7 +85,7 @@ pub(super) async fn enforce(system: &System, gate: &GateCaller, asked: &Protecte
 /// Whether a freeze by hand holds that the permit's request didn't bypass. A schedule that closes lets a running
 /// command finish.
 pub(super) fn is_frozen(decision: &GateDecision, is_break_glass: bool) -> bool {
-    let bypassed = decision.bypass.iter().flat_map(|bypass| &bypass.freezes);
+    let bypassed = decision.bypass.iter().flat_map(|bypass| &bypass.skipped);
     !is_break_glass && bypassed.chain(&decision.violations).any(|violation| violation.schedule.is_none())
 }
 
@@ -173,7 +173,7 @@ impl Enforcement<'_> {
     /// Returns the earliest claim whose request can still cover a change.
     pub(super) fn earliest_run(&self) -> Timestamp {
         let since = self.now - TOOL_PERMIT_TTL;
-        self.facts.directory.restore().map_or(since, |restore| since.max(restore.at))
+        self.facts.resources.restore().map_or(since, |restore| since.max(restore.at))
     }
 
     pub(super) fn is_live(&self, permit: &Permit) -> bool {

@@ -6,7 +6,7 @@ use crate::store::cluster_gates::releases;
 use crate::store::organization::facts;
 use crate::{Error, System};
 use admission::{ObjectRef, Release};
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 
 /// Returns whether a permitted change of `holder` waits for `object` to report its end.
 pub(super) async fn awaits_report(
@@ -32,7 +32,7 @@ pub(super) async fn record_end(
 ) -> Result<(), Error> {
     record_report(system, gate, object, holder, succeeded).await?;
     let is_observed =
-        gate.settings.mode == GateMode::Observe && !gate.settings.exempt_namespaces.contains(&object.namespace);
+        gate.settings.mode == ClusterGateMode::Observe && !gate.settings.exempt_namespaces.contains(&object.namespace);
     let Some(release) = release.filter(|_| is_observed) else { return Ok(()) };
     let tx = system.store.write_in(gate.organization()).await?;
     facts::load_for_change(&tx, gate.organization()).await?;

@@ -24,7 +24,7 @@ pub(super) async fn decide_sync_hook(
     targets: &BTreeSet<Target>,
 ) -> Result<Answer, Error> {
     let (tx, now) = (system.store.read().await?, system.now());
-    for (cluster, settings) in gate.facts.directory.sync_gates() {
+    for (cluster, settings) in gate.facts.resources.sync_gates() {
         let application = ArgoCdAccounts::for_gate(settings).application_key(application);
         for (permit, _) in changes::find_unreported(&tx, cluster, application).await? {
             let request = requests::read(&tx, Reader::system(permit.organization), permit.id, now).await?;
@@ -84,7 +84,7 @@ pub(super) async fn passes_as_release_hook(
             !permit.is_access() || change.actions.is_subset(&access::load(&tx, permit.id).await?.actions);
         // A pipeline's request names only its environment. Its release was checked for further targets.
         let is_reached = |target: &Target| match permit.stage {
-            Stage::Run => release.targets(gate.cluster(), &facts.directory).contains(target),
+            Stage::Run => release.targets(gate.cluster(), &facts.resources).contains(target),
             _ => request.has_target(target),
         };
         let is_covered = is_unfrozen

@@ -227,7 +227,7 @@ pub(super) fn missing_policy<'a>(
     targets: &BTreeSet<Target>,
     facts: &Facts,
 ) -> Option<&'a str> {
-    let scope = current_access_scope(Action::ManifestApply, &Vec::from_iter(targets.iter().copied()), &facts.directory);
+    let scope = current_access_scope(Action::ManifestApply, &Vec::from_iter(targets.iter().copied()), &facts.resources);
     let mut needed = needed.enforced().map(|matched| &matched.policy);
     let missing = needed.find(|policy| !request.has_policy_within(policy.id, &scope, &facts.roster));
     missing.map(|policy| policy.template.name.as_str())

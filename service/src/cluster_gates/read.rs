@@ -77,8 +77,8 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
 
 /// Whether the review's user can be the Argo CD of another cluster. Without a gate there, no sync could cover its hooks.
 fn can_be_remote(review: &Review, cluster: ClusterId, facts: &Facts) -> bool {
-    facts.directory.gate(cluster).is_some_and(|gate| gate.sees_hooks() && gate.trusts(review.user(), review.groups()))
-        && facts.directory.sync_gates().any(|(other, _)| other != cluster)
+    facts.resources.gate(cluster).is_some_and(|gate| gate.sees_hooks() && gate.trusts(review.user(), review.groups()))
+        && facts.resources.sync_gates().any(|(other, _)| other != cluster)
 }
 
 fn invalid(error: InvalidReview) -> Error {

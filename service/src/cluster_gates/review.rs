@@ -11,7 +11,7 @@ use admission::{Answer, Change, Classified, Obstacle, Proposal, Review, Tool};
 use chrono::TimeDelta;
 use governance::event::Actor;
 use governance::gate::{Gate, GateDecision, Proposed, is_guarded};
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::payloads::danger::Assessment;
 use governance::support::visible::{cut, sanitize};
 use governance::timing::options::RequestOptions;
@@ -30,7 +30,7 @@ const BYSTANDER_INTERVAL: TimeDelta = TimeDelta::minutes(10);
 pub async fn review(system: &System, gate: &GateCaller, body: Vec<u8>) -> Result<Value, Error> {
     let ReadReview { review, classified, memory } = read_review(system, gate, body).await?;
     let answer = match classified {
-        _ if gate.settings.mode == GateMode::Off => Ok(allow()),
+        _ if gate.settings.mode == ClusterGateMode::Off => Ok(allow()),
         Classified::Exempt => Ok(allow()),
         Classified::Finished { object, succeeded, release } => {
             let holder = holder(review.user(), None);
@@ -41,11 +41,11 @@ pub async fn review(system: &System, gate: &GateCaller, body: Vec<u8>) -> Result
     Ok(review.respond(answer.unwrap_or_else(|error| {
         let id = error.log("failed to decide an admission review");
         match gate.settings.mode {
-            GateMode::Enforce if matches!(error, Error::Busy) => {
+            ClusterGateMode::Enforce if matches!(error, Error::Busy) => {
                 Answer::Deny { message: Obstacle::Busy.message().to_owned() }
             }
-            GateMode::Enforce => Answer::Deny { message: t!(cluster_gate.failed, id) },
-            GateMode::Observe | GateMode::Off => allow(),
+            ClusterGateMode::Enforce => Answer::Deny { message: t!(cluster_gate.failed, id) },
+            ClusterGateMode::Observe | ClusterGateMode::Off => allow(),
         }
     })))
 }
@@ -86,13 +86,13 @@ async fn decide(
     if is_trusted || settings.exempt_namespaces.contains(&change.object.namespace) {
         return Ok(allow());
     }
-    let (now, (targets, obstacle)) = (system.now(), change.targets(gate.cluster(), &facts.directory));
+    let (now, (targets, obstacle)) = (system.now(), change.targets(gate.cluster(), &facts.resources));
     // Most changes end here, before anything reads their content.
     let at_worst = ask_policies(facts, Actor::System, &change.possible_actions(), &targets, Assessment::NOT_READ, now);
     if at_worst.gate == Gate::Allowed && at_worst.matched.is_empty() && at_worst.observed_closures.is_empty() {
         return record_unprotected(system, gate, review, &change, &targets).await.map(|()| allow());
     }
-    let would_deny = settings.mode == GateMode::Enforce && at_worst.gate != Gate::Allowed;
+    let would_deny = settings.mode == ClusterGateMode::Enforce && at_worst.gate != Gate::Allowed;
     if let Some(Tool::SyncHook { application }) = &change.tool {
         return if would_deny {
             hooks::decide_sync_hook(system, gate, review.user(), application, &change, &targets).await
@@ -126,7 +126,7 @@ async fn decide(
         let history = releases::parse_history(history.as_deref())?;
         let change = change.with_history(&history, &releases::parse_hotfixes(hotfixes)?);
         // A release can delete objects in further namespaces.
-        let targets = change.release().map_or(targets, |release| release.targets(cluster, &known.directory));
+        let targets = change.release().map_or(targets, |release| release.targets(cluster, &known.resources));
         let proposal = Proposal::new(&change, targets, &history);
         let summary = proposal.summary();
         Ok::<_, Error>((change, history, proposal, summary))
@@ -139,7 +139,7 @@ async fn decide(
     // A release needs a permit even if it needs no approval, or a policy could deny one of its objects halfway. So
     // does a sync, for its hooks.
     let needs_permit = (change.release().is_some() || is_sync) && at_worst.gate != Gate::Allowed && requester.is_some();
-    let is_enforced = settings.mode == GateMode::Enforce && (is_protected || needs_permit);
+    let is_enforced = settings.mode == ClusterGateMode::Enforce && (is_protected || needs_permit);
     if change.is_dry_run || !is_enforced {
         if !is_protected && decision.matched.is_empty() && decision.observed_closures.is_empty() {
             return record_unprotected(system, gate, review, &change, &proposal.targets).await.map(|()| allow());
@@ -186,13 +186,13 @@ async fn record_unprotected(
     targets: &BTreeSet<Target>,
 ) -> Result<(), Error> {
     let GateCaller { settings, facts, .. } = gate;
-    if settings.mode == GateMode::Enforce && settings.has_tolerances {
+    if settings.mode == ClusterGateMode::Enforce && settings.has_tolerances {
         return way_back::prepare_unprotected(system, gate, &holder(review.user(), None), change).await;
     }
     let fails_closed = || {
         !settings.has_tolerances || change.is_application() || targets.iter().any(|target| is_guarded(facts, target))
     };
-    if settings.mode != GateMode::Observe
+    if settings.mode != ClusterGateMode::Observe
         || change.is_dry_run
         || settings.trusts(review.user(), review.groups())
         || !fails_closed()

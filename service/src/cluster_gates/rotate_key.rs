@@ -5,7 +5,7 @@ use crate::store::cluster_gates::{self, GateRow};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, secret};
 use governance::Permission;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::ClusterId;
 
 /// Gives the gate a new key. The one that the cluster uses stays valid until shortly after its first call with the new
@@ -14,14 +14,14 @@ use governance::ids::ClusterId;
 pub async fn rotate_key(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
+    let resources = facts::resources(&tx, caller.organization).await?;
     let row = cluster_gates::find(&tx, caller.organization, id).await?;
-    let (cluster, row) = directory.cluster(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
+    let (cluster, row) = resources.cluster(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
     let still_in_use = row.previous_key.clone().filter(|_| row.previous_key_until.is_none());
     let previous_key = Some(still_in_use.unwrap_or_else(|| row.key.clone()));
     cluster_gates::update(&tx, GateRow { key: secret::random(), previous_key, previous_key_until: None, ..row })
         .await?;
-    let happening = Happening::ClusterGateChanged { change: t!(cluster_gate.key_replaced).to_owned() };
-    events::record(&tx, system, caller, EventSubject::for_cluster(cluster), happening).await?;
+    let detail = EventDetail::ClusterGateChanged { change: t!(cluster_gate.key_replaced).to_owned() };
+    events::record(&tx, system, caller, EventSubject::for_cluster(cluster), detail).await?;
     tx.commit().await
 }

@@ -110,7 +110,7 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
     let Enforcement { asked, facts, blank, now, .. } = run.step;
     let number = request.number;
     let plan = SyncPlan::new(&asked.change, run.manifest, request.assessment.doubt.is_none());
-    let Some(targets) = plan.targets(blank.cluster, &facts.directory) else { return Ok(RunVerdict::UNRELATED) };
+    let Some(targets) = plan.targets(blank.cluster, &facts.resources) else { return Ok(RunVerdict::UNRELATED) };
     let actor = Actor::member(asked.member);
     let actions = Vec::from_iter(asked.proposal.actions.iter().copied().filter(SyncCommand::covers));
     let ask = |assessment| ask_policies(facts, actor, &actions, &targets, assessment, *now);
@@ -119,7 +119,7 @@ async fn try_sync(run: &Run<'_>, request: &Request) -> Result<RunVerdict, Error>
     let named = request.target.environment;
     let is_other = |target: &&Target| named.is_some() && target.environment.is_some() && target.environment != named;
     if let Some(other) = targets.iter().find(is_other) {
-        let other = facts.directory.name(other);
+        let other = facts.resources.name(other);
         return Ok(RunVerdict::denied(t!(cluster_gate.sync_elsewhere, number, target = request.target_name, other)));
     }
     let is_own_application = named.is_none() || targets.iter().any(|target| target.environment == named);

@@ -94,7 +94,7 @@ impl Run<'_> {
 
     /// Starts the release under the run's permit. Its objects then pass as those of any approved release.
     async fn try_release(&self, release: &Release) -> Result<RunVerdict, Error> {
-        let (step, asked, directory) = (self.step, self.step.asked, &self.step.facts.directory);
+        let (step, asked, resources) = (self.step, self.step.asked, &self.step.facts.resources);
         let positions = match release.coverage_by(self.manifest) {
             RunCoverage::Unlisted => return Ok(RunVerdict::UNRELATED),
             RunCoverage::Differs(difference) => Err(difference),
@@ -132,10 +132,10 @@ impl Run<'_> {
             Ok(release) => release,
             Err(object) => return Ok(RunVerdict::denied(t!(cluster_gate.run_removes_unseen, object, number))),
         };
-        let (terms, targets) = (manifests::terms(&release, &request), release.targets(step.blank.cluster, directory));
+        let (terms, targets) = (manifests::terms(&release, &request), release.targets(step.blank.cluster, resources));
         let actor = Actor::member(asked.member);
         let needed = ask_policies(step.facts, actor, &terms.actions, &targets, terms.assessment, step.now);
-        let own = directory.namespace_target(step.blank.cluster, &release.namespace).environment;
+        let own = resources.namespace_target(step.blank.cluster, &release.namespace).environment;
         let names_namespace = (own.is_some() && own == request.target.environment) || release.names_namespaces();
         if let Some(refusal) = self.refuse(&request, &targets, &needed, names_namespace) {
             return Ok(match refusal {
@@ -213,7 +213,7 @@ impl Run<'_> {
         let is_in_session = |id| {
             let (session, targets) =
                 (facts.sessions.find_usable(id, &facts.roster, self.step.now), Vec::from_iter(targets.clone()));
-            session.is_some_and(|session| session.grant.covers(request.action, &targets, &facts.directory))
+            session.is_some_and(|session| session.grant.covers(request.action, &targets, &facts.resources))
         };
         if !targets.iter().all(is_reached) || !request.session.is_none_or(is_in_session) {
             return Some(RunVerdict::denied(t!(cluster_gate.run_elsewhere, number, target = request.target_name)));

@@ -18,8 +18,8 @@ pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<Clu
     let tx = system.store.read().await?;
     let can_manage = tx.permissions(caller).await?.contains(&Permission::PoliciesManage);
     let facts = facts::load(&tx, caller.organization).await?;
-    facts.directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-    let settings = facts.directory.gate(id).cloned().unwrap_or_default();
+    facts.resources.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+    let settings = facts.resources.gate(id).cloned().unwrap_or_default();
     let row = cluster_gates::find(&tx, caller.organization, id).await?.filter(|row| row.last_seen_at.is_some());
     let seen = if can_manage { users::list(&tx, id).await? } else { Vec::new() };
     let describe = |user: gate_users::Model| ObservedUser {

@@ -58,7 +58,7 @@ pub async fn show_draft(system: &System, caller: &Caller, id: RequestId) -> Resu
         ask_policies(&facts, actor, &proposal.actions, &proposal.targets, summary.assessment(), system.now());
     Ok(Some(DraftView {
         id,
-        target: facts.directory.name(&proposal.target()),
+        target: facts.resources.name(&proposal.target()),
         requester: Ref::new(permit.member.0, facts.roster.member_name(permit.member)),
         payload: proposal.payload(),
         actions: proposal.actions,

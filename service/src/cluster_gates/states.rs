@@ -5,14 +5,14 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use admission::{Configuration, Outdated};
 use governance::ids::ClusterId;
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::wire::directory::TokenScope;
 use std::collections::BTreeMap;
 
 /// The default is the state of a gate that was never turned on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct GateState {
-    pub mode: GateMode,
+    pub mode: ClusterGateMode,
     pub has_called: bool,
     /// Whether the last call came through a configuration for other settings or an earlier key.
     pub has_old_settings: bool,
@@ -32,7 +32,7 @@ pub async fn states(system: &System, caller: &Caller) -> Result<BTreeMap<Cluster
     let facts = facts::load(&tx, caller.organization).await?;
     let describe = |row: cluster_gates::GateRow| {
         let (id, has_called) = (ClusterId(row.cluster_id), row.last_seen_at.is_some());
-        let settings = facts.directory.gate(id)?;
+        let settings = facts.resources.gate(id)?;
         let outdated =
             Configuration::new(settings, id, &facts).compare(&row.key, &row.last_revision).filter(|_| has_called);
         let state = GateState {

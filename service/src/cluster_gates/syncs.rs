@@ -83,7 +83,7 @@ pub(super) async fn find_twin(
         };
         if permit.stage.is_draft() && is_automatic {
             let targets = Vec::from_iter(step.asked.proposal.targets.iter().copied());
-            let scope = current_access_scope(Action::ClusterSync, &targets, &step.facts.directory);
+            let scope = current_access_scope(Action::ClusterSync, &targets, &step.facts.resources);
             let is_hidden = permit.member != step.blank.member && limit.is_some_and(|limit| limit.hides(&scope));
             return Ok(Some(deny(&t!(cluster_gate.sync_is_drafted, name), is_hidden)));
         } else if permit.stage != Stage::Requested {

@@ -67,8 +67,8 @@ async fn load(
     let analyze = move || {
         let mut analysis = ProtectionAnalysis::new(&analyzed, now);
         let items = match targets {
-            Targets::All => CoverageItem::all_weakest(&compared, &analyzed.directory, &mut analysis),
-            Targets::Clusters => CoverageItem::weakest_on_clusters(&compared, &analyzed.directory, &mut analysis),
+            Targets::All => CoverageItem::all_weakest(&compared, &analyzed.resources, &mut analysis),
+            Targets::Clusters => CoverageItem::weakest_on_clusters(&compared, &analyzed.resources, &mut analysis),
         };
         (Items::from(items), analysis.valid_until())
     };

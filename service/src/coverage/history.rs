@@ -18,7 +18,7 @@ pub async fn history(
 ) -> Result<Page<EventView>, Error> {
     let before = seek.parse_cursor()?;
     let (tx, facts) = begin_read(system, caller).await?;
-    if !place.exists(&facts.directory) {
+    if !place.exists(&facts.resources) {
         return Err(Error::NotFound(place.scope().word()));
     }
     let mut items = log::for_place(&tx, caller.organization, place, &facts, before, seek.limit() + 1).await?;

@@ -27,30 +27,30 @@ pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> 
     let (tx, facts) = begin_read(system, caller).await?;
     let action = find_action(filter.action.as_deref(), &facts)?;
     let facts = facts::add_deleted_for(&tx, caller.organization, action, facts).await?;
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let find_project = |text: &str| {
-        directory.find_project(text).ok_or_else(|| Error::field("project", directory.project_lookup_error(text)))
+        resources.find_project(text).ok_or_else(|| Error::field("project", resources.project_lookup_error(text)))
     };
     let find_cluster = |text: &str| {
-        directory.find_cluster(text).ok_or_else(|| Error::field("cluster", directory.cluster_lookup_error(text)))
+        resources.find_cluster(text).ok_or_else(|| Error::field("cluster", resources.cluster_lookup_error(text)))
     };
     let project = filter.project.as_deref().map(find_project).transpose()?.map(|project| project.id);
     let cluster = filter.cluster.as_deref().map(find_cluster).transpose()?.map(|cluster| cluster.id);
     let environments = filter
         .environment
         .as_deref()
-        .map(|text| (text, BTreeSet::from_iter(matching_environments(text, directory).map(|one| one.id))));
+        .map(|text| (text, BTreeSet::from_iter(matching_environments(text, resources).map(|one| one.id))));
     if let Some((text, named)) = &environments
         && !named
             .iter()
-            .filter_map(|id| directory.environment(*id))
+            .filter_map(|id| resources.environment(*id))
             .any(|one| project.is_none_or(|id| id == one.project))
     {
-        return Err(Error::field("environment", directory.environment_lookup_error(project, text)));
+        return Err(Error::field("environment", resources.environment_lookup_error(project, text)));
     }
     let is_wanted = |target: &Target| {
         project.is_none_or(|id| target.project == Some(id))
-            && cluster.is_none_or(|id| directory.cluster_of(target) == Some(id))
+            && cluster.is_none_or(|id| resources.cluster_of(target) == Some(id))
             && environments.as_ref().is_none_or(|(_, named)| target.environment.is_some_and(|id| named.contains(&id)))
     };
     let all = cache::items(system, caller, &facts, &[action]).await?;

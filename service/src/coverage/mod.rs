@@ -46,7 +46,7 @@ async fn begin_read(system: &System, caller: &Caller) -> Result<(Tx, Facts), Err
 
 /// Defaults to `release.deploy`.
 fn find_action(key: Option<&str>, facts: &Facts) -> Result<Action, Error> {
-    let find = |key| facts.directory.actions().find(key).map_err(|error| Error::field("action", error.to_string()));
+    let find = |key| facts.resources.actions().find(key).map_err(|error| Error::field("action", error.to_string()));
     key.map_or(Ok(Action::ReleaseDeploy), find)
 }
 
@@ -57,7 +57,7 @@ fn shown_actions(chosen: Action) -> Vec<Action> {
 
 /// Returns the actions to show for clusters: `manifest.apply` and the critical ones, if the chosen one can't target a cluster.
 fn actions_for_clusters(chosen: Action, facts: &Facts) -> Vec<Action> {
-    let for_clusters = || facts.directory.actions().all().filter(|own| own.targets.contains(&Scope::Cluster));
+    let for_clusters = || facts.resources.actions().all().filter(|own| own.targets.contains(&Scope::Cluster));
     if for_clusters().any(|own| own.action == chosen) {
         return vec![chosen];
     }

@@ -55,7 +55,7 @@ pub async fn binding_options(
     }
     let gaps =
         Vec::from_iter(targets.iter().filter(|(_, item)| item.is_gap_in_production()).map(|(target, _)| *target));
-    let nameless = gaps.iter().filter(|target| facts.directory.environment_name(target).is_none());
+    let nameless = gaps.iter().filter(|target| facts.resources.environment_name(target).is_none());
     let hosts_of_production = nameless.filter_map(|target| target.cluster).collect();
     let analyze = move || BindingOptions {
         action,

@@ -40,7 +40,7 @@ pub struct Release {
 pub async fn releases(system: &System, caller: &Caller, id: EnvironmentId) -> Result<Vec<Release>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let (tx, facts) = begin_read(system, caller).await?;
-    let project = facts.directory.environment(id).ok_or(Error::NotFound("environment"))?.project;
+    let project = facts.resources.environment(id).ok_or(Error::NotFound("environment"))?.project;
     // A later release can be one that the caller can't read.
     let hides_some = caller.reader().limit(&tx).await?.is_some_and(|limit| limit.hides_resource(project.into()));
     let now = system.now();
@@ -103,7 +103,7 @@ fn progress(request: &Request, caller: &Caller, facts: &Facts) -> Option<Request
 impl Release {
     fn new(id: RequestId, label: Label, state: StateName, since: Timestamp, facts: &Facts) -> Self {
         let Label { number, is_rollback, reason, project, images, artifact, leg } = label;
-        let project = project.and_then(|id| facts.directory.project(id)).map(|project| project.slug.as_str());
+        let project = project.and_then(|id| facts.resources.project(id)).map(|project| project.slug.as_str());
         let version = images.unwrap_or_default().version(artifact.as_deref(), project);
         Self { id, number, is_rollback, reason, version, leg, state, since, progress: None, is_latest: false }
     }

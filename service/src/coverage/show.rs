@@ -38,7 +38,7 @@ pub struct PlaceCoverage {
 pub struct PlaceBinding {
     pub binding: BindingView,
     /// The policy in one sentence.
-    pub says: String,
+    pub description: String,
     /// Whether any request can match the policy through this binding.
     pub can_apply: bool,
 }
@@ -46,16 +46,16 @@ pub struct PlaceBinding {
 #[operation]
 pub async fn show(system: &System, caller: &Caller, place: Place) -> Result<PlaceCoverage, Error> {
     let (tx, mut facts) = begin_read(system, caller).await?;
-    if !place.exists(&facts.directory) {
+    if !place.exists(&facts.resources) {
         return Err(Error::NotFound(place.scope().word()));
     }
     if let Place::Project(_) = place {
         facts = facts::add_deleted_for(&tx, caller.organization, Action::ProjectDelete, facts).await?;
     }
-    let environment = Vec::from_iter(place.target(&facts.directory).environment);
+    let environment = Vec::from_iter(place.target(&facts.resources).environment);
     let last_deployed =
         deployments::latest(&tx, caller.reader(), &environment, system.now()).await?.into_values().next();
-    let target = place.target(&facts.directory);
+    let target = place.target(&facts.resources);
     let resource = target.project.map(Resource::from).or(target.cluster.map(Resource::from));
     let hides_requests =
         caller.reader().limit(&tx).await?.zip(resource).is_some_and(|(limit, one)| limit.hides_resource(one));
@@ -69,10 +69,10 @@ pub async fn show(system: &System, caller: &Caller, place: Place) -> Result<Plac
 }
 
 fn analyze(place: Place, facts: &Facts, now: Timestamp) -> PlaceCoverage {
-    let (directory, mut analysis) = (&facts.directory, ProtectionAnalysis::new(facts, now));
-    let target = place.target(directory);
+    let (resources, mut analysis) = (&facts.resources, ProtectionAnalysis::new(facts, now));
+    let target = place.target(resources);
     let valid =
-        directory.actions().all().map(|own| own.action).filter(|action| directory.check(*action, &target).is_ok());
+        resources.actions().all().map(|own| own.action).filter(|action| resources.check(*action, &target).is_ok());
     let actions: Vec<_> = valid.map(|action| (action, analysis.protection(action, target))).collect();
     let main = actions.iter().find(|(action, _)| *action == Action::ReleaseDeploy);
     let main = main.or_else(|| actions.iter().find(|(action, _)| *action == Action::ManifestApply));
@@ -85,15 +85,15 @@ fn analyze(place: Place, facts: &Facts, now: Timestamp) -> PlaceCoverage {
         match facts.policies.bindings_of(policy.id).find(|binding| binding.place == place) {
             Some(binding) => bindings.push(PlaceBinding {
                 binding: binding_view(binding, &template.name, facts),
-                says: template.sentence(&facts.roster, directory.actions(), facts.settings.timezone),
-                can_apply: !protected_actions(template, &[place].into(), directory).is_empty(),
+                description: template.sentence(&facts.roster, resources.actions(), facts.settings.timezone),
+                can_apply: !protected_actions(template, &[place].into(), resources).is_empty(),
             }),
             None => unbound.push(Ref::new(policy.id.0, &template.name)),
         }
     }
-    let schedules = directory.schedules().iter();
+    let schedules = resources.schedules().iter();
     let schedules = schedules
-        .filter_map(|bound| Some((Ref::new(bound.id.0, &bound.schedule.name), bound.mode_at(&[target], directory)?)));
+        .filter_map(|bound| Some((Ref::new(bound.id.0, &bound.schedule.name), bound.mode_at(&[target], resources)?)));
     PlaceCoverage {
         actions,
         frozen,

@@ -9,7 +9,7 @@ use governance::organization::grants::Resource;
 use governance::organization::resources::Project;
 use governance::support::names::{search_key, sort_key};
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Directory, Facts, Policy, Target};
+use governance::{Action, Facts, Policy, Resources, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -98,8 +98,8 @@ pub(super) fn matching_projects<'a>(
         |(target, item): &&(Target, CoverageItem)| target.environment.is_some() && search.finds(target, item);
     let found = Vec::from_iter(all.iter().filter(is_found));
     let rows = found.chunk_by(|(one, _), (next, _)| one.project == next.project);
-    let rows = rows.filter_map(|row| Some((facts.directory.project(row[0].0.project?)?, row.to_vec())));
-    let empty = without_environments(&facts.directory).into_iter().filter(|project| search.finds_project(project));
+    let rows = rows.filter_map(|row| Some((facts.resources.project(row[0].0.project?)?, row.to_vec())));
+    let empty = without_environments(&facts.resources).into_iter().filter(|project| search.finds_project(project));
     rows.chain(empty.map(|project| (project, Vec::new()))).collect()
 }
 
@@ -119,7 +119,7 @@ impl<'a> Search<'a> {
     }
 
     fn finds(&self, target: &Target, item: &CoverageItem) -> bool {
-        let project = || target.project.and_then(|id| self.facts.directory.project(id));
+        let project = || target.project.and_then(|id| self.facts.resources.project(id));
         self.query.project.is_none_or(|id| target.project == Some(id))
             && (self.is_in(&item.target.name) || project().is_some_and(|project| self.is_in(&project.name)))
             && self.query.team.is_none_or(|team| involves(team, target, item, self.facts))
@@ -133,9 +133,9 @@ impl<'a> Search<'a> {
     }
 }
 
-fn without_environments(directory: &Directory) -> Vec<&Project> {
-    let with_some = BTreeSet::from_iter(directory.environments().map(|environment| environment.project));
-    let mut projects = Vec::from_iter(directory.projects().filter(|project| !with_some.contains(&project.id)));
+fn without_environments(resources: &Resources) -> Vec<&Project> {
+    let with_some = BTreeSet::from_iter(resources.environments().map(|environment| environment.project));
+    let mut projects = Vec::from_iter(resources.projects().filter(|project| !with_some.contains(&project.id)));
     projects.sort_by_cached_key(|project| sort_key(&project.slug));
     projects
 }

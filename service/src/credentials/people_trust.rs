@@ -26,10 +26,10 @@ pub async fn people_trust(
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    if !Access::can_be_role(action) || facts.directory.actions().find(action.key()).is_err() {
+    if !Access::can_be_role(action) || facts.resources.actions().find(action.key()).is_err() {
         return Err(Error::NotFound(t!(credentials.role)));
     }
-    let targets = list_targets(action, &facts.directory, caller.organization);
+    let targets = list_targets(action, &facts.resources, caller.organization);
     let chosen = targets.iter().find(|(_, one)| Some(one.id) == target).or(targets.first()).cloned();
     let mut trust = CredentialTrust {
         issuer: super::show(system, caller).await?,

@@ -10,7 +10,7 @@ use governance::request::RELEASE_ACTIONS;
 use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::credentials::IssuerView;
-use governance::{Action, Directory, Executor, Place, Target};
+use governance::{Action, Executor, Place, Resources, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -56,13 +56,13 @@ pub async fn trust(
     let issuer = super::show(system, caller).await?;
     let name = facts.roster.service_account(account).ok_or(Error::NotFound(t!(errors.service_account)))?.name.clone();
 
-    let (directory, organization) = (&facts.directory, caller.organization);
+    let (resources, organization) = (&facts.resources, caller.organization);
     let is_offered = |action: &Action| {
         action.executor() == Executor::Caller && (*action == Action::ReleaseDeploy || !RELEASE_ACTIONS.contains(action))
     };
-    let actions = Vec::from_iter(directory.actions().all().map(|own| own.action).filter(is_offered));
+    let actions = Vec::from_iter(resources.actions().all().map(|own| own.action).filter(is_offered));
     let action = actions.iter().copied().find(|one| Some(one.key()) == action).unwrap_or(Action::ReleaseDeploy);
-    let targets = list_targets(action, directory, organization);
+    let targets = list_targets(action, resources, organization);
     let chosen = targets.iter().find(|(_, one)| Some(one.id) == target).or(targets.first()).cloned();
 
     let mut trust = CredentialTrust {
@@ -93,18 +93,18 @@ pub async fn trust(
 }
 
 /// Returns each target with its name, and with its ID in a subject.
-pub(super) fn list_targets(action: Action, directory: &Directory, organization: OrganizationId) -> Vec<(Target, Ref)> {
-    let projects = directory.projects().map(|project| Place::Project(project.id).target(directory));
-    let wider = projects.chain([Target::ORGANIZATION]).filter(|target| directory.check(action, target).is_ok());
+pub(super) fn list_targets(action: Action, resources: &Resources, organization: OrganizationId) -> Vec<(Target, Ref)> {
+    let projects = resources.projects().map(|project| Place::Project(project.id).target(resources));
+    let wider = projects.chain([Target::ORGANIZATION]).filter(|target| resources.check(action, target).is_ok());
     let mut seen = BTreeSet::new();
     let mut targets = Vec::new();
-    for target in targets_of(action, directory).into_iter().chain(wider) {
+    for target in targets_of(action, resources).into_iter().chain(wider) {
         let id = target_id(&target, organization);
         if seen.insert(id) {
-            targets.push((target, Ref::new(id, directory.name(&target))));
+            targets.push((target, Ref::new(id, resources.name(&target))));
         }
     }
-    targets.sort_by_cached_key(|(target, named)| (!is_production(target, directory), sort_key(&named.name)));
+    targets.sort_by_cached_key(|(target, named)| (!is_production(target, resources), sort_key(&named.name)));
     targets
 }
 

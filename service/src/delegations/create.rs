@@ -5,7 +5,7 @@ use crate::store::Tx;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::organization::{delegations, facts};
 use crate::{Caller, Error, Idempotency, System};
-use governance::event::{DelegationRef, Happening};
+use governance::event::{DelegationRef, EventDetail};
 use governance::ids::{DelegationId, MemberId};
 use governance::organization::people::{Delegation, Roster};
 use governance::support::fields::optional_text;
@@ -71,6 +71,6 @@ async fn save(
 ) -> Result<(), Error> {
     delegations::insert(tx, caller.organization, delegation, starts_now, now).await?;
     let note = delegation.note.clone();
-    let created = |about| Happening::DelegationCreated { delegation: DelegationRef { note, ..about } };
+    let created = |about| EventDetail::DelegationCreated { delegation: DelegationRef { note, ..about } };
     record_event(tx, system, caller.organization, caller.actor(), delegation, roster, created).await
 }

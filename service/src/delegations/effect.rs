@@ -22,7 +22,7 @@ pub async fn effective_delegators(
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let enforced = facts.policies.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
     let mut accepting = Vec::new();
     for binding in enforced {
@@ -30,9 +30,9 @@ pub async fn effective_delegators(
             continue;
         };
         let places = [Scope::Organization, Scope::Project, Scope::Environment, Scope::Cluster]
-            .map(|scope| Place::all(scope, directory));
-        let targets = places.into_iter().flatten().map(|place| place.target(directory));
-        let covered = targets.filter(|target| binding.place.contains_target(target, directory));
+            .map(|scope| Place::all(scope, resources));
+        let targets = places.into_iter().flatten().map(|place| place.target(resources));
+        let covered = targets.filter(|target| binding.place.contains_target(target, resources));
         accepting.extend(rosters_at(policy, covered, &facts).into_iter().map(|roster| (policy, roster)));
     }
     let delegators = delegations.iter().map(|delegation| MemberId(delegation.delegator.id));

@@ -18,7 +18,7 @@ use crate::store::audit::events;
 use crate::store::organization::delegations;
 use crate::{Error, System};
 use governance::Roster;
-use governance::event::{Actor, DelegationRef, Happening, MemberRef};
+use governance::event::{Actor, DelegationRef, EventDetail, MemberRef};
 use governance::ids::{MemberId, OrganizationId};
 use governance::organization::people::Delegation;
 
@@ -30,7 +30,7 @@ async fn record_event(
     actor: Actor,
     delegation: &Delegation,
     roster: &Roster,
-    make_event: impl FnOnce(DelegationRef) -> Happening,
+    make_event: impl FnOnce(DelegationRef) -> EventDetail,
 ) -> Result<(), Error> {
     let member = |id: MemberId| MemberRef { id, name: roster.member_name(id).to_owned() };
     let (delegator, delegate) = (member(delegation.from), member(delegation.to));
@@ -51,6 +51,6 @@ async fn close(
     early: bool,
 ) -> Result<(), Error> {
     delegations::end(tx, delegation.id, system.now()).await?;
-    let ended = |delegation| Happening::DelegationEnded { delegation, early };
+    let ended = |delegation| EventDetail::DelegationEnded { delegation, early };
     record_event(tx, system, organization, actor, delegation, roster, ended).await
 }

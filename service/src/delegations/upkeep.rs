@@ -7,7 +7,7 @@ use crate::store::organization::delegations::StoredDelegation;
 use crate::store::organization::{delegations, facts};
 use crate::{Error, System};
 use governance::Timestamp;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::timing::zone::Tz;
 
 /// The maximum number of delegations to check in one round.
@@ -70,7 +70,7 @@ async fn apply_due_transition(
         }
         Some(DueTransition::Begin) => {
             delegations::start(&tx, delegation.id, now).await?;
-            let started = |delegation| Happening::DelegationStarted { delegation };
+            let started = |delegation| EventDetail::DelegationStarted { delegation };
             record_event(&tx, system, *organization, Actor::System, delegation, &facts.roster, started).await?;
         }
         None => return Ok(()),

@@ -11,10 +11,10 @@ use crate::store::audit::events::EventSubject;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::ClusterId;
 use governance::organization::labels::{self, Labels};
-use governance::organization::resources::{Cluster, Directory, GateMode};
+use governance::organization::resources::{Cluster, ClusterGateMode, Resources};
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{FieldErrors, Permission, Place};
 
@@ -22,8 +22,8 @@ use governance::{FieldErrors, Permission, Place};
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let mut clusters: Vec<_> = directory.clusters().map(views::cluster_view).collect();
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let mut clusters: Vec<_> = resources.clusters().map(views::cluster_view).collect();
     clusters.sort_by(|a, b| a.slug.cmp(&b.slug));
     Ok(clusters)
 }
@@ -31,8 +31,8 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    directory.cluster(id).map(views::cluster_view).ok_or(Error::NotFound(t!(errors.cluster)))
+    let resources = facts::resources(&tx, caller.organization).await?;
+    resources.cluster(id).map(views::cluster_view).ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
 #[operation]
@@ -46,24 +46,24 @@ pub async fn create(
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
-        let directory = facts::directory(&tx, caller.organization).await?;
+        let resources = facts::resources(&tx, caller.organization).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
-            let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
+            let cluster = resources.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
             return Ok(views::cluster_view(cluster));
         }
-        let cluster = validate(system.new_id(), &body, &directory)?;
+        let cluster = validate(system.new_id(), &body, &resources)?;
         let place = Place::Cluster(cluster.id);
-        let created = directory.clone().with_cluster(cluster.clone());
-        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
+        let created = resources.clone().with_cluster(cluster.clone());
+        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &created).await?;
         resources::insert_cluster(&tx, caller.organization, &cluster).await?;
-        events::record(&tx, system, caller, EventSubject::for_cluster(&cluster), Happening::ClusterCreated).await?;
+        events::record(&tx, system, caller, EventSubject::for_cluster(&cluster), EventDetail::ClusterCreated).await?;
         if let Some(change) = labels::changes(&Labels::new(), &cluster.labels) {
             events::record(
                 &tx,
                 system,
                 caller,
                 EventSubject::for_cluster(&cluster),
-                Happening::ClusterLabelled { change },
+                EventDetail::ClusterLabelled { change },
             )
             .await?;
         }
@@ -88,39 +88,39 @@ pub async fn update(
 ) -> Result<ClusterView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let before = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-    let after = validate(id, &body, &directory)?;
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let before = resources.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+    let after = validate(id, &body, &resources)?;
     let place = Place::Cluster(id);
     let relabelled = labels::changes(&before.labels, &after.labels);
-    let changed = directory.clone().with_cluster(after.clone());
+    let changed = resources.clone().with_cluster(after.clone());
     if after.environment != before.environment {
         policy_guards::authorize_cluster_change(&tx, caller, id).await?;
     }
     if relabelled.is_some() {
-        policy_guards::authorize_cluster_label_change(&tx, caller, id, &directory).await?;
+        policy_guards::authorize_cluster_label_change(&tx, caller, id, &resources).await?;
     }
     if after.environment != before.environment || relabelled.is_some() {
-        policy_guards::check_protected_coverage(&tx, caller, &directory, &changed).await?;
+        policy_guards::check_protected_coverage(&tx, caller, &resources, &changed).await?;
         if body.environment.is_none() {
             let with_old_environment =
                 changed.clone().with_cluster(Cluster { environment: before.environment.clone(), ..after.clone() });
             coverage_loss::check_omitted_field(&tx, caller, "environment", &with_old_environment, &changed).await?;
         }
-        coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
+        coverage_loss::check_consent(&tx, caller, &resources, &changed, consent).await?;
         coverage_loss::record(&tx, system, caller, place, &changed).await?;
     }
     let renamed = *before != Cluster { labels: before.labels.clone(), ..after.clone() };
     if renamed {
-        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &changed).await?;
         // New labels follow with their own event.
         resources::update_cluster(&tx, &Cluster { labels: before.labels.clone(), ..after.clone() }).await?;
-        name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
-        events::record(&tx, system, caller, EventSubject::for_cluster(&after), Happening::ClusterChanged).await?;
+        name_reuse::store_former_names(&tx, system, caller, place, &resources, &changed).await?;
+        events::record(&tx, system, caller, EventSubject::for_cluster(&after), EventDetail::ClusterChanged).await?;
     }
     if let Some(change) = relabelled {
         resources::update_cluster(&tx, &after).await?;
-        events::record(&tx, system, caller, EventSubject::for_cluster(&after), Happening::ClusterLabelled { change })
+        events::record(&tx, system, caller, EventSubject::for_cluster(&after), EventDetail::ClusterLabelled { change })
             .await?;
     }
     tx.commit().await?;
@@ -133,27 +133,27 @@ pub async fn update(
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let cluster = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let cluster = resources.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
     policy_guards::authorize_cluster_change(&tx, caller, id).await?;
-    let hosted = directory.environments().filter(|environment| environment.cluster == Some(id)).count();
+    let hosted = resources.environments().filter(|environment| environment.cluster == Some(id)).count();
     if hosted > 0 {
         return Err(Error::Conflict(t!(directory.cluster_hosts, cluster = cluster.slug, count = hosted)));
     }
-    policy_guards::check_unbound(&tx, caller, Place::Cluster(id), &directory).await?;
-    if directory.gate(id).is_some_and(|gate| gate.mode != GateMode::Off) {
+    policy_guards::check_unbound(&tx, caller, Place::Cluster(id), &resources).await?;
+    if resources.gate(id).is_some_and(|gate| gate.mode != ClusterGateMode::Off) {
         return Err(Error::Conflict(t!(cluster_gate.still_on, cluster = cluster.slug)));
     }
     deleted_target::cancel_requests(&tx, caller.organization, Place::Cluster(id), caller.actor(), system.now()).await?;
     if resources::delete_cluster(&tx, id, system.now()).await? {
-        let executor = EventSubject::for_executor(Place::Cluster(id), &directory);
-        events::record(&tx, system, caller, executor, Happening::ExecutorDeleted).await?;
+        let executor = EventSubject::for_executor(Place::Cluster(id), &resources);
+        events::record(&tx, system, caller, executor, EventDetail::ExecutorDeleted).await?;
     }
-    events::record(&tx, system, caller, EventSubject::for_cluster(cluster), Happening::ClusterDeleted).await?;
+    events::record(&tx, system, caller, EventSubject::for_cluster(cluster), EventDetail::ClusterDeleted).await?;
     tx.commit().await
 }
 
-fn validate(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<Cluster, Error> {
+fn validate(id: ClusterId, body: &ClusterBody, resources: &Resources) -> Result<Cluster, Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
@@ -163,13 +163,13 @@ fn validate(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<
         place: Place::Cluster(id),
         field: "slug",
         name: &slug,
-        before: directory.cluster(id).map(|cluster| cluster.slug.as_str()),
+        before: resources.cluster(id).map(|cluster| cluster.slug.as_str()),
         taken: t!(directory.cluster_slug_taken),
         aliases: body.aliases.as_deref(),
     };
-    let others = directory.clusters().map(|cluster| Place::Cluster(cluster.id));
-    let aliases = naming.check(&mut errors, directory, others);
-    let labels = input::labels(&mut errors, Place::Cluster(id), body.labels.as_ref(), directory);
-    let gate = directory.gate(id).cloned();
+    let others = resources.clusters().map(|cluster| Place::Cluster(cluster.id));
+    let aliases = naming.check(&mut errors, resources, others);
+    let labels = input::labels(&mut errors, Place::Cluster(id), body.labels.as_ref(), resources);
+    let gate = resources.gate(id).cloned();
     Ok(errors.or(Cluster { id, slug, name, environment, aliases, labels, gate })?)
 }

@@ -8,20 +8,20 @@ use crate::{Caller, Error, System};
 use governance::authoring::impact::{Impact, PolicyImpact};
 use governance::policy::guard::lifted_schedules;
 use governance::reporting::evidence::Evidence;
-use governance::{Digest, Directory, Place, Target};
+use governance::{Digest, Place, Resources, Target};
 use uuid::Uuid;
 
 /// The maximum number of targets per policy that the confirmation prompt lists.
 const MAX_NAMED_TARGETS: usize = 3;
 
 /// Rejects a change that removes a target from a policy only because the request body omits `field`. `changed` is the
-/// directory after the change, and `with_current_value` is the same but with the field's current value kept.
+/// resources after the change, and `with_current_value` is the same but with the field's current value kept.
 pub(super) async fn check_omitted_field(
     tx: &Tx,
     caller: &Caller,
     field: &str,
-    with_current_value: &Directory,
-    changed: &Directory,
+    with_current_value: &Resources,
+    changed: &Resources,
 ) -> Result<(), Error> {
     let policies = facts::policy_set(tx, caller.organization).await?;
     let Some((policy, target)) = policies.uncovered(with_current_value, changed).into_iter().next() else {
@@ -44,8 +44,8 @@ pub enum Consent {
 pub(super) async fn check_consent(
     tx: &Tx,
     caller: &Caller,
-    before: &Directory,
-    changed: &Directory,
+    before: &Resources,
+    changed: &Resources,
     consent: Consent,
 ) -> Result<(), Error> {
     let Consent::Required(confirmed) = consent else { return Ok(()) };
@@ -74,7 +74,7 @@ pub(super) async fn record(
     system: &System,
     caller: &Caller,
     place: Place,
-    changed: &Directory,
+    changed: &Resources,
 ) -> Result<(), Error> {
     let (before, after, now) = (facts::load(tx, caller.organization).await?, changed.clone(), system.now());
     let evidence = blocking(move || Evidence::for_resource_change(place, &before, &after, now)).await?;
@@ -82,8 +82,8 @@ pub(super) async fn record(
     Ok(())
 }
 
-fn name_targets<'a>(mut targets: impl Iterator<Item = &'a Target>, directory: &Directory) -> Vec<String> {
-    let mut names: Vec<_> = targets.by_ref().take(MAX_NAMED_TARGETS).map(|target| directory.name(target)).collect();
+fn name_targets<'a>(mut targets: impl Iterator<Item = &'a Target>, resources: &Resources) -> Vec<String> {
+    let mut names: Vec<_> = targets.by_ref().take(MAX_NAMED_TARGETS).map(|target| resources.name(target)).collect();
     let count = targets.count();
     if count > 0 {
         names.push(t!(directory.more_targets, count));

@@ -9,7 +9,7 @@ use crate::store::identity::scim::users;
 use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::MemberId;
 use governance::organization::people::{Member, Roster};
 use governance::payloads::payload::Digest;
@@ -67,8 +67,14 @@ pub async fn make_primary(
         users::reassign(&tx, other, id).await?;
     }
     let change = t!(directory.kept_member, kept = primary.email, replaced = replaced.email);
-    events::record(&tx, system, caller, t!(subjects.member, name = primary.name), Happening::MemberChanged { change })
-        .await?;
+    events::record(
+        &tx,
+        system,
+        caller,
+        t!(subjects.member, name = primary.name),
+        EventDetail::MemberChanged { change },
+    )
+    .await?;
     apply_roster_change(&tx, system, caller, (&roster, &changed), confirmed).await?;
     let view = load_view(&tx, caller, &Member { active: true, ..primary.clone() }, &changed).await?;
     tx.commit().await?;
@@ -98,7 +104,7 @@ pub async fn separate(system: &System, caller: &Caller, id: MemberId) -> Result<
     }
     members::set_duplicate_of(&tx, id, None).await?;
     let change = t!(directory.separated_members, one = member.email, other = primary.email);
-    events::record(&tx, system, caller, t!(subjects.member, name = member.name), Happening::MemberChanged { change })
+    events::record(&tx, system, caller, t!(subjects.member, name = member.name), EventDetail::MemberChanged { change })
         .await?;
     let view = load_view(&tx, caller, member, &roster).await?;
     tx.commit().await?;

@@ -13,10 +13,10 @@ use crate::store::audit::events::EventSubject;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::organization::labels::{self, Labels};
-use governance::organization::resources::{Directory, Environment};
+use governance::organization::resources::{Environment, Resources};
 use governance::support::names::sort_key;
 use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
@@ -26,9 +26,9 @@ use governance::{FieldErrors, Permission, Place};
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let all = directory.environments();
-    let mut environments: Vec<_> = all.map(|environment| views::environment_view(environment, &directory)).collect();
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let all = resources.environments();
+    let mut environments: Vec<_> = all.map(|environment| views::environment_view(environment, &resources)).collect();
     environments.sort_by_cached_key(|one| (one.project.name.clone(), sort_key(&one.name)));
     Ok(environments)
 }
@@ -36,9 +36,9 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentVie
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    Ok(views::environment_view(environment, &directory))
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let environment = resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
+    Ok(views::environment_view(environment, &resources))
 }
 
 #[operation]
@@ -52,13 +52,13 @@ pub async fn create(
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
-        let directory = facts::directory(&tx, caller.organization).await?;
+        let resources = facts::resources(&tx, caller.organization).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
             let environment =
-                directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
-            return Ok(views::environment_view(environment, &directory));
+                resources.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
+            return Ok(views::environment_view(environment, &resources));
         }
-        let (environment, created) = insert(&tx, system, caller, &body, &directory).await?;
+        let (environment, created) = insert(&tx, system, caller, &body, &resources).await?;
         record_created(&tx, caller, key, environment.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(views::environment_view(&environment, &created))
@@ -66,23 +66,23 @@ pub async fn create(
     .await
 }
 
-/// Validates and stores a new environment. Returns it, and the directory that contains it.
+/// Validates and stores a new environment. Returns it, and the resources that contain it.
 async fn insert(
     tx: &Tx,
     system: &System,
     caller: &Caller,
     body: &EnvironmentBody,
-    directory: &Directory,
-) -> Result<(Environment, Directory), Error> {
-    let environment = validate(system.new_id(), None, body, directory)?;
+    resources: &Resources,
+) -> Result<(Environment, Resources), Error> {
+    let environment = validate(system.new_id(), None, body, resources)?;
     let place = Place::Environment(environment.id);
-    let created = directory.clone().with_environment(environment.clone());
-    name_reuse::check_policies_preserved(tx, caller, place, directory, &created).await?;
+    let created = resources.clone().with_environment(environment.clone());
+    name_reuse::check_policies_preserved(tx, caller, place, resources, &created).await?;
     resources::insert_environments(tx, caller.organization, std::slice::from_ref(&environment)).await?;
     let about = EventSubject::for_environment(&environment, &created);
-    events::record(tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
+    events::record(tx, system, caller, about.clone(), EventDetail::EnvironmentCreated).await?;
     if let Some(change) = labels::changes(&Labels::new(), &environment.labels) {
-        events::record(tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
+        events::record(tx, system, caller, about, EventDetail::EnvironmentLabelled { change }).await?;
     }
     Ok((environment, created))
 }
@@ -101,34 +101,34 @@ pub async fn update(
 ) -> Result<EnvironmentView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    let after = validate(id, Some(before), &body, &directory)?;
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let before = resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
+    let after = validate(id, Some(before), &body, &resources)?;
     let place = Place::Environment(id);
     // Like a rename, a changed alias can redirect pipelines to an environment with different policies.
     let renamed = *before != Environment { labels: before.labels.clone(), ..after.clone() };
     let relabelled = labels::changes(&before.labels, &after.labels);
-    let changed = directory.clone().with_environment(after.clone());
+    let changed = resources.clone().with_environment(after.clone());
     if renamed || relabelled.is_some() {
-        policy_guards::authorize_environment_change(&tx, caller, before, &directory).await?;
-        policy_guards::check_protected_coverage(&tx, caller, &directory, &changed).await?;
-        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
+        policy_guards::authorize_environment_change(&tx, caller, before, &resources).await?;
+        policy_guards::check_protected_coverage(&tx, caller, &resources, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &changed).await?;
         if body.cluster.is_none() {
             let with_old_cluster =
                 changed.clone().with_environment(Environment { cluster: before.cluster, ..after.clone() });
             coverage_loss::check_omitted_field(&tx, caller, "cluster", &with_old_cluster, &changed).await?;
         }
-        coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
+        coverage_loss::check_consent(&tx, caller, &resources, &changed, consent).await?;
         coverage_loss::record(&tx, system, caller, place, &changed).await?;
         resources::update_environment(&tx, &after).await?;
-        name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
+        name_reuse::store_former_names(&tx, system, caller, place, &resources, &changed).await?;
     }
-    let about = EventSubject::for_environment(&after, &directory);
+    let about = EventSubject::for_environment(&after, &resources);
     if renamed {
-        events::record(&tx, system, caller, about.clone(), Happening::EnvironmentChanged).await?;
+        events::record(&tx, system, caller, about.clone(), EventDetail::EnvironmentChanged).await?;
     }
     if let Some(change) = relabelled {
-        events::record(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
+        events::record(&tx, system, caller, about, EventDetail::EnvironmentLabelled { change }).await?;
     }
     tx.commit().await?;
     Ok(views::environment_view(&after, &changed))
@@ -140,20 +140,20 @@ pub async fn update(
 pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let environment = resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
+    policy_guards::authorize_environment_change(&tx, caller, environment, &resources).await?;
     if environment.freeze.is_some() {
         return Err(Error::Conflict(t!(directory.frozen, environment = environment.name)));
     }
     let place = Place::Environment(id);
-    policy_guards::check_unbound(&tx, caller, place, &directory).await?;
-    policy_guards::check_unmapped(id, &directory)?;
+    policy_guards::check_unbound(&tx, caller, place, &resources).await?;
+    policy_guards::check_unmapped(id, &resources)?;
     deleted_target::cancel_requests(&tx, caller.organization, place, caller.actor(), system.now()).await?;
-    resources::keep_inherited_labels(&tx, environment, &directory).await?;
+    resources::keep_inherited_labels(&tx, environment, &resources).await?;
     resources::delete_environment(&tx, id, system.now()).await?;
-    let about = EventSubject::for_environment(environment, &directory);
-    events::record(&tx, system, caller, about, Happening::EnvironmentDeleted).await?;
+    let about = EventSubject::for_environment(environment, &resources);
+    events::record(&tx, system, caller, about, EventDetail::EnvironmentDeleted).await?;
     tx.commit().await
 }
 
@@ -161,10 +161,10 @@ fn validate(
     id: EnvironmentId,
     before: Option<&Environment>,
     body: &EnvironmentBody,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<Environment, Error> {
     let mut errors = FieldErrors::default();
-    let project = resolve_project(&mut errors, before, body.project.trim(), directory);
+    let project = resolve_project(&mut errors, before, body.project.trim(), resources);
     let name = input::environment_name(&mut errors, "name", &body.name);
     let naming = RequestedNames {
         place: Place::Environment(id),
@@ -174,16 +174,16 @@ fn validate(
         taken: t!(directory.environment_name_taken),
         aliases: body.aliases.as_deref(),
     };
-    let siblings = directory.environments().filter(|other| Some(other.project) == project);
-    let aliases = naming.check(&mut errors, directory, siblings.map(|other| Place::Environment(other.id)));
-    let labels = input::labels(&mut errors, Place::Environment(id), body.labels.as_ref(), directory);
+    let siblings = resources.environments().filter(|other| Some(other.project) == project);
+    let aliases = naming.check(&mut errors, resources, siblings.map(|other| Place::Environment(other.id)));
+    let labels = input::labels(&mut errors, Place::Environment(id), body.labels.as_ref(), resources);
     let cluster = body.cluster.as_deref().map(str::trim).filter(|text| !text.is_empty());
-    let found = cluster.and_then(|text| directory.find_cluster(text)).map(|cluster| cluster.id);
+    let found = cluster.and_then(|text| resources.find_cluster(text)).map(|cluster| cluster.id);
     if let (Some(text), None) = (cluster, found) {
         errors.add("cluster", t!(directory.cluster_not_found, name = text));
     }
     let counts_as = match body.counts_as.as_deref().map(str::trim) {
-        None => directory.counts_as(id).map(str::to_owned),
+        None => resources.counts_as(id).map(str::to_owned),
         Some("") => None,
         Some(text) => Some(input::environment_name(&mut errors, "countsAs", text)),
     };
@@ -197,9 +197,9 @@ fn resolve_project(
     errors: &mut FieldErrors,
     before: Option<&Environment>,
     text: &str,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Option<ProjectId> {
-    let found = directory.find_project(text).map(|project| project.id);
+    let found = resources.find_project(text).map(|project| project.id);
     match (before, found) {
         (Some(before), _) if text.is_empty() || found == Some(before.project) => Some(before.project),
         (Some(_), _) => {

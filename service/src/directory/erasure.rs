@@ -13,7 +13,7 @@ use crate::store::identity::scim::{connections, users};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, delegations};
 use governance::audit::SigningKey;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::MemberId;
 use governance::wire::directory::MemberView;
 use governance::wire::privacy::ErasureBody;
@@ -40,7 +40,7 @@ pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &Erasur
     let (texts, now) = (body.texts, system.now());
     delegations::end_all_for_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
     let person = erasures::begin(&tx, caller.organization, &member, &roster, texts, now).await?;
-    events::record(&tx, system, caller, person.alias(), Happening::MemberErased { reason, texts }).await?;
+    events::record(&tx, system, caller, person.alias(), EventDetail::MemberErased { reason, texts }).await?;
     tx.commit().await?;
     finish_open_erasures(system, &key).await?;
     members::show(system, caller, id).await

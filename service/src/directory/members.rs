@@ -15,7 +15,7 @@ use crate::store::identity::scim;
 use crate::store::organization::{facts, members};
 use crate::{Caller, Error, System, delegations, input};
 use governance::authoring::impact::{ExpiringRequest, Impact, ReopenedRequest};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{MemberId, OrgRoleId, TeamId};
 use governance::organization::people::{Member, Roster};
 use governance::payloads::payload::Digest;
@@ -158,8 +158,8 @@ pub(super) async fn apply_roster_change(
         if after.active && !before.active {
             tx.evidence().reactivate(after.id);
         }
-        for happening in change_events(before, after, roster) {
-            events::record(tx, system, caller, t!(subjects.member, name = after.name), happening).await?;
+        for detail in change_events(before, after, roster) {
+            events::record(tx, system, caller, t!(subjects.member, name = after.name), detail).await?;
         }
         if before.active && !after.active {
             delegations::end_all_for_member(tx, system, caller.organization, caller.actor(), after.id, roster).await?;
@@ -253,22 +253,22 @@ fn check_can_change_roles(before: &Member, after: &Member, roster: &Roster, call
 }
 
 /// Returns the events to record for a member's change.
-fn change_events(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
+fn change_events(before: &Member, after: &Member, roster: &Roster) -> Vec<EventDetail> {
     let mut changes = Vec::new();
     if before.name != after.name {
         changes.push(t!(subjects.renamed, before = before.name, after = after.name));
     }
     changes.extend(describe_membership_changes(before, after, roster));
-    let mut happenings = Vec::new();
+    let mut details = Vec::new();
     if !changes.is_empty() {
-        happenings.push(Happening::MemberChanged { change: changes.join("; ") });
+        details.push(EventDetail::MemberChanged { change: changes.join("; ") });
     }
     match (before.active, after.active) {
-        (true, false) => happenings.push(Happening::MemberDeactivated),
-        (false, true) => happenings.push(Happening::MemberReactivated),
+        (true, false) => details.push(EventDetail::MemberDeactivated),
+        (false, true) => details.push(EventDetail::MemberReactivated),
         _ => {}
     }
-    happenings
+    details
 }
 
 /// Describes the teams and org roles that a member gained and lost, for an event.

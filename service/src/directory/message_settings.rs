@@ -6,7 +6,7 @@ use crate::store::organization::organizations;
 use crate::store::outgoing::message_settings;
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::wire::directory::MessageSettings;
 
 /// Returns the settings, which every member can read.
@@ -24,7 +24,7 @@ pub async fn change(system: &System, caller: &Caller, settings: MessageSettings)
         message_settings::write(&tx, caller.organization, settings).await?;
         let change = if settings.show_changes { t!(directory.showed_changes) } else { t!(directory.hid_changes) };
         let subject = t!(subjects.organization, name = organizations::reference(&tx, caller.organization).await?.name);
-        events::record(&tx, system, caller, subject, Happening::OrganizationChanged { change: change.to_owned() })
+        events::record(&tx, system, caller, subject, EventDetail::OrganizationChanged { change: change.to_owned() })
             .await?;
     }
     tx.commit().await?;

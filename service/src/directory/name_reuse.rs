@@ -9,19 +9,19 @@ use crate::store::{Tx, policies};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::organization::labels;
-use governance::organization::resources::{BoundSchedule, Cluster, Directory, Environment, Project};
+use governance::organization::resources::{BoundSchedule, Cluster, Environment, Project, Resources};
 use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp};
 
 /// Checks that a project, environment or cluster that gets a previously used name is covered by the policies that
-/// protected the previous holder. `after` is the directory with the change applied.
+/// protected the previous holder. `after` has the resources with the change applied.
 ///
 /// Fails with [`Error::Conflict`] if one of those policies wouldn't apply.
 pub async fn check_policies_preserved(
     tx: &Tx,
     caller: &Caller,
     place: Place,
-    before: &Directory,
-    after: &Directory,
+    before: &Resources,
+    after: &Resources,
 ) -> Result<(), Error> {
     let new_names: Vec<&str> = after.names(place).filter(|name| !before.is_named(place, name)).collect();
     if new_names.is_empty() {
@@ -47,8 +47,8 @@ pub async fn store_former_names(
     system: &System,
     caller: &Caller,
     place: Place,
-    before: &Directory,
-    after: &Directory,
+    before: &Resources,
+    after: &Resources,
 ) -> Result<(), Error> {
     let released = before.names(place).filter(|name| !after.is_named(place, name));
     let names: Vec<String> = released.map(str::to_owned).collect();
@@ -86,14 +86,14 @@ struct NameChange<'a> {
     tx: &'a Tx,
     caller: &'a Caller,
     policy_set: &'a PolicySet,
-    before: &'a Directory,
-    after: &'a Directory,
+    before: &'a Resources,
+    after: &'a Resources,
 }
 
-/// The previous holder of a name, with a directory that contains the resource as it was then.
+/// The previous holder of a name, with the resources as they were then.
 struct FormerHolder {
     place: Place,
-    directory: Directory,
+    resources: Resources,
     /// The time at which the resource gave up the name.
     until: Timestamp,
 }
@@ -106,8 +106,8 @@ impl NameChange<'_> {
             let Some(last) = former.iter().find(|former| former.had_name(name)) else { continue };
             let place = Place::Cluster(last.resource.id);
             let gate = self.after.gate(last.resource.id).cloned();
-            let directory = self.after.clone().with_cluster(Cluster { gate, ..last.resource.clone() });
-            self.check_against_holder(&FormerHolder { place, directory, until: last.until }, name, new_holder).await?;
+            let resources = self.after.clone().with_cluster(Cluster { gate, ..last.resource.clone() });
+            self.check_against_holder(&FormerHolder { place, resources, until: last.until }, name, new_holder).await?;
         }
         Ok(())
     }
@@ -132,7 +132,7 @@ impl NameChange<'_> {
             // Skip deleted projects, because deleting a project ends its bindings.
             if self.after.project(last.resource.id).is_some() {
                 let place = Place::Project(last.resource.id);
-                let holder = FormerHolder { place, directory: self.after.clone(), until: last.until };
+                let holder = FormerHolder { place, resources: self.after.clone(), until: last.until };
                 self.check_against_holder(&holder, name, Place::Project(id)).await?;
             }
         }
@@ -194,8 +194,8 @@ impl NameChange<'_> {
         let place = Place::Environment(former.resource.id);
         // A schedule still lists its bindings to a deleted project, although they have ended.
         let live = |bound: &BoundSchedule| BoundSchedule { bindings: bound.live_bindings(self.after), ..bound.clone() };
-        let directory = self.after.clone().with_schedules(self.after.schedules().iter().map(live).collect());
-        FormerHolder { place, directory: directory.with_environment(former.resource.clone()), until: former.until }
+        let resources = self.after.clone().with_schedules(self.after.schedules().iter().map(live).collect());
+        FormerHolder { place, resources: resources.with_environment(former.resource.clone()), until: former.until }
     }
 
     async fn check_against_holder(
@@ -205,7 +205,7 @@ impl NameChange<'_> {
         new_holder: Place,
     ) -> Result<(), Error> {
         let kind = new_holder.scope();
-        let labels = former_holder.directory.labels(former_holder.place);
+        let labels = former_holder.resources.labels(former_holder.place);
         if !labels.is_empty() {
             let labelled = self.after.clone().with_labels(new_holder, labels.clone());
             if let Some(loss) = self.policy_set.coverage_losses(&labelled, self.after).first() {
@@ -221,12 +221,12 @@ impl NameChange<'_> {
         // Ignore bindings created after the former holder gave up the name, because they never applied under it.
         let bindings = policies::bindings_created_until(self.tx, self.caller.organization, former_holder.until).await?;
         let former_policies = PolicySet { policies: self.policy_set.policies.clone(), bindings };
-        let former = (former_holder.place, &former_holder.directory);
+        let former = (former_holder.place, &former_holder.resources);
         if let Some(schedule) = former_policies.schedule_lost_by_moved_name(former, (new_holder, self.after)) {
             return Err(Error::Conflict(t!(schedules.earlier_name, schedule, kind, name)));
         }
         match former_policies.loss_from_moved_name(
-            (former_holder.place, &former_holder.directory),
+            (former_holder.place, &former_holder.resources),
             self.policy_set,
             (new_holder, self.after),
         ) {
@@ -241,16 +241,16 @@ impl NameChange<'_> {
         }
     }
 
-    /// Returns the name that the former holder counted as, and the directory in which the new one does, too.
-    fn counting_like(&self, former: &FormerHolder, new_holder: Place) -> Option<(String, Directory)> {
+    /// Returns the name that the former holder counted as, and the resources in which the new one does, too.
+    fn counting_like(&self, former: &FormerHolder, new_holder: Place) -> Option<(String, Resources)> {
         match (former.place, new_holder) {
             (Place::Cluster(old), Place::Cluster(new)) => {
-                let name = former.directory.cluster(old)?.environment.clone()?;
+                let name = former.resources.cluster(old)?.environment.clone()?;
                 let cluster = Cluster { environment: Some(name.clone()), ..self.after.cluster(new)?.clone() };
                 Some((name, self.after.clone().with_cluster(cluster)))
             }
             (Place::Environment(old), Place::Environment(new)) => {
-                let name = former.directory.counts_as(old)?.to_owned();
+                let name = former.resources.counts_as(old)?.to_owned();
                 Some((name.clone(), self.after.clone().with_counts_as(new, Some(name))))
             }
             _ => None,
@@ -265,10 +265,10 @@ impl NameChange<'_> {
         former_holder: &FormerHolder,
         new_holder: Place,
     ) -> String {
-        let former_directory = &former_holder.directory;
+        let former_resources = &former_holder.resources;
         if let Some((environment, counting)) = self.counting_like(former_holder, new_holder) {
             let lost = former_policies.loss_from_moved_name(
-                (former_holder.place, former_directory),
+                (former_holder.place, former_resources),
                 self.policy_set,
                 (new_holder, &counting),
             );
@@ -276,10 +276,10 @@ impl NameChange<'_> {
                 return t!(directory.advice_count_as, environment);
             }
         }
-        let target = former_holder.place.target(former_directory);
+        let target = former_holder.place.target(former_resources);
         let enforced = |binding: &&Binding| binding.mode == Mode::Enforce;
         let mut bindings = former_policies.bindings_of(policy.id).filter(enforced).map(|binding| binding.place);
-        let bound = bindings.find(|place| place.contains_target(&target, former_directory));
+        let bound = bindings.find(|place| place.contains_target(&target, former_resources));
         let other = t!(directory.advice_change_policy).to_owned();
         let Some(bound) = bound else { return other };
         let bound_name = bound.name(self.after);

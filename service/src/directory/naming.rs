@@ -1,7 +1,7 @@
 //! Ensures that no two resources of the same kind share a name or alias.
 
 use crate::input;
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::{FieldErrors, Place};
 
 /// The name and aliases requested for a resource.
@@ -24,14 +24,14 @@ impl RequestedNames<'_> {
     pub fn check(
         &self,
         errors: &mut FieldErrors,
-        directory: &Directory,
+        resources: &Resources,
         others: impl Iterator<Item = Place> + Clone,
     ) -> Vec<String> {
-        let taken = |text: &str| others.clone().any(|other| other != self.place && directory.is_named(other, text));
+        let taken = |text: &str| others.clone().any(|other| other != self.place && resources.is_named(other, text));
         if self.before != Some(self.name) && taken(self.name) {
             errors.add(self.field, self.taken);
         }
-        let current = directory.aliases(self.place);
+        let current = resources.aliases(self.place);
         let Some(requested) = self.aliases else { return current.to_vec() };
         let aliases = input::aliases(errors, "aliases", requested, self.name);
         for alias in aliases.iter().filter(|alias| !current.contains(alias) && taken(alias)) {

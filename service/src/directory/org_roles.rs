@@ -9,7 +9,7 @@ use crate::store::audit::events;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::organization::{facts, teams};
 use crate::{Caller, Error, System, input};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::OrgRoleId;
 use governance::organization::people::{OWNER, OrgRole, Roster};
 use governance::payloads::payload::Digest;
@@ -64,7 +64,7 @@ pub async fn create(
             system,
             caller,
             t!(subjects.org_role, name = role.name),
-            Happening::OrgRoleCreated { change },
+            EventDetail::OrgRoleCreated { change },
         )
         .await?;
         record_created(&tx, caller, key, role.id.0, system.now()).await?;
@@ -117,8 +117,8 @@ pub async fn update(
         if added.contains(&Permission::RequestsReview) {
             tx.evidence().allow_review(id);
         }
-        let happening = Happening::OrgRoleChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, t!(subjects.org_role, name = after.name), happening).await?;
+        let detail = EventDetail::OrgRoleChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.org_role, name = after.name), detail).await?;
     }
     lost_rights::end_sessions_and_access(&tx, system, caller.organization, caller.actor()).await?;
     tx.commit().await?;
@@ -141,7 +141,7 @@ pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(
         return Err(Error::Conflict(t!(directory.role_in_use, role = role.name, count)));
     }
     teams::delete_role(&tx, id).await?;
-    events::record(&tx, system, caller, t!(subjects.org_role, name = role.name), Happening::OrgRoleDeleted).await?;
+    events::record(&tx, system, caller, t!(subjects.org_role, name = role.name), EventDetail::OrgRoleDeleted).await?;
     tx.commit().await
 }
 

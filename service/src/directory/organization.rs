@@ -6,7 +6,7 @@ use crate::store::organization::organizations;
 use crate::{Caller, Error, System, input};
 use chrono::TimeDelta;
 use governance::break_glass::Limits;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
@@ -47,8 +47,8 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
     let after = organizations::load_view(&tx, caller.organization).await?;
     let changes = describe_changes(&before, &after);
     if !changes.is_empty() {
-        let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, t!(subjects.organization, name), happening).await?;
+        let detail = EventDetail::OrganizationChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.organization, name), detail).await?;
     }
     tx.commit().await?;
     Ok(after)

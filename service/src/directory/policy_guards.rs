@@ -8,7 +8,9 @@ use crate::store::organization::facts;
 use crate::store::{Tx, policies};
 use crate::{Caller, Error};
 use governance::ids::{ClusterId, EnvironmentId};
-use governance::organization::resources::{BoundSchedule, Directory, Environment, GateMode, GateSettings, Target};
+use governance::organization::resources::{
+    BoundSchedule, ClusterGateMode, ClusterGateSettings, Environment, Resources, Target,
+};
 use governance::{Permission, Place};
 
 /// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound
@@ -17,10 +19,10 @@ pub async fn authorize_environment_change(
     tx: &Tx,
     caller: &Caller,
     environment: &Environment,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<(), Error> {
     let target = Target::for_environment(environment);
-    require_permission_if_bound(tx, caller, |place| place.contains_target(&target, directory)).await
+    require_permission_if_bound(tx, caller, |place| place.contains_target(&target, resources)).await
 }
 
 /// Authorizes deleting a cluster or changing its environment name. Requires `policies.manage` if a policy is bound to
@@ -39,12 +41,12 @@ pub async fn authorize_cluster_label_change(
     tx: &Tx,
     caller: &Caller,
     id: ClusterId,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<(), Error> {
     authorize_cluster_change(tx, caller, id).await?;
     let hosted = |environment: &Environment| environment.cluster == Some(id);
     let is_affected = |place: &Place| match place {
-        Place::Environment(id) => directory.environment(*id).is_some_and(hosted),
+        Place::Environment(id) => resources.environment(*id).is_some_and(hosted),
         _ => false,
     };
     require_permission_if_bound(tx, caller, is_affected).await
@@ -52,27 +54,29 @@ pub async fn authorize_cluster_label_change(
 
 /// Fails with [`Error::Conflict`] if a policy or a schedule is bound to an environment or cluster about to be deleted.
 /// Unbinding goes through the gate, so deleting and recreating the resource would otherwise bypass it.
-pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, directory: &Directory) -> Result<(), Error> {
+pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, resources: &Resources) -> Result<(), Error> {
     let binds_it = |bound: &&BoundSchedule| bound.bindings.iter().any(|binding| binding.place == place);
-    if let Some(bound) = directory.schedules().iter().find(binds_it) {
+    if let Some(bound) = resources.schedules().iter().find(binds_it) {
         return Err(Error::Conflict(t!(
             schedules.is_bound,
             schedule = bound.schedule.name,
-            target = place.name(directory)
+            target = place.name(resources)
         )));
     }
     let bindings = policies::bindings(tx, caller.organization).await?;
     if bindings.iter().any(|binding| binding.place == place) {
-        return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(directory))));
+        return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(resources))));
     }
     Ok(())
 }
 
 /// Fails with [`Error::Conflict`] if a cluster's gate maps a namespace to an environment that is about to be deleted.
 /// The namespace would leave the environment's policies without the approval that a change of the gate needs.
-pub fn check_unmapped(id: EnvironmentId, directory: &Directory) -> Result<(), Error> {
-    let maps = |gate: &GateSettings| gate.mode != GateMode::Off && gate.namespaces.values().any(|mapped| *mapped == id);
-    match directory.clusters().find(|cluster| directory.gate(cluster.id).is_some_and(maps)) {
+pub fn check_unmapped(id: EnvironmentId, resources: &Resources) -> Result<(), Error> {
+    let maps = |gate: &ClusterGateSettings| {
+        gate.mode != ClusterGateMode::Off && gate.namespaces.values().any(|mapped| *mapped == id)
+    };
+    match resources.clusters().find(|cluster| resources.gate(cluster.id).is_some_and(maps)) {
         Some(cluster) => Err(Error::Conflict(t!(cluster_gate.still_mapped, cluster = cluster.slug))),
         None => Ok(()),
     }
@@ -82,8 +86,8 @@ pub fn check_unmapped(id: EnvironmentId, directory: &Directory) -> Result<(), Er
 pub async fn check_protected_coverage(
     tx: &Tx,
     caller: &Caller,
-    before: &Directory,
-    after: &Directory,
+    before: &Resources,
+    after: &Resources,
 ) -> Result<(), Error> {
     let set = facts::policy_set(tx, caller.organization).await?;
     let Some(loss) = set.coverage_losses(before, after).into_iter().next() else { return Ok(()) };
@@ -98,7 +102,7 @@ pub async fn check_protected_coverage(
 /// policy require approval.
 pub async fn check_time_zone_change(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     let facts = facts::load_with_deleted(tx, caller.organization).await?;
-    let dependent_policies = facts.policies.using_organization_zone(&facts.directory).join(", ");
+    let dependent_policies = facts.policies.using_organization_zone(&facts.resources).join(", ");
     if dependent_policies.is_empty() {
         return Ok(());
     }
@@ -112,8 +116,8 @@ async fn require_permission_if_bound(
     is_affected: impl Fn(&Place) -> bool,
 ) -> Result<(), Error> {
     let bindings = policies::bindings(tx, caller.organization).await?;
-    let directory = facts::directory(tx, caller.organization).await?;
-    let of_schedules = directory.schedules().iter().flat_map(|bound| &bound.bindings).map(|binding| binding.place);
+    let resources = facts::resources(tx, caller.organization).await?;
+    let of_schedules = resources.schedules().iter().flat_map(|bound| &bound.bindings).map(|binding| binding.place);
     if bindings.iter().map(|binding| binding.place).chain(of_schedules).any(|place| is_affected(&place)) {
         tx.authorize(caller, Permission::PoliciesManage).await?;
     }

@@ -5,7 +5,7 @@ use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
 use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::organization::resources::Cluster;
 use governance::organization::resources::Environment;
@@ -18,15 +18,15 @@ use std::collections::BTreeSet;
 #[operation]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<String>, Error> {
     let tx = begin_read(system, caller).await?;
-    Ok(facts::directory(&tx, caller.organization).await?.production_names())
+    Ok(facts::resources(&tx, caller.organization).await?.production_names())
 }
 
 /// Whether a cluster hosts production, counts as it, or is named like it.
 #[operation]
 pub async fn has_cluster(system: &System, caller: &Caller, id: ClusterId) -> Result<bool, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    Ok(is_production(&Place::Cluster(id).target(&directory), &directory))
+    let resources = facts::resources(&tx, caller.organization).await?;
+    Ok(is_production(&Place::Cluster(id).target(&resources), &resources))
 }
 
 /// Environments and clusters that should count as production.
@@ -42,12 +42,12 @@ pub struct ProductionTargets {
 pub async fn include(system: &System, caller: &Caller, targets: &ProductionTargets) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let mut changed = directory.clone();
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let mut changed = resources.clone();
     let mut environments = Vec::new();
     for id in &targets.environments {
-        let environment = directory.environment(*id).ok_or(Error::NotFound(t!(errors.environment)))?;
-        policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
+        let environment = resources.environment(*id).ok_or(Error::NotFound(t!(errors.environment)))?;
+        policy_guards::authorize_environment_change(&tx, caller, environment, &resources).await?;
         if environment.counts_as.is_none() {
             let environment = Environment { counts_as: Some(PRODUCTION.to_owned()), ..environment.clone() };
             changed = changed.with_environment(environment.clone());
@@ -56,7 +56,7 @@ pub async fn include(system: &System, caller: &Caller, targets: &ProductionTarge
     }
     let mut clusters = Vec::new();
     for id in &targets.clusters {
-        let cluster = directory.cluster(*id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+        let cluster = resources.cluster(*id).ok_or(Error::NotFound(t!(errors.cluster)))?;
         policy_guards::authorize_cluster_change(&tx, caller, *id).await?;
         if cluster.environment.is_none() {
             let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
@@ -73,12 +73,12 @@ pub async fn include(system: &System, caller: &Caller, targets: &ProductionTarge
     }
     for environment in &environments {
         tx.evidence().set_attributes(Place::Environment(environment.id), &changed);
-        let about = EventSubject::for_environment(environment, &directory);
-        events::record(&tx, system, caller, about, Happening::EnvironmentChanged).await?;
+        let about = EventSubject::for_environment(environment, &resources);
+        events::record(&tx, system, caller, about, EventDetail::EnvironmentChanged).await?;
     }
     for cluster in &clusters {
         tx.evidence().set_attributes(Place::Cluster(cluster.id), &changed);
-        events::record(&tx, system, caller, EventSubject::for_cluster(cluster), Happening::ClusterChanged).await?;
+        events::record(&tx, system, caller, EventSubject::for_cluster(cluster), EventDetail::ClusterChanged).await?;
     }
     tx.commit().await
 }

@@ -8,9 +8,9 @@ use crate::store::audit::events::EventSubject;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::organization::{facts, resources};
 use crate::{Caller, Error, System, input};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::ProjectId;
-use governance::organization::resources::{Directory, Project};
+use governance::organization::resources::{Project, Resources};
 use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 use serde::Serialize;
@@ -19,8 +19,8 @@ use serde::Serialize;
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let mut projects = views::project_views(&directory);
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let mut projects = views::project_views(&resources);
     projects.sort_by(|a, b| a.slug.cmp(&b.slug));
     Ok(projects)
 }
@@ -28,10 +28,10 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
     let tx = begin_read(system, caller).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    directory
+    let resources = facts::resources(&tx, caller.organization).await?;
+    resources
         .project(id)
-        .map(|project| views::project_view(project, &directory))
+        .map(|project| views::project_view(project, &resources))
         .ok_or(Error::NotFound(t!(errors.project)))
 }
 
@@ -68,10 +68,10 @@ pub async fn create(
         tx.authorize(caller, Permission::ResourcesManage).await?;
         let facts = facts::load(&tx, caller.organization).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
-            let project = facts.directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
-            return Ok(views::project_view(project, &facts.directory));
+            let project = facts.resources.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
+            return Ok(views::project_view(project, &facts.resources));
         }
-        let project = validate(system.new_id(), &new.body, &facts.directory)?;
+        let project = validate(system.new_id(), &new.body, &facts.resources)?;
         let mut additions = Additions::new(system, &facts);
         let mut errors = FieldErrors::default();
         let grantees = additions.grantees(&mut errors, &new.team, &new.service_account);
@@ -94,22 +94,22 @@ pub async fn create(
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let before = directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
-    let after = validate(id, &body, &directory)?;
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let before = resources.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
+    let after = validate(id, &body, &resources)?;
     let place = Place::Project(id);
-    let changed = directory.clone().with_project(after.clone());
+    let changed = resources.clone().with_project(after.clone());
     if after != *before {
-        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &changed).await?;
         resources::update_project(&tx, &after).await?;
-        name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
-        events::record(&tx, system, caller, EventSubject::for_project(&after), Happening::ProjectChanged).await?;
+        name_reuse::store_former_names(&tx, system, caller, place, &resources, &changed).await?;
+        events::record(&tx, system, caller, EventSubject::for_project(&after), EventDetail::ProjectChanged).await?;
     }
     tx.commit().await?;
     Ok(views::project_view(&after, &changed))
 }
 
-fn validate(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<Project, Error> {
+fn validate(id: ProjectId, body: &ProjectBody, resources: &Resources) -> Result<Project, Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
@@ -117,11 +117,11 @@ fn validate(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<
         place: Place::Project(id),
         field: "slug",
         name: &slug,
-        before: directory.project(id).map(|project| project.slug.as_str()),
+        before: resources.project(id).map(|project| project.slug.as_str()),
         taken: t!(directory.project_slug_taken),
         aliases: body.aliases.as_deref(),
     };
-    let others = directory.projects().map(|project| Place::Project(project.id));
-    let aliases = naming.check(&mut errors, directory, others);
+    let others = resources.projects().map(|project| Place::Project(project.id));
+    let aliases = naming.check(&mut errors, resources, others);
     Ok(errors.or(Project { id, slug, name, aliases })?)
 }

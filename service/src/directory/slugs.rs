@@ -3,7 +3,7 @@
 
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
-use governance::Directory;
+use governance::Resources;
 use governance::ids::{ClusterId, ProjectId};
 
 #[operation]
@@ -11,8 +11,8 @@ pub async fn project_id(system: &System, caller: &Caller, id_or_slug: &str) -> R
     if let Ok(id) = id_or_slug.parse() {
         return Ok(id);
     }
-    let directory = load(system, caller).await?;
-    directory.find_project(id_or_slug).map(|project| project.id).ok_or(Error::NotFound(t!(errors.project)))
+    let resources = load(system, caller).await?;
+    resources.find_project(id_or_slug).map(|project| project.id).ok_or(Error::NotFound(t!(errors.project)))
 }
 
 #[operation]
@@ -20,12 +20,12 @@ pub async fn cluster_id(system: &System, caller: &Caller, id_or_slug: &str) -> R
     if let Ok(id) = id_or_slug.parse() {
         return Ok(id);
     }
-    let directory = load(system, caller).await?;
-    directory.find_cluster(id_or_slug).map(|cluster| cluster.id).ok_or(Error::NotFound(t!(errors.cluster)))
+    let resources = load(system, caller).await?;
+    resources.find_cluster(id_or_slug).map(|cluster| cluster.id).ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
-async fn load(system: &System, caller: &Caller) -> Result<Directory, Error> {
+async fn load(system: &System, caller: &Caller) -> Result<Resources, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    facts::directory(&tx, caller.organization).await
+    facts::resources(&tx, caller.organization).await
 }

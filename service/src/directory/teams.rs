@@ -7,7 +7,7 @@ use crate::store::audit::events;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::organization::{facts, members, teams};
 use crate::{Caller, Error, System, input};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{MemberId, TeamId};
 use governance::organization::people::{Roster, Team};
 use governance::payloads::payload::Digest;
@@ -141,12 +141,12 @@ async fn insert_team(
     let id = system.new_id();
     let (team, member_ids) = validate(id, body, roster)?;
     teams::insert(tx, caller.organization, &team).await?;
-    events::record(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamCreated).await?;
+    events::record(tx, system, caller, t!(subjects.team, name = team.name), EventDetail::TeamCreated).await?;
     if !member_ids.is_empty() {
         members::add_to_team(tx, id, member_ids.iter().copied()).await?;
         let change =
             t!(directory.added_to_team, names = format_member_names(member_ids.iter(), roster), team = team.name);
-        events::record(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamChanged { change })
+        events::record(tx, system, caller, t!(subjects.team, name = team.name), EventDetail::TeamChanged { change })
             .await?;
     }
     Ok((team, member_ids))
@@ -200,8 +200,8 @@ pub async fn update(
         teams::rename(&tx, id, &after.name).await?;
         members::add_to_team(&tx, id, joining).await?;
         members::remove_from_team(&tx, id, leaving).await?;
-        let happening = Happening::TeamChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, t!(subjects.team, name = after.name), happening).await?;
+        let detail = EventDetail::TeamChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.team, name = after.name), detail).await?;
     }
     tx.commit().await?;
     Ok(views::team_view(id, &after.name, member_ids, &roster))
@@ -217,7 +217,7 @@ pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Opt
     let emptied = roster_with_team_members(id, &BTreeSet::new(), &roster);
     impact::require_confirmation(&tx, system, caller, (&roster, &emptied), confirmed).await?;
     teams::delete(&tx, id).await?;
-    events::record(&tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamDeleted).await?;
+    events::record(&tx, system, caller, t!(subjects.team, name = team.name), EventDetail::TeamDeleted).await?;
     tx.commit().await
 }
 

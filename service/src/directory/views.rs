@@ -3,7 +3,7 @@
 use governance::Timestamp;
 use governance::ids::{MemberId, TeamId};
 use governance::organization::people::{Member, OrgRole, Roster};
-use governance::organization::resources::{Cluster, Directory, Environment, Project};
+use governance::organization::resources::{Cluster, Environment, Project, Resources};
 use governance::support::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::directory::ProjectView;
@@ -43,35 +43,35 @@ pub(super) fn role_view(role: &OrgRole, roster: &Roster) -> OrgRoleView {
     }
 }
 
-pub(super) fn project_view(project: &Project, directory: &Directory) -> ProjectView {
-    project_with(project, directory.environments().filter(|environment| environment.project == project.id), directory)
+pub(super) fn project_view(project: &Project, resources: &Resources) -> ProjectView {
+    project_with(project, resources.environments().filter(|environment| environment.project == project.id), resources)
 }
 
-pub(super) fn project_views(directory: &Directory) -> Vec<ProjectView> {
+pub(super) fn project_views(resources: &Resources) -> Vec<ProjectView> {
     let mut by_project = BTreeMap::<_, Vec<&Environment>>::new();
-    for environment in directory.environments() {
+    for environment in resources.environments() {
         by_project.entry(environment.project).or_default().push(environment);
     }
-    directory
+    resources
         .projects()
-        .map(|project| project_with(project, by_project.remove(&project.id).unwrap_or_default(), directory))
+        .map(|project| project_with(project, by_project.remove(&project.id).unwrap_or_default(), resources))
         .collect()
 }
 
 fn project_with<'a>(
     project: &Project,
     own: impl IntoIterator<Item = &'a Environment>,
-    directory: &Directory,
+    resources: &Resources,
 ) -> ProjectView {
-    let mut environments: Vec<_> = own.into_iter().map(|one| environment_view(one, directory)).collect();
+    let mut environments: Vec<_> = own.into_iter().map(|one| environment_view(one, resources)).collect();
     environments.sort_by_cached_key(|environment| sort_key(&environment.name));
     let aliases = project.aliases.clone();
     ProjectView { id: project.id.0, slug: project.slug.clone(), name: project.name.clone(), environments, aliases }
 }
 
-pub(super) fn environment_view(environment: &Environment, directory: &Directory) -> EnvironmentView {
-    let project = directory.project(environment.project).map_or("", |project| &project.slug);
-    let cluster = environment.cluster.and_then(|id| directory.cluster(id));
+pub(super) fn environment_view(environment: &Environment, resources: &Resources) -> EnvironmentView {
+    let project = resources.project(environment.project).map_or("", |project| &project.slug);
+    let cluster = environment.cluster.and_then(|id| resources.cluster(id));
     EnvironmentView {
         id: environment.id.0,
         project: Ref::new(environment.project.0, project),
@@ -80,7 +80,7 @@ pub(super) fn environment_view(environment: &Environment, directory: &Directory)
         freeze: environment.freeze.clone(),
         aliases: environment.aliases.clone(),
         labels: environment.labels.clone(),
-        inherited_labels: directory.inherited_labels(environment),
+        inherited_labels: resources.inherited_labels(environment),
         counts_as: environment.counts_as.clone(),
     }
 }

@@ -6,7 +6,7 @@ use crate::store::audit::events::EventSubject;
 use crate::store::outgoing::{executions, executors as store};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::ExecutorId;
 use governance::timing::time::length_in_words;
 use governance::wire::executors::{ExecutorChange, ExecutorView};
@@ -24,9 +24,9 @@ pub async fn change(
     id: ExecutorId,
     body: &ExecutorChange,
 ) -> Result<ExecutorView, Error> {
-    let (tx, directory) = begin_write(system, caller).await?;
+    let (tx, resources) = begin_write(system, caller).await?;
     let mut executor = store::lock(&tx, caller.organization, id).await?;
-    let settings = ExecutorSettings::validate(body, directory.actions(), system.egress())?;
+    let settings = ExecutorSettings::validate(body, resources.actions(), system.egress())?;
     let mut changes = Vec::new();
     if executor.url != settings.endpoint.as_str() {
         // Record only the host, because the path can contain a secret and the audit log is permanent.
@@ -54,9 +54,9 @@ pub async fn change(
     store::update(&tx, &executor).await?;
     executions::withdraw_unhandled(&tx, &executor.route()).await?;
     if !changes.is_empty() {
-        let happening = Happening::ExecutorChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &directory), happening).await?;
+        let detail = EventDetail::ExecutorChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &resources), detail).await?;
     }
     tx.commit().await?;
-    Ok(view(system, executor, &directory))
+    Ok(view(system, executor, &resources))
 }

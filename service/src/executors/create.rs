@@ -8,9 +8,9 @@ use crate::store::database::idempotency::{find_created, record_created, retry_on
 use crate::store::outgoing::executors::{self as store, Executor};
 use crate::store::outgoing::signing::SigningSecrets;
 use crate::{Caller, Error, Idempotency, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::wire::executors::{ExecutorBody, ExecutorCreated};
-use governance::{Directory, FieldErrors, Place};
+use governance::{FieldErrors, Place, Resources};
 use messages::outgoing::ExecutorSettings;
 
 /// Creates an executor for a project or cluster, and returns its secret this one time. The executor runs requests that
@@ -27,20 +27,20 @@ pub async fn create(
 ) -> Result<ExecutorCreated, Error> {
     let body = &body;
     retry_on_conflict(key, || async {
-        let (tx, directory) = begin_write(system, caller).await?;
+        let (tx, resources) = begin_write(system, caller).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
             let message = t!(webhooks.executor_already_created, id);
             return Err(Error::Conflict(message));
         }
-        let executor = validate(&tx, system, caller, body, &directory).await?;
+        let executor = validate(&tx, system, caller, body, &resources).await?;
         store::insert(&tx, &executor).await?;
         let actions = executor.actions.iter().map(|action| action.key().to_owned()).collect();
-        let happening = Happening::ExecutorCreated { host: executor.host(), actions };
-        events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &directory), happening).await?;
+        let detail = EventDetail::ExecutorCreated { host: executor.host(), actions };
+        events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &resources), detail).await?;
         record_created(&tx, caller, key, executor.id.0, system.now()).await?;
         tx.commit().await?;
         let secret = executor.secrets.current.reveal().to_string();
-        Ok(ExecutorCreated { executor: view(system, executor, &directory), secret })
+        Ok(ExecutorCreated { executor: view(system, executor, &resources), secret })
     })
     .await
 }
@@ -51,11 +51,11 @@ async fn validate(
     system: &System,
     caller: &Caller,
     body: &ExecutorBody,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<Executor, Error> {
     let mut errors = FieldErrors::default();
-    let place = body.place(directory).map_err(|field_errors| errors.0.extend(field_errors.0)).ok();
-    let settings = ExecutorSettings::validate(&body.change(), directory.actions(), system.egress());
+    let place = body.place(resources).map_err(|field_errors| errors.0.extend(field_errors.0)).ok();
+    let settings = ExecutorSettings::validate(&body.change(), resources.actions(), system.egress());
     let settings = settings.map_err(|field_errors| errors.0.extend(field_errors.0)).ok();
     let others = store::list(tx, caller.organization).await?;
     match place {

@@ -10,24 +10,24 @@ use governance::wire::executors::{ExecutionRow, ExecutorView};
 /// Returns all executors, oldest first, without their secrets.
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>, Error> {
-    let (tx, directory) = begin_read(system, caller).await?;
+    let (tx, resources) = begin_read(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
-    Ok(all.into_iter().map(|executor| view(system, executor, &directory)).collect())
+    Ok(all.into_iter().map(|executor| view(system, executor, &resources)).collect())
 }
 
 /// Returns the executor of a project or cluster, if it has one.
 #[operation]
 pub async fn find_for_place(system: &System, caller: &Caller, place: Place) -> Result<Option<ExecutorView>, Error> {
-    let (tx, directory) = begin_read(system, caller).await?;
+    let (tx, resources) = begin_read(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
     let found = all.into_iter().find(|executor| executor.place == place);
-    Ok(found.map(|executor| view(system, executor, &directory)))
+    Ok(found.map(|executor| view(system, executor, &resources)))
 }
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ExecutorId) -> Result<ExecutorView, Error> {
-    let (tx, directory) = begin_read(system, caller).await?;
-    Ok(view(system, executors::get(&tx, caller.organization, id).await?, &directory))
+    let (tx, resources) = begin_read(system, caller).await?;
+    Ok(view(system, executors::get(&tx, caller.organization, id).await?, &resources))
 }
 
 /// Returns up to `limit` of an executor's executions, newest first.

@@ -24,24 +24,24 @@ use crate::store::organization::facts;
 use crate::store::outgoing::executors::Executor;
 use crate::{Caller, Error, System};
 use governance::wire::executors::ExecutorView;
-use governance::{Directory, Permission};
+use governance::{Permission, Resources};
 
-/// Begins a write transaction, checks `resources.manage`, and loads the directory.
-async fn begin_write(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
+/// Begins a write transaction, checks `resources.manage`, and loads the resources.
+async fn begin_write(system: &System, caller: &Caller) -> Result<(Tx, Resources), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    Ok((tx, directory))
+    let resources = facts::resources(&tx, caller.organization).await?;
+    Ok((tx, resources))
 }
 
-/// Begins a read transaction, checks `resources.manage`, and loads the directory.
-async fn begin_read(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
+/// Begins a read transaction, checks `resources.manage`, and loads the resources.
+async fn begin_read(system: &System, caller: &Caller) -> Result<(Tx, Resources), Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    Ok((tx, directory))
+    let resources = facts::resources(&tx, caller.organization).await?;
+    Ok((tx, resources))
 }
 
-fn view(system: &System, executor: Executor, directory: &Directory) -> ExecutorView {
-    views::executor_view(executor, directory, system.now())
+fn view(system: &System, executor: Executor, resources: &Resources) -> ExecutorView {
+    views::executor_view(executor, resources, system.now())
 }

@@ -5,7 +5,7 @@ use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
 use crate::store::outgoing::executors as store;
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::ExecutorId;
 use messages::webhooks::{RotateBody, SecretRotated};
 
@@ -18,13 +18,13 @@ pub async fn rotate(
     id: ExecutorId,
     body: &RotateBody,
 ) -> Result<SecretRotated, Error> {
-    let (tx, directory) = begin_write(system, caller).await?;
+    let (tx, resources) = begin_write(system, caller).await?;
     let mut executor = store::lock(&tx, caller.organization, id).await?;
     let hours = body.validate()?;
     let previous_valid_until = executor.secrets.rotate(hours, system.now());
     store::update(&tx, &executor).await?;
-    let happening = Happening::ExecutorSecretRotated { previous_hours: hours };
-    events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &directory), happening).await?;
+    let detail = EventDetail::ExecutorSecretRotated { previous_hours: hours };
+    events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &resources), detail).await?;
     tx.commit().await?;
     Ok(SecretRotated { secret: executor.secrets.current.reveal().to_string(), previous_valid_until })
 }

@@ -5,10 +5,10 @@ use crate::store::outgoing::executors::Executor;
 use governance::delivery::execution::ExecutionState;
 use governance::wire::Ref;
 use governance::wire::executors::{ExecutionView, ExecutorView};
-use governance::{Directory, Place, Timestamp};
+use governance::{Place, Resources, Timestamp};
 
-pub(super) fn executor_view(executor: Executor, directory: &Directory, now: Timestamp) -> ExecutorView {
-    let name = executor.place.name(directory);
+pub(super) fn executor_view(executor: Executor, resources: &Resources, now: Timestamp) -> ExecutorView {
+    let name = executor.place.name(resources);
     let (project, cluster) = match executor.place {
         Place::Project(id) => (Some(Ref::new(id.0, name)), None),
         Place::Cluster(id) => (None, Some(Ref::new(id.0, name))),

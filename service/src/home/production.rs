@@ -65,7 +65,7 @@ async fn add_requests(
         let has_more = events.len() as u64 == size;
         before = events.last().map_or(before, |event| event.sequence);
         events.retain(|event| {
-            *known.entry(event.target).or_insert_with(|| is_production(&event.target, &facts.directory))
+            *known.entry(event.target).or_insert_with(|| is_production(&event.target, &facts.resources))
         });
         let found = events.iter().filter_map(|event| event.request).collect();
         for id in caller.reader().readable(tx, found, now).await? {
@@ -83,7 +83,7 @@ async fn add_requests(
 }
 
 fn production_since(since: Timestamp, facts: &Facts) -> EventScope {
-    let directory = &facts.directory;
-    let production = directory.environments().filter(|one| is_production(&Target::for_environment(one), directory));
+    let resources = &facts.resources;
+    let production = resources.environments().filter(|one| is_production(&Target::for_environment(one), resources));
     EventScope { environments: production.map(|environment| environment.id).collect(), since }
 }

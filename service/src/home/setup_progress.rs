@@ -62,7 +62,7 @@ pub async fn setup_progress(system: &System, caller: &Caller) -> Result<Option<S
         targets
             .peek()
             .is_some()
-            .then(|| (policy, BindingPools::at_targets(&policy.template, targets, &facts.roster, &facts.directory)))
+            .then(|| (policy, BindingPools::at_targets(&policy.template, targets, &facts.roster, &facts.resources)))
     });
     let in_effect: Vec<(&Policy, BindingPools)> = in_effect.collect();
     let shortages = in_effect.iter().filter_map(|(policy, pools)| total_shortage(policy, pools, caller.member));
@@ -76,16 +76,16 @@ pub async fn setup_progress(system: &System, caller: &Caller) -> Result<Option<S
 }
 
 fn possible_targets(facts: &Facts) -> impl Iterator<Item = Place> {
-    let environments = facts.directory.environments().map(|environment| Place::Environment(environment.id));
-    environments.chain(facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id)))
+    let environments = facts.resources.environments().map(|environment| Place::Environment(environment.id));
+    environments.chain(facts.resources.clusters().map(|cluster| Place::Cluster(cluster.id)))
 }
 
 pub(super) fn covered_targets(binding: &Binding, policy: &Policy, facts: &Facts) -> impl Iterator<Item = Target> {
-    let (directory, environments) = (&facts.directory, &policy.template.conditions.environments);
+    let (resources, environments) = (&facts.resources, &policy.template.conditions.environments);
     possible_targets(facts).filter_map(move |place| {
-        let target = place.target(directory);
-        let is_named = |name: &String| directory.is_named(place, name) || directory.has_environment_name(&target, name);
-        let is_covered = binding.place.contains_target(&target, directory)
+        let target = place.target(resources);
+        let is_named = |name: &String| resources.is_named(place, name) || resources.has_environment_name(&target, name);
+        let is_covered = binding.place.contains_target(&target, resources)
             && (environments.is_empty() || environments.iter().any(is_named));
         is_covered.then_some(target)
     })

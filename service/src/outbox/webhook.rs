@@ -12,7 +12,7 @@ use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Facts;
 use governance::delivery::audience::is_routine_step;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::{DeliveryId, OrganizationId, WebhookId};
 use governance::payloads::danger::Dangers;
 use governance::wire::accounts::OrganizationRef;
@@ -214,10 +214,10 @@ async fn is_routine(tx: &Tx, system: &System, delivery: &Delivery, facts: &Facts
     let Some((request, kind)) = event.request.zip(event.kind) else { return Ok(false) };
     let loaded = requests::read_loaded(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
     let compared = loaded.hints.comparison()?.map_or(Dangers::NONE, |comparison| comparison.summary.dangers);
-    if loaded.request.lineage.rolls_back_to.is_some() {
+    if loaded.request.verified_run.rolls_back_to.is_some() {
         return Ok(false);
     }
-    Ok(loaded.request.lineage.is_record() || is_routine_step(kind, &loaded.request, compared, &facts.directory))
+    Ok(loaded.request.verified_run.is_record() || is_routine_step(kind, &loaded.request, compared, &facts.resources))
 }
 
 /// A request's target can have become private, or left the webhook's filter, since the delivery was queued. An
@@ -345,14 +345,7 @@ async fn disable(tx: &Tx, system: &System, mut webhook: Webhook, reason: String)
     webhook.disabled_because = Some(reason.clone());
     webhooks::update(tx, &webhook).await?;
     deliveries::cancel(tx, webhook.id).await?;
-    let happening = Happening::WebhookDisabled { says: reason };
-    events::record_as(
-        tx,
-        system,
-        webhook.organization,
-        Actor::System,
-        crate::webhooks::event_subject(&webhook),
-        happening,
-    )
-    .await
+    let detail = EventDetail::WebhookDisabled { description: reason };
+    events::record_as(tx, system, webhook.organization, Actor::System, crate::webhooks::event_subject(&webhook), detail)
+        .await
 }

@@ -31,7 +31,7 @@ pub async fn findings_for_new_policy(
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let mut with_new_policy = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    let template = body.check_for_save(&with_new_policy.roster, with_new_policy.directory.actions())?;
+    let template = body.check_for_save(&with_new_policy.roster, with_new_policy.resources.actions())?;
     let (id, now): (TemplateId, _) = (system.new_id(), system.now());
     with_new_policy.policies.policies.push(Policy { id, version: 1, template });
     let mut found = system.analyses().run(move || analysis::findings(&with_new_policy, now)).await?;

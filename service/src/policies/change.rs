@@ -21,7 +21,7 @@ use governance::organization::resources::Target;
 use governance::payloads::payload::Digest;
 use governance::policy::{Binding, Change, ChangeSet};
 use governance::reporting::evidence::Evidence;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::check_text;
 use governance::{Action, Facts, Permission, Refusal, Timestamp};
 use std::collections::BTreeSet;
@@ -40,7 +40,7 @@ pub(crate) async fn change(
     change_reason: ChangeReason,
     key: Option<(&Idempotency, Uuid)>,
     prepare: impl FnOnce(&Facts) -> Result<ChangeSet, Error>,
-) -> Result<Option<Gated>, Error> {
+) -> Result<Option<ChangeOutcome>, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     if find_created(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
@@ -50,15 +50,15 @@ pub(crate) async fn change(
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let set = prepare(&facts)?;
-    let Some(gated) = change_in_transaction(&tx, system, caller, &change_reason, set, facts).await? else {
+    let Some(outcome) = change_in_transaction(&tx, system, caller, &change_reason, set, facts).await? else {
         return Ok(None);
     };
     if let Some((key, fallback_id)) = key {
-        let id = gated.request().map_or(fallback_id, |request| request.0);
+        let id = outcome.request().map_or(fallback_id, |request| request.0);
         record_created(&tx, caller, Some(key), id, system.now()).await?;
     }
     tx.commit().await?;
-    Ok(Some(gated))
+    Ok(Some(outcome))
 }
 
 /// Returns the result of an earlier [`change`] with the same idempotency key. Needs `policies.manage`.
@@ -66,14 +66,14 @@ pub(crate) async fn find_earlier(
     system: &System,
     caller: &Caller,
     key: Option<&Idempotency>,
-) -> Result<Option<Gated>, Error> {
+) -> Result<Option<ChangeOutcome>, Error> {
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;
     let Some(earlier) = find_created(&read, caller, key).await? else { return Ok(None) };
     match requests::read(&read, caller.reader(), RequestId(earlier), system.now()).await {
-        Ok(request) => Ok(Some(Gated::from_request(&request))),
+        Ok(request) => Ok(Some(ChangeOutcome::from_request(&request))),
         // The earlier call took effect immediately, without a request.
-        Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Some(Gated::Done { request: None })),
+        Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Some(ChangeOutcome::Done { request: None })),
         Err(other) => Err(other),
     }
 }
@@ -88,7 +88,7 @@ pub(super) async fn change_in_transaction(
     change_reason: &ChangeReason,
     set: ChangeSet,
     facts: Facts,
-) -> Result<Option<Gated>, Error> {
+) -> Result<Option<ChangeOutcome>, Error> {
     let reason = check_text("reason", &change_reason.reason)?;
     let facts = facts::add_deleted_for(tx, caller.organization, Action::EnvironmentPolicyUpdate, facts).await?;
     let applied = set.apply(&facts)?;
@@ -101,11 +101,11 @@ pub(super) async fn change_in_transaction(
         let (organization, actor, at) = (caller.organization, caller.actor(), system.now());
         let author = ChangeAuthor { organization, actor, request: None, session: None, at };
         write_changes(tx, &author, &applied, &facts).await?;
-        return Ok(Some(Gated::Done { request: None }));
+        return Ok(Some(ChangeOutcome::Done { request: None }));
     }
     let new = build_policy_update_request(&set, affected_targets, reason, &facts)?;
     let request = open_in_transaction(tx, system, caller, new, facts).await?.loaded.request;
-    Ok(Some(Gated::from_request(&request)))
+    Ok(Some(ChangeOutcome::from_request(&request)))
 }
 
 /// Checks for a lockout: after the changes, no one could approve a policy change or a break-glass session. A lockout is
@@ -166,7 +166,7 @@ pub(crate) async fn write_changes(
         target: step.target,
         subject: step.subject.clone(),
         concerns: None,
-        happening: step.happening.clone(),
+        detail: step.detail.clone(),
     };
     let new: Vec<Event> = applied.steps.iter().map(event).collect();
     let (applied, facts, now) = (applied.clone(), facts.clone(), author.at);

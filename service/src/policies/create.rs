@@ -30,7 +30,7 @@ pub async fn create(
         }
         let id: TemplateId = system.new_id();
         change(system, caller, ChangeReason::default(), key.map(|key| (key, id.0)), |facts| {
-            Ok(Change::Create { policy: id, template: body.check_for_save(&facts.roster, facts.directory.actions())? }
+            Ok(Change::Create { policy: id, template: body.check_for_save(&facts.roster, facts.resources.actions())? }
                 .into())
         })
         .await?;

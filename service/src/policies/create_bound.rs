@@ -10,7 +10,7 @@ use crate::{Caller, Error, Idempotency, System, bindings};
 use governance::Permission;
 use governance::ids::TemplateId;
 use governance::policy::{Change, Mode, PolicyBody};
-use governance::wire::policies::{Gated, PlaceBody, PolicyView};
+use governance::wire::policies::{ChangeOutcome, PlaceBody, PolicyView};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewPolicy {
@@ -33,7 +33,7 @@ pub async fn create_bound(
     new: &NewPolicy,
     reason: impl Into<ChangeReason>,
     key: Option<&Idempotency>,
-) -> Result<(PolicyView, Option<Gated>), Error> {
+) -> Result<(PolicyView, Option<ChangeOutcome>), Error> {
     let reason = &reason.into();
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
@@ -44,13 +44,13 @@ pub async fn create_bound(
         teams::create_missing(&tx, system, caller, &new.new_teams).await?;
         let id: TemplateId = system.new_id();
         let unbound = facts::load(&tx, caller.organization).await?;
-        let template = new.body.check_for_save(&unbound.roster, unbound.directory.actions())?;
+        let template = new.body.check_for_save(&unbound.roster, unbound.resources.actions())?;
         let create = Change::Create { policy: id, template };
         change_in_transaction(&tx, system, caller, reason, create.into(), unbound).await?;
-        let gated = match &new.place {
+        let outcome = match &new.place {
             Some(place) => {
                 let created = facts::load(&tx, caller.organization).await?;
-                let place = bindings::resolve_place(place, &created.directory)?;
+                let place = bindings::resolve_place(place, &created.resources)?;
                 let bind = Change::Bind { binding: system.new_id(), policy: id, version: 1, place, mode: new.mode };
                 change_in_transaction(&tx, system, caller, reason, bind.into(), created).await?
             }
@@ -58,7 +58,7 @@ pub async fn create_bound(
         };
         record_created(&tx, caller, key, id.0, system.now()).await?;
         tx.commit().await?;
-        Ok((load_policy_view(system, caller, id).await?, gated))
+        Ok((load_policy_view(system, caller, id).await?, outcome))
     })
     .await
 }

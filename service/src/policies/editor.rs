@@ -5,16 +5,16 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::policy::PolicyBody;
-use governance::wire::studio::{Draft, EditorData, StudioFacts, SummarizedDraft};
+use governance::wire::editor::{Draft, EditorData, EditorFacts, SummarizedDraft};
 
 /// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
 /// `policies.manage`.
 #[operation]
-pub async fn editor_facts(system: &System, caller: &Caller) -> Result<StudioFacts, Error> {
+pub async fn editor_facts(system: &System, caller: &Caller) -> Result<EditorFacts, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    Ok(StudioFacts::from_facts(&facts, system.now()).with_editor(caller.member))
+    Ok(EditorFacts::from_facts(&facts, system.now()).with_editor(caller.member))
 }
 
 /// Like [`editor_facts`], for rendering the editor on the server.
@@ -43,6 +43,6 @@ pub async fn check(system: &System, caller: &Caller, body: &PolicyBody) -> Resul
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    body.check_for_save(&facts.roster, facts.directory.actions())?;
+    body.check_for_save(&facts.roster, facts.resources.actions())?;
     Ok(())
 }

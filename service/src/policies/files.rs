@@ -11,7 +11,7 @@ use governance::authoring::policy_file::{CurrentVersion, Plan, PolicyFile, Verb}
 use governance::policy::{Change, ChangeSet};
 use governance::support::names;
 use governance::wire::directory::TokenScope;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::{Digest, Facts, FieldErrors};
 use uuid::Uuid;
 
@@ -89,7 +89,7 @@ pub async fn apply(
     file: &PolicyFile,
     options: &ApplyOptions,
     key: Option<&Idempotency>,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     retry_on_conflict(key, || async {
         if let Some(earlier) = find_earlier(system, caller, key).await? {
             return Ok(earlier);
@@ -97,7 +97,7 @@ pub async fn apply(
         let faults = validate_payload_schemas(system, file).await?;
         let fallback_id: Uuid = system.new_id();
         let change_reason = ChangeReason::new(&options.reason, options.confirmed);
-        let gated = change(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
+        let outcome = change(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
             check_base_is_current(options.base, facts)?;
             let set = schema::with_schema_errors(file.changes(facts, || system.new_id()), faults)?;
             if !options.prune {
@@ -105,7 +105,7 @@ pub async fn apply(
             }
             Ok(set)
         });
-        Ok(gated.await?.unwrap_or(Gated::Done { request: None }))
+        Ok(outcome.await?.unwrap_or(ChangeOutcome::Done { request: None }))
     })
     .await
 }
@@ -122,7 +122,7 @@ fn check_base_is_current(base: Option<Digest>, facts: &Facts) -> Result<(), Erro
 fn check_nothing_archived(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     let archived = set.changes.iter().filter_map(|change| match change {
         Change::Archive { policy } => Some(facts.policies.policy(*policy)?.template.name.clone()),
-        Change::ArchiveSchedule { schedule } => Some(facts.directory.schedule(*schedule)?.schedule.name.clone()),
+        Change::ArchiveSchedule { schedule } => Some(facts.resources.schedule(*schedule)?.schedule.name.clone()),
         Change::ArchiveAction { action } => Some(action.to_string()),
         _ => None,
     });

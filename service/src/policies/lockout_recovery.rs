@@ -7,7 +7,7 @@ use crate::store::organization::{facts, organizations};
 use crate::{Error, System};
 use governance::Facts;
 use governance::authoring::impact::{LockoutAudience, PolicyImpact, lockout};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 use governance::policy::{Change, ChangeSet, PolicySet};
 use governance::support::names;
@@ -41,7 +41,7 @@ pub async fn force_unbind(system: &System, organization: Option<&str>, policy: &
     }
     let mut places = Vec::new();
     for step in &mut applied.steps {
-        if let Happening::BindingRemoved { place, by_administrator } = &mut step.happening {
+        if let EventDetail::BindingRemoved { place, by_administrator } = &mut step.detail {
             *by_administrator = true;
             places.push(place.clone());
         }

@@ -19,7 +19,7 @@ pub struct PendingChange {
     /// The request's number.
     pub number: u64,
     /// A description of the change, such as "Bind to api / production".
-    pub says: String,
+    pub description: String,
 }
 
 /// Returns the policy changes that are waiting for approval, oldest request first. Every member can see them. Reads
@@ -45,12 +45,7 @@ pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<Pen
         let number = waiting.get(&request).copied().unwrap_or_default();
         let number = u64::try_from(number).or_internal()?;
         let changes = set.changes.iter().filter_map(|change| describe_change(change, &facts));
-        pending.extend(changes.map(|(policy, description)| PendingChange {
-            policy,
-            request,
-            number,
-            says: description,
-        }));
+        pending.extend(changes.map(|(policy, description)| PendingChange { policy, request, number, description }));
     }
     pending.sort_by_key(|change| change.number);
     Ok(pending)
@@ -60,8 +55,8 @@ pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<Pen
 /// schedules and gates, and if the binding no longer exists.
 fn describe_change(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
     let describe = |policy: TemplateId, place: Place| match facts.policies.policy(policy) {
-        Some(policy) => policy.template.describe_place([place], &facts.directory),
-        None => place.name(&facts.directory),
+        Some(policy) => policy.template.describe_place([place], &facts.resources),
+        None => place.name(&facts.resources),
     };
     let find_binding = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
     Some(match change {

@@ -34,7 +34,7 @@ pub async fn restore(
     let base = stored.current.version;
     let outcome = change(system, caller, reason, None, |facts| {
         // Validate again, because the version can refer to something that has been deleted since.
-        PolicyBody::from_template(&template, &facts.roster).check_for_save(&facts.roster, facts.directory.actions())?;
+        PolicyBody::from_template(&template, &facts.roster).check_for_save(&facts.roster, facts.resources.actions())?;
         Ok(Change::Save { policy: id, base, template }.into())
     })
     .await?;

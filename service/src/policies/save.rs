@@ -9,13 +9,13 @@ use crate::{Caller, Error, System, bindings};
 use governance::Permission;
 use governance::ids::TemplateId;
 use governance::policy::{Change, ChangeSet, Mode};
-use governance::wire::policies::{Gated, PlaceBody, PolicyView, VersionBody};
+use governance::wire::policies::{ChangeOutcome, PlaceBody, PolicyView, VersionBody};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct PolicySaveResult {
     pub policy: PolicyView,
     /// Whether the change took effect or is waiting for approval. `None` if nothing changed.
-    pub outcome: Option<Gated>,
+    pub outcome: Option<ChangeOutcome>,
 }
 
 /// Saves a new version, which applies to requests opened after it takes effect. Open requests keep the version that
@@ -52,7 +52,7 @@ pub async fn save_and_bind(
     drop(read);
     let base = body.base_version.unwrap_or(stored.current.version);
     let outcome = change(system, caller, ChangeReason::new(&body.reason, body.confirm), None, |facts| {
-        let template = body.policy.check_for_save(&facts.roster, facts.directory.actions())?;
+        let template = body.policy.check_for_save(&facts.roster, facts.resources.actions())?;
         let template = template.with_line_ends_of(&stored.current.template);
         let current = facts.policies.policy(id);
         // An identical version isn't saved, so the version number stays the same.
@@ -60,7 +60,7 @@ pub async fn save_and_bind(
             if current.is_some_and(|current| current.template == template) { base } else { base.saturating_add(1) };
         let mut changes = vec![Change::Save { policy: id, base, template }];
         if let Some(place) = new_binding {
-            let (binding, place) = (system.new_id(), bindings::resolve_place(place, &facts.directory)?);
+            let (binding, place) = (system.new_id(), bindings::resolve_place(place, &facts.resources)?);
             changes.push(Change::Bind { binding, policy: id, version, place, mode: Mode::Enforce });
         }
         Ok(ChangeSet { changes })
@@ -74,7 +74,7 @@ pub(super) async fn load_save_result(
     system: &System,
     caller: &Caller,
     id: TemplateId,
-    outcome: Option<Gated>,
+    outcome: Option<ChangeOutcome>,
 ) -> Result<PolicySaveResult, Error> {
     let read = system.store.read().await?;
     let facts = facts::load(&read, caller.organization).await?;

@@ -77,7 +77,7 @@ pub async fn compare_draft(
     let facts = facts::load(&tx, caller.organization).await?;
     let current = policies::find(&tx, caller.organization, id).await?.current;
     drop(tx);
-    let draft = body.check_for_save(&facts.roster, facts.directory.actions())?.with_line_ends_of(&current.template);
+    let draft = body.check_for_save(&facts.roster, facts.resources.actions())?.with_line_ends_of(&current.template);
     let mut found = if draft == current.template {
         analyze_cached(system, caller.organization, facts.clone()).await?
     } else {
@@ -92,8 +92,9 @@ pub async fn compare_draft(
     let (before, now) = (facts.clone(), system.now());
     let gaps = system.analyses().run(move || save.opened_gaps(&before, now)).await?;
     let compared = build_comparison(system, id, (current.version, current.template), (None, draft), facts).await?;
-    let says = gaps.iter().fold(compared.says.clone(), |says, gap| format!("{says} {}", gap.says));
-    Ok(ComparisonView { findings: found, says, ..compared })
+    let description =
+        gaps.iter().fold(compared.description.clone(), |description, gap| format!("{description} {}", gap.description));
+    Ok(ComparisonView { findings: found, description, ..compared })
 }
 
 /// Begins a read transaction and loads a live or archived policy.
@@ -119,7 +120,7 @@ async fn build_comparison(
         let bound = facts.policies.bindings_of(id).map(|binding| binding.place);
         let places: Vec<Place> = bound.filter(matches_scope).collect();
         let comparison = analysis::compare(&old, &new, &places, &facts, now);
-        ComparisonView::new(from, to, comparison, changes(&old, &new, &facts.roster, facts.directory.actions()), &facts)
+        ComparisonView::new(from, to, comparison, changes(&old, &new, &facts.roster, facts.resources.actions()), &facts)
     };
     system.analyses().run(work).await
 }

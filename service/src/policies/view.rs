@@ -24,7 +24,7 @@ pub(super) fn policy_view(stored: &PolicyRecord, facts: &Facts) -> Result<Policy
         saved_at: stored.current.saved_at,
         saved_by: Ref::new(stored.current.saved_by.0, facts.roster.member_name(stored.current.saved_by)),
         body: PolicyBody::from_template(template, &facts.roster),
-        quorum_says: template.quorum.sentence(&facts.roster),
+        quorum_description: template.quorum.sentence(&facts.roster),
         conditions_say: template.conditions.sentence(facts.settings.timezone),
         approvers_say: describe_approvers(&policy, &pools, facts),
         reminders_say: template.reminders.as_ref().map(|reminders| reminders.sentence(&facts.roster)),
@@ -47,15 +47,15 @@ pub(super) fn version_view(
         saved_at: version.saved_at,
         saved_by: Ref::new(version.saved_by.0, roster.member_name(version.saved_by)),
         body: PolicyBody::from_template(template, roster),
-        fields: describe_fields(template, roster, facts.directory.actions()),
+        fields: describe_fields(template, roster, facts.resources.actions()),
         changes: previous
-            .map(|previous| changes(&previous.template, template, roster, facts.directory.actions()))
+            .map(|previous| changes(&previous.template, template, roster, facts.resources.actions()))
             .unwrap_or_default(),
     }
 }
 
 pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> BindingView {
-    let name = binding.place.name(&facts.directory);
+    let name = binding.place.name(&facts.resources);
     let resource = match binding.place {
         Place::Organization => None,
         Place::Project(id) => Some(id.0),

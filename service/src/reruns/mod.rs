@@ -19,7 +19,7 @@ use crate::store::Tx;
 use crate::store::audit::events::{self, EventSubject};
 use crate::store::organization::organizations;
 use governance::Timestamp;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 use governance::reporting::evidence::{Evidence, TokenChange};
 
@@ -34,6 +34,6 @@ pub(crate) async fn record_token_change(
 ) -> Result<(), Error> {
     let name = organizations::reference(tx, organization).await?.name;
     let subject = EventSubject::from(t!(subjects.organization, name));
-    let event = subject.into_event(actor, Happening::OrganizationChanged { change }, now);
+    let event = subject.into_event(actor, EventDetail::OrganizationChanged { change }, now);
     events::append_with_evidence(tx, organization, &[event], vec![Evidence::for_code_host_token(kind)]).await.map(drop)
 }

@@ -30,7 +30,7 @@ pub(super) async fn require_confirmation(
     let mut refused = BTreeSet::new();
     for (resource, _) in changes {
         for (id, action, target) in store::openers_since(tx, *resource, system.now() - RECENT).await? {
-            let scope = current_access_scope(action, &[target], &facts.directory);
+            let scope = current_access_scope(action, &[target], &facts.resources);
             let loses_access = before.has_grant(id, &scope) && !after.has_grant(id, &scope);
             if loses_access && action.executor() == Executor::Caller && before.can_act(id) {
                 refused.insert(id);

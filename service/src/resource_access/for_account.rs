@@ -44,13 +44,13 @@ pub async fn for_account(
 ) -> Result<Vec<RestrictedResource>, Error> {
     let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let mut environments = BTreeMap::<Resource, Vec<Ref>>::new();
-    for one in directory.environments() {
+    for one in resources.environments() {
         environments.entry(one.project.into()).or_default().push(Ref::new(one.id.0, &one.name));
     }
-    let projects = directory.projects().map(|project| (Resource::from(project.id), &project.slug));
-    let clusters = directory.clusters().map(|cluster| (Resource::from(cluster.id), &cluster.slug));
+    let projects = resources.projects().map(|project| (Resource::from(project.id), &project.slug));
+    let clusters = resources.clusters().map(|cluster| (Resource::from(cluster.id), &cluster.slug));
     let mut found = Vec::new();
     for (resource, slug) in projects.chain(clusters) {
         let access = facts.roster.access(resource);
@@ -65,7 +65,7 @@ pub async fn for_account(
             environments.retain(|one| access.grants_service_account(id, Some(one.id.into())));
             AccountGrant::Limited { environments }
         });
-        let description = Place::from(resource).describe(directory);
+        let description = Place::from(resource).describe(resources);
         found.push(RestrictedResource {
             resource,
             description,

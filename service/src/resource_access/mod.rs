@@ -20,15 +20,15 @@ use crate::store::Tx;
 use crate::store::audit::events::{self, EventSubject};
 use crate::store::organization::resource_access as store;
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::organization::grants::{Resource, ResourceAccess};
 use governance::wire::grants::AccessBody;
-use governance::{Directory, Facts, Place};
+use governance::{Facts, Place, Resources};
 
-fn subject(resource: Resource, directory: &Directory) -> Result<EventSubject, Error> {
+fn subject(resource: Resource, resources: &Resources) -> Result<EventSubject, Error> {
     match Place::from(resource) {
-        Place::Project(id) => directory.project(id).map(EventSubject::for_project).ok_or(t!(errors.project)),
-        Place::Cluster(id) => directory.cluster(id).map(EventSubject::for_cluster).ok_or(t!(errors.cluster)),
+        Place::Project(id) => resources.project(id).map(EventSubject::for_project).ok_or(t!(errors.project)),
+        Place::Cluster(id) => resources.cluster(id).map(EventSubject::for_cluster).ok_or(t!(errors.cluster)),
         Place::Organization | Place::Environment(_) => Err(t!(errors.project)),
     }
     .map_err(Error::NotFound)
@@ -43,14 +43,14 @@ pub(crate) async fn save(
     access: &ResourceAccess,
     facts: &Facts,
 ) -> Result<AccessBody, Error> {
-    let subject = subject(resource, &facts.directory)?;
+    let subject = subject(resource, &facts.resources)?;
     let [before, after] = [&facts.roster.access(resource), access]
-        .map(|one| AccessBody::from_access(one, &facts.roster, &facts.directory));
+        .map(|one| AccessBody::from_access(one, &facts.roster, &facts.resources));
     if before != after {
         store::save(tx, resource, access).await?;
         tx.evidence().replace_access(resource, facts.roster.access(resource), access);
-        let happening = Happening::OrganizationChanged { change: before.describe_change_to(&after) };
-        events::record(tx, system, caller, subject, happening).await?;
+        let detail = EventDetail::OrganizationChanged { change: before.describe_change_to(&after) };
+        events::record(tx, system, caller, subject, detail).await?;
     }
     Ok(after)
 }

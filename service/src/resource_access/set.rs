@@ -22,8 +22,8 @@ pub async fn set(
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    subject(resource, &facts.directory)?;
-    let access = body.check(resource, &facts.roster, &facts.directory)?;
+    subject(resource, &facts.resources)?;
+    let access = body.check(resource, &facts.roster, &facts.resources)?;
     require_confirmation(&tx, system, caller, &[(resource, access.clone())], &facts, confirmed).await?;
     let saved = save(&tx, system, caller, resource, &access, &facts).await?;
     tx.commit().await?;

@@ -37,7 +37,7 @@ pub async fn set_for_account(
     let mut removals = Vec::new();
     let mut additions = Vec::new();
     for resource in change.add.union(&change.remove) {
-        subject(*resource, &facts.directory)?;
+        subject(*resource, &facts.resources)?;
         let access = facts.roster.access(*resource);
         if change.remove.contains(resource) {
             removals.push((*resource, access.without_service_account(account)));

@@ -11,6 +11,6 @@ use governance::wire::grants::AccessBody;
 pub async fn show(system: &System, caller: &Caller, resource: Resource) -> Result<AccessBody, Error> {
     let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    subject(resource, &facts.directory)?;
-    Ok(AccessBody::from_access(&facts.roster.access(resource), &facts.roster, &facts.directory))
+    subject(resource, &facts.resources)?;
+    Ok(AccessBody::from_access(&facts.roster.access(resource), &facts.roster, &facts.resources))
 }

@@ -13,7 +13,7 @@ pub async fn team_projects(system: &System, caller: &Caller, teams: &BTreeSet<Te
     let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let own = facts
-        .directory
+        .resources
         .projects()
         .filter(|project| !facts.roster.access(project.id.into()).own_teams().is_disjoint(teams));
     let mut projects = Vec::from_iter(own.map(|project| Ref::new(project.id.0, &project.slug)));

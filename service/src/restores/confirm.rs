@@ -21,7 +21,7 @@ pub async fn confirm(system: &System, caller: &Caller, id: RequestId) -> Result<
     let request = &loaded.request;
     let outcome = request.clone().confirm_after_restore(caller.member, &facts, now)?;
     let is_held = request.is_held_by_restore(&facts) && request.state_at(now) == StateName::Approved;
-    let Some(mut restore) = facts.directory.restore().filter(|_| is_held).cloned() else {
+    let Some(mut restore) = facts.resources.restore().filter(|_| is_held).cloned() else {
         return Err(Error::Conflict(t!(restore.not_held, number = request.number)));
     };
     restore.confirmed.insert(request.number);

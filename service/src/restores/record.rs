@@ -9,7 +9,7 @@ use crate::store::{Reader, Store, Tx, requests};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::delivery::restore::Restore;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 
 /// Marks a restored SQLite file for [`record_if_marked`]. It works for the backup of any release, and migrates nothing.
@@ -50,8 +50,8 @@ pub(super) async fn record_in(tx: &Tx, system: &System, at: Timestamp) -> Result
     restores::end_access_before(tx, at).await?;
     for organization in organizations::list_ids(tx).await? {
         restores::save(tx, organization, &Restore::new(at)).await?;
-        let happening = Happening::OrganizationChanged { change: t!(restore.recorded).to_owned() };
-        events::record_as(tx, system, organization, Actor::System, t!(subjects.database).to_owned(), happening).await?;
+        let detail = EventDetail::OrganizationChanged { change: t!(restore.recorded).to_owned() };
+        events::record_as(tx, system, organization, Actor::System, t!(subjects.database).to_owned(), detail).await?;
         end_sessions_before_restore(tx, system, organization, at).await?;
         fail_unacknowledged(tx, system, organization, at).await?;
     }

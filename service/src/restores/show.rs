@@ -29,7 +29,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Option<RestoreOver
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let Some(restore) = facts.directory.restore() else { return Ok(None) };
+    let Some(restore) = facts.resources.restore() else { return Ok(None) };
     let approved = restores::list_approved(&tx, caller.reader(), restore, system.now()).await?;
     let held = approved.iter().filter(|request| request.is_held_by_restore(&facts)).map(|request| HeldRequest {
         id: request.id,
@@ -41,8 +41,8 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Option<RestoreOver
 /// Returns the time of the last restore, unless an admin has checked the organization since.
 #[operation]
 pub async fn unchecked_since(system: &System, caller: &Caller) -> Result<Option<Timestamp>, Error> {
-    let directory = facts::directory(&system.store.read().await?, caller.organization).await?;
-    Ok(directory.restore().filter(|restore| !restore.is_checked).map(|restore| restore.at))
+    let resources = facts::resources(&system.store.read().await?, caller.organization).await?;
+    Ok(resources.restore().filter(|restore| !restore.is_checked).map(|restore| restore.at))
 }
 
 /// Counts the requests that restores hold, in all organizations. Only for the server's administrator.
@@ -51,7 +51,7 @@ pub async fn count_held(system: &System) -> Result<usize, Error> {
     let (tx, mut count) = (system.store.for_long_work().read().await?, 0);
     for organization in organizations::list_ids(&tx).await? {
         let facts = facts::load(&tx, organization).await?;
-        let Some(restore) = facts.directory.restore() else { continue };
+        let Some(restore) = facts.resources.restore() else { continue };
         let approved = restores::list_approved(&tx, Reader::system(organization), restore, system.now()).await?;
         count += approved.iter().filter(|request| request.is_held_by_restore(&facts)).count();
     }

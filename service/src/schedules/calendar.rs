@@ -33,7 +33,7 @@ pub async fn calendar(
     if !(1..=MAX_WEEKS).contains(&weeks) {
         return Err(Error::field("weeks", t!(schedules.weeks_out_of_range, most = MAX_WEEKS)));
     }
-    let environment = target.resolve(&facts.directory)?.environment.and_then(|id| facts.directory.environment(id));
+    let environment = target.resolve(&facts.resources)?.environment.and_then(|id| facts.resources.environment(id));
     let environment =
         environment.ok_or_else(|| Error::field("environment", t!(schedules.environment_required)))?.clone();
     let open = waits::planned_in(&tx, caller.reader(), environment.id, now).await?;

@@ -30,14 +30,14 @@ use governance::wire::schedules::ScheduleView;
 #[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ScheduleView>, Error> {
     let (facts, now) = (load_facts(&system.store.read().await?, caller).await?, system.now());
-    blocking(move || facts.directory.schedules().iter().map(|bound| ScheduleView::new(bound, &facts, now)).collect())
+    blocking(move || facts.resources.schedules().iter().map(|bound| ScheduleView::new(bound, &facts, now)).collect())
         .await
 }
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: ScheduleId) -> Result<ScheduleView, Error> {
     let facts = load_facts(&system.store.read().await?, caller).await?;
-    Ok(ScheduleView::new(facts.directory.schedule(id).ok_or(NOT_FOUND)?, &facts, system.now()))
+    Ok(ScheduleView::new(facts.resources.schedule(id).ok_or(NOT_FOUND)?, &facts, system.now()))
 }
 
 const NOT_FOUND: Error = Error::NotFound(t!(schedules.noun));

@@ -33,7 +33,7 @@ pub async fn preview(
     let work = move || {
         let next = body.check(id.unwrap_or(new_id), &facts)?;
         let schedule = ScheduleView::new(&next, &facts, now);
-        let current = id.and_then(|id| facts.directory.schedule(id));
+        let current = id.and_then(|id| facts.resources.schedule(id));
         let edited = current.filter(|current| {
             current.schedule != next.schedule
                 || current.bindings != next.bindings

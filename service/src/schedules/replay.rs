@@ -27,7 +27,7 @@ pub async fn replay(system: &System, caller: &Caller, body: &SaveScheduleBody) -
         if batch.is_empty() {
             return Ok(result);
         }
-        for row in batch.iter().filter(|row| bound.covers(row.request.action, row.request.target, &facts.directory)) {
+        for row in batch.iter().filter(|row| bound.covers(row.request.action, row.request.target, &facts.resources)) {
             let was_closed = closed.iter().any(|period| period.contains(&row.request.opened_at));
             result.covered += 1;
             result.refused += u64::from(was_closed && !row.is_bypassed);

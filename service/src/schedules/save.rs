@@ -7,7 +7,7 @@ use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::ids::ScheduleId;
 use governance::policy::Change;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::SavedSchedule;
 
@@ -25,11 +25,11 @@ pub async fn save(
     let is_new = id.is_none();
     let id = id.unwrap_or_else(|| system.new_id());
     let prepare = |facts: &Facts| {
-        if !is_new && facts.directory.schedule(id).is_none() {
+        if !is_new && facts.resources.schedule(id).is_none() {
             return Err(NOT_FOUND);
         }
         Ok(Change::SaveSchedule { next: body.check(id, facts)? }.into())
     };
-    let gated = change(system, caller, ChangeReason::from(&body.reason), None, prepare).await?;
-    Ok(SavedSchedule { id, change: gated.unwrap_or(Gated::Done { request: None }) })
+    let outcome = change(system, caller, ChangeReason::from(&body.reason), None, prepare).await?;
+    Ok(SavedSchedule { id, change: outcome.unwrap_or(ChangeOutcome::Done { request: None }) })
 }

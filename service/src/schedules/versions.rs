@@ -24,10 +24,10 @@ pub async fn versions(
     if found.is_empty() && before.is_none() {
         return Err(NOT_FOUND);
     }
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let view = |(index, ScheduleVersionRecord { content, saved_by, saved_at, .. }): (usize, &ScheduleVersionRecord)| {
         let by = Ref::new(saved_by.0, facts.roster.member_name(*saved_by));
-        ScheduleVersionView::new(content, found.get(index + 1).map(|older| &older.content), by, *saved_at, directory)
+        ScheduleVersionView::new(content, found.get(index + 1).map(|older| &older.content), by, *saved_at, resources)
     };
     let items: Vec<_> = found.iter().enumerate().take(limit as usize).map(view).collect();
     let next = items.last().filter(|_| found.len() > items.len()).map(|oldest| oldest.version.to_string());

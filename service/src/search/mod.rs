@@ -10,7 +10,7 @@ use crate::store::organization::facts;
 use crate::store::requests;
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId, TeamId, TemplateId};
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::support::names::sort_key;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
@@ -85,7 +85,7 @@ fn parse_request_number(text: &str) -> Option<i64> {
 }
 
 fn search_facts(facts: &Facts, words: &SearchTerms) -> SearchResults {
-    let Facts { roster, directory, policies, .. } = facts;
+    let Facts { roster, resources, policies, .. } = facts;
     let policies = policies.policies.iter().map(|policy| (policy.id, policy.template.name.clone()));
     let members = roster.members().filter(|member| words.matches_across(&[&member.name, &member.email]));
     // Inactive members come last.
@@ -105,18 +105,18 @@ fn search_facts(facts: &Facts, words: &SearchTerms) -> SearchResults {
         }),
         members: members.collect(),
         teams: top_results(teams, |(_, name)| (false, name.clone())),
-        places: top_results(search_places(directory, words).into_iter(), |(_, name)| (false, name.clone())),
+        places: top_results(search_places(resources, words).into_iter(), |(_, name)| (false, name.clone())),
     }
 }
 
 /// Returns the projects, environments and clusters whose names and aliases contain all words.
-fn search_places(directory: &Directory, words: &SearchTerms) -> Vec<(Place, String)> {
-    let projects = directory.projects().map(|project| (Place::Project(project.id), project.name.as_str()));
-    let clusters = directory.clusters().map(|cluster| (Place::Cluster(cluster.id), cluster.name.as_str()));
-    let environments = directory.environments().map(|environment| (Place::Environment(environment.id), ""));
+fn search_places(resources: &Resources, words: &SearchTerms) -> Vec<(Place, String)> {
+    let projects = resources.projects().map(|project| (Place::Project(project.id), project.name.as_str()));
+    let clusters = resources.clusters().map(|cluster| (Place::Cluster(cluster.id), cluster.name.as_str()));
+    let environments = resources.environments().map(|environment| (Place::Environment(environment.id), ""));
     let named = projects.chain(environments).chain(clusters).filter_map(|(place, title)| {
-        let name = place.name(directory);
-        let aliases = directory.aliases(place).join(" ");
+        let name = place.name(resources);
+        let aliases = resources.aliases(place).join(" ");
         words.matches_across(&[&name, title, &aliases]).then_some((place, name))
     });
     named.collect()

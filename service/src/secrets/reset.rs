@@ -5,7 +5,7 @@ use crate::store::database::secrets;
 use crate::store::database::secrets::LostSecrets;
 use crate::store::organization::organizations;
 use crate::{Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 
 /// Gives up the secrets that the configured keys can't decrypt, and returns a line for each kind with what to do next.
@@ -19,17 +19,10 @@ pub async fn reset(system: &System) -> Result<Vec<String>, Error> {
     for organization in organizations::list_ids(&tx).await? {
         let lines = describe(&lost, |owner| owner == organization);
         if !lines.is_empty() {
-            let happening =
-                Happening::OrganizationChanged { change: t!(database.secrets_reset, lines = lines.join(" ")) };
-            events::record_as(
-                &tx,
-                system,
-                organization,
-                Actor::System,
-                t!(subjects.stored_secrets).to_owned(),
-                happening,
-            )
-            .await?;
+            let detail =
+                EventDetail::OrganizationChanged { change: t!(database.secrets_reset, lines = lines.join(" ")) };
+            events::record_as(&tx, system, organization, Actor::System, t!(subjects.stored_secrets).to_owned(), detail)
+                .await?;
         }
     }
     tx.commit().await?;

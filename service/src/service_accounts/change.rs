@@ -6,7 +6,7 @@ use crate::store::audit::events;
 use crate::store::identity::service_accounts::{self as store, ServiceAccountRecord};
 use crate::store::identity::tokens;
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::MemberId;
 use governance::organization::people::Roster;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
@@ -31,8 +31,8 @@ pub async fn change(
     let changes = describe_changes(&before, &after, &roster);
     if !changes.is_empty() {
         store::update(&tx, &after).await?;
-        let happening = Happening::ServiceAccountChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, event_subject(&after.name), happening).await?;
+        let detail = EventDetail::ServiceAccountChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, event_subject(&after.name), detail).await?;
         lost_rights::end_sessions_and_access(&tx, system, caller.organization, caller.actor()).await?;
     }
     let tokens = tokens::list(&tx, caller.organization).await?;

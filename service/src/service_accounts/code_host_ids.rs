@@ -9,7 +9,7 @@ use crate::store::organization::organizations;
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::delivery::pipelines::{JobClaims, NameKind, TrustedPipeline};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::OrganizationId;
 use governance::wire::service_accounts::CodeHostIdView;
 use uuid::Uuid;
@@ -30,18 +30,18 @@ pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHos
     let (tx, roster) = begin_authorized_write(system, caller).await?;
     let old = store::delete(&tx, caller.organization, id).await?;
     // Record a member's username as a member event, so that erasing the member's personal data finds it.
-    let (subject, happening) = match roster.member_at(old.host, &old.name).filter(|_| old.kind == NameKind::Actor) {
+    let (subject, detail) = match roster.member_at(old.host, &old.name).filter(|_| old.kind == NameKind::Actor) {
         Some(member) => {
             let change = t!(tokens.reset_member_id, host = old.host.title(), name = member.name);
-            (t!(subjects.member, name = member.name), Happening::MemberChanged { change })
+            (t!(subjects.member, name = member.name), EventDetail::MemberChanged { change })
         }
         None => {
             let change = t!(tokens.reset_id, host = old.host.word(), name = old.name, id = old.host_id);
             let name = organizations::reference(&tx, caller.organization).await?.name;
-            (t!(subjects.organization, name), Happening::OrganizationChanged { change })
+            (t!(subjects.organization, name), EventDetail::OrganizationChanged { change })
         }
     };
-    events::record(&tx, system, caller, subject, happening).await?;
+    events::record(&tx, system, caller, subject, detail).await?;
     tx.commit().await?;
     Ok(old)
 }

@@ -9,7 +9,7 @@ use crate::store::identity::{service_accounts as store, tokens};
 use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, resource_access};
 use governance::Permission;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::MemberId;
 use governance::organization::grants::Resource;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
@@ -46,8 +46,14 @@ pub async fn create_with_access(
         check_can_grant_scopes(caller, &account.scopes, &roster)?;
         store::insert(&tx, caller.organization, &account).await?;
         let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
-        events::record(&tx, system, caller, event_subject(&account.name), Happening::ServiceAccountCreated { scopes })
-            .await?;
+        events::record(
+            &tx,
+            system,
+            caller,
+            event_subject(&account.name),
+            EventDetail::ServiceAccountCreated { scopes },
+        )
+        .await?;
         if !resources.is_empty() {
             tx.authorize(caller, Permission::ResourcesManage).await?;
             let facts = facts::load(&tx, caller.organization).await?;

@@ -11,7 +11,7 @@ use crate::tokens::{build_token, ensure_no_escalation, insert_and_record, new_se
 use crate::{Caller, Error, Idempotency, System, input};
 use chrono::TimeDelta;
 use governance::delivery::pipelines::TrustedPipelineBody;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{MemberId, TokenId};
 use governance::organization::people::Roster;
 use governance::wire::directory::{TokenIssued, TokenView};
@@ -93,10 +93,10 @@ pub async fn trust(
             build_token(system, caller.organization, id, description.clone(), &new_secret(), account.scopes, None);
         let token = Token { prefix: String::new(), pipeline: Some(pipeline), allow_merge_queue, bots, ..base };
         kept::insert(&tx, &token).await?;
-        let happening = Happening::ServiceAccountChanged {
+        let detail = EventDetail::ServiceAccountChanged {
             change: t!(tokens.trusted_jobs, name = account.name, pipeline = description),
         };
-        events::record(&tx, system, caller, event_subject(&account.name), happening).await?;
+        events::record(&tx, system, caller, event_subject(&account.name), detail).await?;
         record_created(&tx, caller, key, token.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(token.into_view(&roster, system.now()))

@@ -7,7 +7,7 @@ use crate::store::organization::organizations;
 use crate::store::outgoing::slack::connections::{self, SlackBot, SlackConnection};
 use crate::store::outgoing::slack::{self as store, queue, users};
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::{FieldErrors, Permission};
 use messages::slack_app::{BOT_SCOPES, SlackError, SlackTransport};
 use secrecy::{ExposeSecret, SecretString};
@@ -73,7 +73,7 @@ pub async fn connect(system: &System, caller: &Caller, body: &ConnectBody) -> Re
 
 pub(super) async fn record_change(tx: &Tx, system: &System, caller: &Caller, change: String) -> Result<(), Error> {
     let subject = t!(subjects.organization, name = organizations::reference(tx, caller.organization).await?.name);
-    events::record(tx, system, caller, subject, Happening::OrganizationChanged { change }).await
+    events::record(tx, system, caller, subject, EventDetail::OrganizationChanged { change }).await
 }
 
 async fn unlink_all(tx: &Tx, system: &System, caller: &Caller) -> Result<(), Error> {

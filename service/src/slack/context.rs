@@ -40,7 +40,7 @@ pub(crate) async fn load_for_chat(
     let bound = bound_inputs::read(tx, request.id).await?;
     let mut job = JobBrief::default();
     if !bound.command.is_empty() && message_settings::read(tx, organization).await?.show_changes {
-        let target = facts.directory.name(&request.target);
+        let target = facts.resources.name(&request.target);
         let shown = Vec::from_iter(target.split(' ').chain(request.options.artifact_for_chat()));
         job.command = reader::command_for_chat(&bound, &shown);
     }

@@ -11,7 +11,7 @@ use crate::store::outgoing::slack::queue;
 use crate::store::outgoing::slack::users::{self, SlackAccount};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use messages::slack_app::SlackUser;
 
 pub(crate) const LINK_TTL: TimeDelta = TimeDelta::minutes(30);
@@ -100,7 +100,7 @@ pub async fn confirm_link(system: &System, caller: &Caller, secret: &str, proof:
     users::save(&tx, caller.organization, caller.member, account).await?;
     stored_messages::delete(&tx, message.id).await?;
     queue::updates_of_member(&tx, caller.member, now).await?;
-    let happening = Happening::MemberChanged { change: t!(slack.linked).to_owned() };
-    events::record(&tx, system, caller, t!(subjects.member, name = caller.name), happening).await?;
+    let detail = EventDetail::MemberChanged { change: t!(slack.linked).to_owned() };
+    events::record(&tx, system, caller, t!(subjects.member, name = caller.name), detail).await?;
     tx.commit().await
 }

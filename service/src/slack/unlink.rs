@@ -7,7 +7,7 @@ use crate::store::organization::facts;
 use crate::store::outgoing::slack::{queue, users};
 use crate::{Caller, Error, System};
 use governance::Permission;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{LoginId, MemberId, OrganizationId};
 
 /// Removing someone else's link needs `organization.manage`.
@@ -47,6 +47,6 @@ pub(crate) async fn remove_link(
     }
     users::save(tx, organization, member, account.without_user()).await?;
     queue::updates_of_member(tx, member, system.now()).await?;
-    let happening = Happening::MemberChanged { change: t!(slack.unlinked).to_owned() };
-    events::record_as(tx, system, organization, by, t!(subjects.member, name), happening).await
+    let detail = EventDetail::MemberChanged { change: t!(slack.unlinked).to_owned() };
+    events::record_as(tx, system, organization, by, t!(subjects.member, name), detail).await
 }

@@ -21,7 +21,7 @@ use crate::store::audit::events;
 use crate::store::identity::tokens::{self, Token};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{MemberId, OrganizationId, TokenId};
 use governance::wire::directory::{TokenScope, TokenView};
 use governance::{Permission, Timestamp};
@@ -48,7 +48,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(),
     }
     tokens::revoke(&tx, id, system.now()).await?;
     tx.evidence().revoke_token(id);
-    events::record(&tx, system, caller, t!(subjects.token, name = token.name), Happening::TokenRevoked).await?;
+    events::record(&tx, system, caller, t!(subjects.token, name = token.name), EventDetail::TokenRevoked).await?;
     tx.commit().await
 }
 
@@ -70,7 +70,7 @@ pub(crate) async fn insert_and_record(tx: &Tx, system: &System, actor: Actor, to
     tokens::insert(tx, token).await?;
     let scopes = token.scopes.iter().map(|scope| scope.key().to_owned()).collect();
     let subject = t!(subjects.token, name = token.name);
-    events::record_as(tx, system, token.organization, actor, subject, Happening::TokenIssued { scopes }).await
+    events::record_as(tx, system, token.organization, actor, subject, EventDetail::TokenIssued { scopes }).await
 }
 
 pub(crate) fn build_token(

@@ -10,7 +10,7 @@ use crate::store::identity::tokens;
 use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::TokenId;
 use governance::support::fields::check_hours;
 use governance::wire::directory::{RotateTokenBody, TokenIssued};
@@ -77,8 +77,8 @@ pub async fn rotate(
             tx.evidence().create_token_secret(token.id);
             tx.evidence().set_token_owner(token.owner);
         }
-        let happening = Happening::TokenRotated { previous_hours: hours };
-        events::record(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;
+        let detail = EventDetail::TokenRotated { previous_hours: hours };
+        events::record(&tx, system, caller, t!(subjects.token, name = token.name), detail).await?;
         record_created(&tx, caller, key, token.id.0, now).await?;
         tx.commit().await?;
         Ok(TokenIssued { token: token.into_view(&roster, now), secret })

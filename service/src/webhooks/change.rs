@@ -6,7 +6,7 @@ use crate::store::outgoing::webhooks::Webhook;
 use crate::store::outgoing::{deliveries, webhooks};
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::WebhookId;
 use messages::webhooks::{WebhookBody, WebhookView};
 
@@ -62,8 +62,8 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
         deliveries::cancel(&tx, id).await?;
     }
     if !changes.is_empty() {
-        let happening = Happening::WebhookChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, subject, happening).await?;
+        let detail = EventDetail::WebhookChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, subject, detail).await?;
     }
     let view = build_view(&tx, system, webhook).await?;
     tx.commit().await?;

@@ -8,7 +8,7 @@ use crate::store::outgoing::signing::SigningSecrets;
 use crate::store::outgoing::webhooks;
 use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, Idempotency, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use messages::webhooks::{WebhookBody, WebhookCreated};
 
 /// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
@@ -48,12 +48,14 @@ pub async fn create(
             targets,
         };
         webhooks::insert(&tx, &webhook).await?;
-        let happening =
-            Happening::WebhookCreated { host: settings.endpoint.host().to_owned(), events: webhook.events.patterns() };
-        events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
+        let detail = EventDetail::WebhookCreated {
+            host: settings.endpoint.host().to_owned(),
+            events: webhook.events.patterns(),
+        };
+        events::record(&tx, system, caller, event_subject(&webhook), detail).await?;
         if !webhook.targets.is_empty() {
-            let happening = Happening::WebhookChanged { change: describe_targets(&tx, &webhook).await? };
-            events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
+            let detail = EventDetail::WebhookChanged { change: describe_targets(&tx, &webhook).await? };
+            events::record(&tx, system, caller, event_subject(&webhook), detail).await?;
         }
         idempotency::record_created(&tx, caller, key, webhook.id.0, system.now()).await?;
         let secret = webhook.format.is_signed().then(|| webhook.secrets.current.reveal().to_string());

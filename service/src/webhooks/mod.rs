@@ -60,8 +60,8 @@ async fn validate_body(
     let settings = body.validate(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
     let mut targets = Some(stored.map(|webhook| webhook.targets.clone()).unwrap_or_default());
     if let Some(before) = targets.take_if(|_| body.projects.is_some() || body.clusters.is_some()) {
-        let directory = facts::directory(tx, caller.organization).await?;
-        let after = before.with_names(body.projects.as_deref(), body.clusters.as_deref(), &directory);
+        let resources = facts::resources(tx, caller.organization).await?;
+        let after = before.with_names(body.projects.as_deref(), body.clusters.as_deref(), &resources);
         targets = after.map_err(|found| errors.0.extend(found.0)).ok();
     }
     let others = webhooks::list(tx, caller.organization).await?;
@@ -86,7 +86,7 @@ async fn target_names(tx: &Tx, webhook: &Webhook) -> Result<TargetNames, Error> 
     if webhook.targets.is_empty() {
         return Ok(TargetNames::default());
     }
-    Ok(webhook.targets.names(&facts::directory(tx, webhook.organization).await?))
+    Ok(webhook.targets.names(&facts::resources(tx, webhook.organization).await?))
 }
 
 async fn describe_targets(tx: &Tx, webhook: &Webhook) -> Result<String, Error> {

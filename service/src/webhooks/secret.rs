@@ -4,7 +4,7 @@ use super::{begin_authorized_write, event_subject};
 use crate::store::audit::events;
 use crate::store::outgoing::webhooks;
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::WebhookId;
 use messages::webhooks::{RotateBody, SecretRotated};
 
@@ -26,8 +26,8 @@ pub async fn rotate(
     let hours = body.validate()?;
     let previous_valid_until = webhook.secrets.rotate(hours, system.now());
     webhooks::update(&tx, &webhook).await?;
-    let happening = Happening::WebhookSecretRotated { previous_hours: hours };
-    events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
+    let detail = EventDetail::WebhookSecretRotated { previous_hours: hours };
+    events::record(&tx, system, caller, event_subject(&webhook), detail).await?;
     tx.commit().await?;
     Ok(SecretRotated { secret: webhook.secrets.current.reveal().to_string(), previous_valid_until })
 }

@@ -396,9 +396,9 @@ async fn forge_erasure(world: &World, cast: &SampleOrganization, foreign_key: &S
 }
 
 /// Writes the forged erasure directly to the database, bypassing the server.
-async fn write_forged_erasure(world: &World, happening: &str, erasure: &Erasure) {
+async fn write_forged_erasure(world: &World, detail: &str, erasure: &Erasure) {
     let forged = format!(
-        "UPDATE events SET subject = 'member Bo', happening = '{happening}', salt = NULL, erased = '{}' \
+        "UPDATE events SET subject = 'member Bo', happening = '{detail}', salt = NULL, erased = '{}' \
          WHERE organization_id = ACME AND sequence = 7",
         serde_json::to_string(erasure).unwrap()
     );
@@ -414,11 +414,11 @@ async fn first_log_fault(world: &World, cast: &SampleOrganization) -> Option<(u6
 #[tokio::test]
 async fn forged_erasure_is_detected() {
     let (world, cast) = world_with_cast().await;
-    let (happening, mut erasure) = forge_erasure(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
+    let (detail, mut erasure) = forge_erasure(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
     let genuine = audit_public_key(&world, &cast).await.parse::<PublicKey>().unwrap().id();
     for (named, found) in [(erasure.key, FaultKind::UnknownKey), (genuine, FaultKind::ForgedErasure)] {
         erasure.key = named;
-        write_forged_erasure(&world, &happening, &erasure).await;
+        write_forged_erasure(&world, &detail, &erasure).await;
         let told = audit::verify(&world.system, &cast.di).await.unwrap().fault.unwrap();
         // The first fault is reported until a full verification finds none.
         assert_eq!((told.sequence, told.kind), (7, FaultKind::UnknownKey), "{told}");
@@ -429,8 +429,8 @@ async fn forged_erasure_is_detected() {
 #[tokio::test]
 async fn real_erasure_does_not_sign_a_forged_event() {
     let (world, cast) = world_with_cast().await;
-    let (happening, erasure) = forge_erasure(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
-    write_forged_erasure(&world, &happening, &erasure).await;
+    let (detail, erasure) = forge_erasure(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
+    write_forged_erasure(&world, &detail, &erasure).await;
     erase(&world, &cast, cast.bo.member, "Bo", false).await;
     assert_eq!(first_log_fault(&world, &cast).await, Some((7, FaultKind::UnknownKey)));
 }
@@ -442,8 +442,8 @@ async fn export_does_not_trust_a_key_planted_in_the_database() {
     let tx = world.system.store.write().await.unwrap();
     insert_key(&tx, &stranger, SecretLocation::File, world.system.now()).await.unwrap();
     tx.commit().await.unwrap();
-    let (happening, erasure) = forge_erasure(&world, &cast, &stranger).await;
-    write_forged_erasure(&world, &happening, &erasure).await;
+    let (detail, erasure) = forge_erasure(&world, &cast, &stranger).await;
+    write_forged_erasure(&world, &detail, &erasure).await;
     let found = verify_export(&world, &cast, &[&genuine]).await.unwrap_err();
     assert_eq!((found.sequence, found.kind), (7, FaultKind::UnknownKey), "{found}");
 }

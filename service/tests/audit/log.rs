@@ -3,7 +3,7 @@
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::Action;
-use governance::event::{Actor, Event, EventKind, Happening};
+use governance::event::{Actor, Event, EventDetail, EventKind};
 use governance::ids::{BreakGlassSessionId, RequestId};
 use governance::policy::Scope;
 use governance::samples::{noon, production_gate_body};
@@ -53,12 +53,12 @@ async fn append_events(
     world: &World,
     cast: &SampleOrganization,
     session: Option<BreakGlassSessionId>,
-    happenings: Vec<Happening>,
+    details: Vec<EventDetail>,
 ) {
     let tx = world.system.store.write().await.unwrap();
     let events: Vec<Event> = (0i32..)
-        .zip(happenings)
-        .map(|(minute, happening)| Event {
+        .zip(details)
+        .map(|(minute, detail)| Event {
             at: noon() + TimeDelta::minutes(1) * minute,
             actor: Actor::member(cast.bo.member),
             request: None,
@@ -66,7 +66,7 @@ async fn append_events(
             target: None,
             subject: "break-glass session of Bo".to_owned(),
             concerns: None,
-            happening,
+            detail,
         })
         .collect();
     for events in events.chunks(500) {
@@ -98,8 +98,8 @@ async fn insert_session(world: &World, cast: &SampleOrganization) -> BreakGlassS
     id
 }
 
-fn event_with_text(comment: &str) -> Happening {
-    Happening::FollowUpDone { what: comment.to_owned(), owner: None, due: None }
+fn event_with_text(comment: &str) -> EventDetail {
+    EventDetail::FollowUpDone { what: comment.to_owned(), owner: None, due: None }
 }
 
 #[tokio::test]

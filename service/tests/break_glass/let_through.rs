@@ -10,7 +10,7 @@ use governance::reporting::report::Selection;
 use governance::request::Verdict;
 use governance::wire::break_glass::{LetThroughBody, ReviewBody as SessionReviewBody, StartBody};
 use governance::wire::executors::ExecutorBody;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::{ClaimBody, RequestView, ReviewBody};
 use governance::{Action, Permission, Refusal, StateName};
 use service::outbox::{Executions, Outbox};
@@ -89,7 +89,10 @@ async fn executor_gets_an_approved_request_in_a_freeze_once() {
         .bypass
         .unwrap();
     let session = scene.show(bypass.session).await;
-    assert_eq!((session.actions, session.scope_says.as_str()), (vec![Action::ReleaseDeploy], "api / production"));
+    assert_eq!(
+        (session.actions, session.scope_description.as_str()),
+        (vec![Action::ReleaseDeploy], "api / production")
+    );
     assert_eq!(Executions.lease_due(system, &[]).await.unwrap().len(), 1);
     let skipped = requests::show(system, &cast.el, id).await.unwrap().bypass.unwrap().bypassed;
     assert_eq!(skipped.len(), 1, "{skipped:?}");
@@ -147,7 +150,8 @@ async fn holder_needs_the_permissions_that_opening_the_request_would() {
     (policy.name, policy.actions) = ("Thaws".into(), vec!["environment.unfreeze".into()]);
     scene.bind(&policy, super::BindBody { environment: Some("api/production".into()), ..Default::default() }).await;
     gated::freeze(system, &cast.di, cast.production, "Incident").await.unwrap();
-    let Gated::Pending { request, .. } = gated::unfreeze(system, &cast.di, cast.production, "Over").await.unwrap()
+    let ChangeOutcome::Pending { request, .. } =
+        gated::unfreeze(system, &cast.di, cast.production, "Over").await.unwrap()
     else {
         panic!("not pending")
     };

@@ -22,7 +22,7 @@ use governance::ids::RequestId;
 use governance::policy::PolicyBody;
 use governance::request::Verdict;
 use governance::wire::cluster_gates::ConnectionBody;
-use governance::wire::policies::{BindBody, Gated};
+use governance::wire::policies::{BindBody, ChangeOutcome};
 use governance::wire::requests::{RequestView, ReviewBody};
 use serde_json::{Value, json};
 use service::{Caller, Error, System, bindings, break_glass, cluster_gates, policies, requests};
@@ -145,7 +145,7 @@ impl GateFixture {
         bindings::bind(self.system(), &self.cast.di, &bind, "", None).await.unwrap();
     }
 
-    pub async fn change(&self, body: Value) -> Result<Gated, Error> {
+    pub async fn change(&self, body: Value) -> Result<ChangeOutcome, Error> {
         let body = serde_json::from_value(body).unwrap();
         cluster_gates::update(self.system(), &self.cast.di, self.cast.eu_1, body, "").await
     }
@@ -222,7 +222,7 @@ impl GateFixture {
         let (organization, tx) =
             (self.cast.di.organization, self.system().store.write_as(&self.cast.di).await.unwrap());
         let facts = service::store::organization::facts::load_for_change(&tx, organization).await.unwrap();
-        let mut stored = serde_json::to_value(facts.directory.gate(self.cast.eu_1).unwrap()).unwrap();
+        let mut stored = serde_json::to_value(facts.resources.gate(self.cast.eu_1).unwrap()).unwrap();
         stored["freePaths"].as_array_mut().unwrap().retain(|path| keeps(path.as_str().unwrap()));
         let settings = serde_json::from_value(stored).unwrap();
         service::store::cluster_gates::save(&tx, organization, self.cast.eu_1, &settings).await.unwrap();

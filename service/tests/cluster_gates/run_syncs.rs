@@ -6,7 +6,7 @@ use crate::organization::resource_access::{self, body};
 use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
 use governance::request::Verdict;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::OpenBody;
 use governance::wire::requests::{ClaimBody, RequestView};
 use serde_json::{Value, json};
@@ -108,7 +108,7 @@ impl Scene {
         scene
     }
 
-    async fn set(&self, input: Value) -> Result<Gated, Error> {
+    async fn set(&self, input: Value) -> Result<ChangeOutcome, Error> {
         cluster_gates::update(self.gate.system(), &self.gate.cast.di, self.gate.cast.eu_1, body(input), "").await
     }
 

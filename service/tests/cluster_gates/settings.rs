@@ -4,7 +4,7 @@ use super::{GateFixture, open_gate, protected_gate};
 use crate::support::{error_text, field_error, world_with_cast};
 use governance::request::Verdict;
 use governance::wire::cluster_gates::ConnectionBody;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde_json::json;
 use service::{cluster_gates, directory, requests};
 
@@ -37,7 +37,9 @@ async fn weakening_is_a_change_of_policy() {
         (json!({ "exemptNamespaces": ["countersign", "default"] }), "Exempt the namespace default: yes (was: no)"),
         (json!({ "trustedUsers": ["ana@example.com"] }), "Trust the user ana@example.com: yes (was: no)"),
     ] {
-        let Gated::Pending { request, .. } = gate.change(body).await.unwrap() else { panic!("{line} took effect") };
+        let ChangeOutcome::Pending { request, .. } = gate.change(body).await.unwrap() else {
+            panic!("{line} took effect")
+        };
         let detail = requests::detail(gate.system(), &gate.cast.bo, request).await.unwrap();
         assert_eq!(detail.changes[0].line(), format!("Change the gate of eu-1. Weaker. {line}"));
         assert_eq!(detail.request.target.name, "eu-1");

@@ -63,10 +63,10 @@ async fn subscriber_receives_events_and_pending_counts() {
     let opened = next_update(&mut follow).await;
     assert_eq!(event_kinds(&opened), [EventKind::RequestOpened]);
     assert_eq!(opened.events[0].request.id, request.id);
-    assert!(opened.events[0].says.starts_with("El requested approval"), "{}", opened.events[0].says);
+    assert!(opened.events[0].description.starts_with("El requested approval"), "{}", opened.events[0].description);
     assert_eq!(opened.counts.waiting, 1);
     requests::review(&world.system, &cast.bo, request.id, approval_body()).await.unwrap();
-    assert_eq!(next_update(&mut follow).await.events[0].says, "Bo approved");
+    assert_eq!(next_update(&mut follow).await.events[0].description, "Bo approved");
 }
 
 #[tokio::test]

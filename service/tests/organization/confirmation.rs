@@ -190,7 +190,7 @@ async fn policy_lists_requesters_whose_requests_cannot_be_approved() {
 #[tokio::test]
 async fn request_names_the_approvers_who_can_complete_the_quorum() {
     let (world, cast, request) = world_with_pending_request().await;
-    assert_eq!(request.finish.unwrap().says, "Ana, and one of Bo, Cy or Di");
+    assert_eq!(request.finish.unwrap().description, "Ana, and one of Bo, Cy or Di");
     let page = requests::list(&world.system, &cast.di, &Default::default(), &Default::default()).await.unwrap();
     assert_eq!(page.items[0].finish, None, "lists leave it out");
     let target = TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None };
@@ -198,7 +198,7 @@ async fn request_names_the_approvers_who_can_complete_the_quorum() {
         requests::preview(&world.system, &cast.el, "release.deploy", &target, "because", &OptionsBody::default())
             .await
             .unwrap();
-    assert_eq!(preview.finish.unwrap().says, "Ana, and one of Bo, Cy or Di");
+    assert_eq!(preview.finish.unwrap().description, "Ana, and one of Bo, Cy or Di");
     let preview =
         requests::preview(&world.system, &cast.ana, "release.deploy", &target, "because", &OptionsBody::default())
             .await

@@ -12,7 +12,7 @@ use governance::request::Verdict;
 use governance::samples::production_gate_body;
 use governance::wire::break_glass::StartBody;
 use governance::wire::executors::ExecutorBody;
-use governance::wire::policies::{BindBody, Gated};
+use governance::wire::policies::{BindBody, ChangeOutcome};
 use governance::wire::replays::DraftReplayBody;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, RequestView, ReviewBody, TargetBody};
 use governance::{Gate, Risk, StateName};
@@ -389,7 +389,7 @@ async fn policy_file_defines_and_protects_an_action_in_one_apply() {
     let apply = async |file: &PolicyFile, prune: bool| {
         files::apply(system, di, file, &ApplyOptions { prune, ..ApplyOptions::default() }, None).await
     };
-    assert!(matches!(apply(&file, false).await, Ok(Gated::Done { .. })));
+    assert!(matches!(apply(&file, false).await, Ok(ChangeOutcome::Done { .. })));
     assert_eq!(open_terraform_request(&world, &cast.el, "production").await.gate, Gate::Pending);
     assert_eq!(files::export(system, di).await.unwrap().actions, file.actions);
 
@@ -416,7 +416,8 @@ async fn actions_in_a_policy_file_wait_for_approval_with_its_policies() {
     let mut file = PolicyFile { actions: Some(vec![terraform_action()]), ..files::export(system, di).await.unwrap() };
     file.policies.extend(policy_file_with_actions(Vec::new()).policies);
     file.bindings.extend(policy_file_with_actions(Vec::new()).bindings);
-    let Ok(Gated::Pending { request, .. }) = files::apply(system, di, &file, &ApplyOptions::default(), None).await
+    let Ok(ChangeOutcome::Pending { request, .. }) =
+        files::apply(system, di, &file, &ApplyOptions::default(), None).await
     else {
         panic!("expected a pending request");
     };

@@ -184,7 +184,7 @@ async fn approvals_of_one_target_count_in_a_restricted_one_only_if_its_people_ga
         let scope = governance::gate::current_access_scope(
             governance::Action::ManifestApply,
             &[request.target],
-            &facts.directory,
+            &facts.resources,
         );
         assert_eq!(request.has_policy_within(request.matched[0].policy.id, &scope, &facts.roster), counts);
     }
@@ -288,7 +288,7 @@ async fn coverage_knows_when_the_granted_teams_are_too_small() {
     let protection = async || {
         let tx = world.system.store.read().await.unwrap();
         let facts = service::store::organization::facts::load(&tx, cast.organization).await.unwrap();
-        let target = governance::Place::Environment(cast.production).target(&facts.directory);
+        let target = governance::Place::Environment(cast.production).target(&facts.resources);
         governance::authoring::analysis::ProtectionAnalysis::new(&facts, world.system.now())
             .protection(governance::Action::ReleaseDeploy, target)
     };

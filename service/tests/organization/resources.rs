@@ -4,7 +4,7 @@ use crate::support::{SampleOrganization, World, error_text, field_error, world_w
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::request::Verdict;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, MemberBody, OrgRoleBody, ProjectBody};
-use governance::wire::policies::{BindBody, Gated};
+use governance::wire::policies::{BindBody, ChangeOutcome};
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use service::directory::Consent;
 use service::directory::{clusters, environments, members, org_roles, projects};
@@ -202,7 +202,7 @@ async fn only_a_cluster_without_environments_or_bindings_can_be_deleted() {
 async fn unbind_all(world: &World, cast: &SampleOrganization) {
     for binding in bindings::list(&world.system, &cast.di, &bindings::BindingFilter::default()).await.unwrap() {
         let gated = bindings::unbind(&world.system, &cast.di, binding.id, "").await.unwrap();
-        if let Gated::Pending { request, .. } = gated {
+        if let ChangeOutcome::Pending { request, .. } = gated {
             // The policy covers every action, so unbinding it needs approval too.
             let body = ReviewBody::new(Verdict::Approve, "");
             requests::review(&world.system, &cast.ana, request, body).await.unwrap();

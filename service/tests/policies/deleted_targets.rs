@@ -5,7 +5,7 @@ use governance::authoring::analysis::ApprovalNeed;
 use governance::ids::{RequestId, TemplateId};
 use governance::request::{StateName, Verdict};
 use governance::timing::options::OptionsBody;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::{RequestView, ReviewBody};
 use governance::{Action, Place};
 use serde::de::DeserializeOwned;
@@ -64,20 +64,20 @@ impl Protected {
         clusters::delete(&self.world.system, &self.cast.di, self.cast.eu_1).await.unwrap();
     }
 
-    async fn delete_project(&self) -> Gated {
+    async fn delete_project(&self) -> ChangeOutcome {
         delete_project(&self.world.system, &self.cast.di, self.cast.api, "").await.unwrap()
     }
 }
 
-pub(super) fn pending(gated: Gated) -> RequestId {
-    let Gated::Pending { request, .. } = gated else { panic!("expected a pending request: {gated:?}") };
+pub(super) fn pending(gated: ChangeOutcome) -> RequestId {
+    let ChangeOutcome::Pending { request, .. } = gated else { panic!("expected a pending request: {gated:?}") };
     request
 }
 
 #[tokio::test]
 async fn a_change_needs_approval_after_all_production_is_deleted_and_then_takes_effect() {
     let setup = Protected::new().await;
-    assert!(matches!(setup.delete_project().await, Gated::Done { .. }));
+    assert!(matches!(setup.delete_project().await, ChangeOutcome::Done { .. }));
     setup.delete_cluster().await;
 
     let change = setup.archive_gate().await;

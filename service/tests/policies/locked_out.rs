@@ -4,7 +4,7 @@ use crate::support::{World, world};
 use chrono::TimeDelta;
 use governance::policy::PolicyBody;
 use governance::policy::presets::presets;
-use governance::wire::policies::{BindBody, Gated, PolicyView, VersionBody};
+use governance::wire::policies::{BindBody, ChangeOutcome, PolicyView, VersionBody};
 use service::policies::ChangeReason;
 use service::{Caller, Error, bindings, break_glass, policies};
 
@@ -39,7 +39,7 @@ async fn off_hours_preset_allows_unbinding_and_break_glass_without_approval() {
     let (binding, _) = bindings::bind(&world.system, &di, &bind, "", None).await.unwrap();
     assert!(break_glass::readiness(&world.system, &di).await.unwrap().policies.is_empty());
     let done = bindings::unbind(&world.system, &di, binding, "").await.unwrap();
-    assert!(matches!(done, Gated::Done { .. }), "{done:?}");
+    assert!(matches!(done, ChangeOutcome::Done { .. }), "{done:?}");
 }
 
 #[tokio::test]
@@ -60,7 +60,7 @@ async fn binding_that_would_lock_out_the_owner_needs_confirmation() {
     let why = ChangeReason::new("On purpose", Some(stuck.digest()));
     let (binding, _) = bindings::bind(system, &di, &bind, why, None).await.unwrap();
     let waits = bindings::unbind(system, &di, binding, "By mistake").await.unwrap();
-    assert!(matches!(waits, Gated::Pending { .. }), "{waits:?}");
+    assert!(matches!(waits, ChangeOutcome::Pending { .. }), "{waits:?}");
 }
 
 #[tokio::test]

@@ -6,7 +6,7 @@ use governance::policy::PolicyBody;
 use governance::policy::presets::presets;
 use governance::samples::production_gate_body;
 use governance::wire::directory::{EnvironmentBody, ProjectBody};
-use governance::wire::policies::{Gated, PlaceBody, VersionBody};
+use governance::wire::policies::{ChangeOutcome, PlaceBody, VersionBody};
 use service::directory::{environments, production, projects};
 use service::policies::{ChangeReason, NewPolicy, create_bound};
 use service::{Caller, Error, Idempotency, directory, policies};
@@ -31,7 +31,7 @@ async fn a_new_owner_protects_production_before_there_is_a_team_or_an_environmen
     let (world, di) = world_with_sole_owner().await;
     let system = &world.system;
     let (policy, gated) = create_bound(system, &di, &new_production_policy(), "", None).await.unwrap();
-    assert!(matches!(gated, Some(Gated::Done { .. })), "{gated:?}");
+    assert!(matches!(gated, Some(ChangeOutcome::Done { .. })), "{gated:?}");
     assert_eq!(policy.bindings.len(), 1);
     let teams = directory::teams::list(system, &di).await.unwrap();
     assert_eq!((teams[0].name.as_str(), teams[0].members.len()), ("SRE", 1), "its creator is the first member");
@@ -91,7 +91,7 @@ async fn policy_that_locks_out_its_owner_is_created_after_confirmation() {
     let Err(Error::Unconfirmed(stuck)) = asked else { panic!("expected a confirmation prompt, got {asked:?}") };
     let why = ChangeReason::new("On purpose", Some(stuck.digest()));
     let (policy, gated) = create_bound(&world.system, &di, &locking, why, None).await.unwrap();
-    assert!(matches!(gated, Some(Gated::Done { .. })), "{gated:?}");
+    assert!(matches!(gated, Some(ChangeOutcome::Done { .. })), "{gated:?}");
     assert_eq!(policy.bindings.len(), 1);
 }
 

@@ -5,7 +5,7 @@ use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::request::Verdict;
 use governance::samples::production_gate_body;
-use governance::wire::policies::{BindBody, Gated};
+use governance::wire::policies::{BindBody, ChangeOutcome};
 use governance::wire::requests::ReviewBody;
 use service::{Caller, bindings, policies, requests};
 
@@ -33,7 +33,7 @@ async fn world_with_protected_policies() -> (World, SampleOrganization) {
 
 async fn list_pending_changes(world: &World, caller: &Caller) -> Vec<(TemplateId, u64, String)> {
     let pending = policies::pending_changes(&world.system, caller).await.unwrap();
-    pending.into_iter().map(|change| (change.policy, change.number, change.says)).collect()
+    pending.into_iter().map(|change| (change.policy, change.number, change.description)).collect()
 }
 
 #[tokio::test]
@@ -44,7 +44,7 @@ async fn pending_binding_is_visible_to_every_member_until_decided() {
         policies::create(system, &cast.di, &one_approval_policy("Gate", &["release.deploy"]), None).await.unwrap().id;
     assert_eq!(list_pending_changes(&world, &cast.el).await, []);
     let (_, gated) = bindings::bind(system, &cast.di, &production_binding(gate), "", None).await.unwrap();
-    let Gated::Pending { request, number } = gated else { panic!("{gated:?}") };
+    let ChangeOutcome::Pending { request, number } = gated else { panic!("{gated:?}") };
     for caller in [&cast.di, &cast.ana, &cast.el] {
         assert_eq!(list_pending_changes(&world, caller).await, [(gate, number, "Bind to api / production".to_owned())]);
     }

@@ -8,7 +8,7 @@ use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, OrganizationBody};
-use governance::wire::policies::{BindBody, Gated, VersionBody};
+use governance::wire::policies::{BindBody, ChangeOutcome, VersionBody};
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use governance::{Mode, Refusal};
 use service::directory::Consent;
@@ -36,7 +36,7 @@ async fn create_and_bind(world: &World, caller: &Caller, body: PolicyBody, bindi
     let policy = policies::create(&world.system, caller, &body, None).await.unwrap().id;
     let binding = BindBody { policy: policy.to_string(), ..binding };
     let (_, gated) = bindings::bind(&world.system, caller, &binding, "", None).await.unwrap();
-    assert!(matches!(gated, Gated::Done { .. }), "{gated:?}");
+    assert!(matches!(gated, ChangeOutcome::Done { .. }), "{gated:?}");
     policy
 }
 
@@ -61,9 +61,9 @@ fn version_body(base: u32, policy: PolicyBody) -> VersionBody {
     VersionBody { base_version: Some(base), policy, reason: "stricter".into(), confirm: None }
 }
 
-fn expect_pending(gated: Option<Gated>) -> RequestId {
+fn expect_pending(gated: Option<ChangeOutcome>) -> RequestId {
     match gated {
-        Some(Gated::Pending { request, .. }) => request,
+        Some(ChangeOutcome::Pending { request, .. }) => request,
         other => panic!("expected a pending request: {other:?}"),
     }
 }
@@ -102,7 +102,7 @@ async fn pending_version_fails_with_a_reason_if_the_policy_is_archived() {
         policies::save(system, &cast.di, gate, &version_body(1, two_approval_policy())).await.unwrap().outcome,
     );
     let archive = policies::archive(system, &cast.di, gate, "").await.unwrap();
-    let Gated::Pending { request: second, .. } = archive else { panic!("{archive:?}") };
+    let ChangeOutcome::Pending { request: second, .. } = archive else { panic!("{archive:?}") };
     requests::review(system, &cast.ana, second, approval_body()).await.unwrap();
     assert!(policies::show(system, &cast.di, gate).await.unwrap().archived);
     let view = requests::review(system, &cast.ana, first, approval_body()).await.unwrap();
@@ -156,14 +156,14 @@ async fn unbound_policy_changes_immediately() {
     let mut body = loose.body.clone();
     body.quorum.min_approvals = 4;
     let saved = policies::save(system, &cast.di, loose.id, &version_body(1, body.clone())).await.unwrap();
-    assert_eq!((saved.policy.version, saved.outcome), (2, Some(Gated::Done { request: None })));
+    assert_eq!((saved.policy.version, saved.outcome), (2, Some(ChangeOutcome::Done { request: None })));
     let same = policies::save(system, &cast.di, loose.id, &version_body(2, body.clone())).await.unwrap();
     assert_eq!((same.policy.version, same.outcome), (2, None));
     let stale =
         policies::save(system, &cast.di, loose.id, &version_body(1, PolicyBody { name: "x".into(), ..body })).await;
     assert!(matches!(stale, Err(Error::Conflict(_))), "{stale:?}");
     let done = policies::archive(system, &cast.di, loose.id, "").await.unwrap();
-    assert_eq!(done, Gated::Done { request: None });
+    assert_eq!(done, ChangeOutcome::Done { request: None });
 }
 
 #[tokio::test]
@@ -229,7 +229,7 @@ async fn pending_binding_fails_if_the_policy_gets_a_new_version() {
     // The policy isn't bound yet, so the change applies immediately.
     let weaker = PolicyBody { requester_can_approve: true, ..strict };
     let saved = policies::save(system, &cast.di, policy, &version_body(1, weaker)).await.unwrap();
-    assert_eq!(saved.outcome, Some(Gated::Done { request: None }));
+    assert_eq!(saved.outcome, Some(ChangeOutcome::Done { request: None }));
     let view = requests::review(system, &cast.ana, request, approval_body()).await.unwrap();
     assert_eq!(view.state, StateName::Failed);
     assert!(view.claim.unwrap().detail.contains("now has version 2"));
@@ -292,7 +292,7 @@ async fn policy_file_is_applied_once_per_idempotency_key() {
     let key = Idempotency::new("apply-1", "policy-set", &file).unwrap();
     let how = files::ApplyOptions::default();
     let apply = || files::apply(system, &cast.di, &file, &how, Some(&key));
-    assert_eq!(apply().await.unwrap(), Gated::Done { request: None });
-    assert_eq!(apply().await.unwrap(), Gated::Done { request: None });
+    assert_eq!(apply().await.unwrap(), ChangeOutcome::Done { request: None });
+    assert_eq!(apply().await.unwrap(), ChangeOutcome::Done { request: None });
     assert_eq!(policies::list(system, &cast.di, false, &PageRequest::default()).await.unwrap().items.len(), 1);
 }

@@ -2,7 +2,7 @@
 
 use crate::support::{field_error, world_with_cast};
 use governance::samples::production_gate_body;
-use governance::wire::studio::Draft;
+use governance::wire::editor::Draft;
 use service::{Error, policies};
 
 #[tokio::test]

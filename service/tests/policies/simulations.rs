@@ -61,7 +61,7 @@ async fn simulation_predicts_the_outcome_and_writes_nothing() {
         simulations::simulate(&world.system, &cast.el, deployment_simulation("El", approvals), None)
     };
     let waits = told(&["Bo"]).await.unwrap();
-    assert_eq!((waits.state, waits.finish.unwrap().says.as_str()), (Some(StateName::Pending), "Ana"));
+    assert_eq!((waits.state, waits.finish.unwrap().description.as_str()), (Some(StateName::Pending), "Ana"));
     assert_eq!(told(&["Bo", "Ana"]).await.unwrap().state, Some(StateName::Approved));
     assert_eq!(request_and_event_counts(&world).await, before);
 }
@@ -76,7 +76,7 @@ async fn existing_request_can_be_simulated() {
         (Some(cast.el.member.to_string().as_str()), &production_target())
     );
     let told = simulations::simulate(&world.system, &cast.ana, body, None).await.unwrap();
-    assert_eq!(told.says, "approval required by Production Deploy Gate");
+    assert_eq!(told.description, "approval required by Production Deploy Gate");
 }
 
 #[tokio::test]

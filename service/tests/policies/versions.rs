@@ -5,7 +5,7 @@ use governance::authoring::analysis::{Change, PolicyFlaw};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::samples::production_gate_body;
-use governance::wire::policies::{BindBody, Gated, VersionBody};
+use governance::wire::policies::{BindBody, ChangeOutcome, VersionBody};
 use governance::wire::requests::{OpenBody, TargetBody};
 use service::page::PageRequest;
 use service::{Error, bindings, policies, requests};
@@ -155,7 +155,7 @@ async fn a_draft_is_compared_with_the_current_version_where_the_policy_is_bound(
     let example = view.weaker.unwrap();
     assert_eq!(example.target.name, "api / staging", "bound nowhere it is as if bound everywhere");
     assert_eq!(
-        example.says,
+        example.description,
         "Ana requests Deploy on api / staging: the old version needs 3 approvals, the new one doesn't apply."
     );
     bind(&world, &cast, id, "api/production").await;
@@ -177,7 +177,10 @@ async fn new_policy_is_analyzed_before_it_is_saved() {
     typed.conditions.environments = vec!["prodution".into()];
     let found = policies::findings_for_new_policy(&world.system, &cast.di, &typed).await.unwrap();
     let [finding] = &found[..] else { panic!("{found:?}") };
-    assert!(finding.says.contains("named prodution") && finding.advice == "Did you mean production?", "{finding:?}");
+    assert!(
+        finding.description.contains("named prodution") && finding.advice == "Did you mean production?",
+        "{finding:?}"
+    );
     let without = policies::findings_for_new_policy(&world.system, &cast.el, &typed).await;
     assert!(matches!(without, Err(Error::Forbidden(_))));
 }
@@ -217,7 +220,7 @@ async fn restoring_creates_a_new_version_and_keeps_the_history() {
     let (world, cast) = world_with_cast().await;
     let id = create_three_versions(&world, &cast).await;
     let saved = policies::restore(&world.system, &cast.di, id, 1, "").await.unwrap();
-    assert_eq!((saved.policy.version, saved.outcome), (4, Some(Gated::Done { request: None })));
+    assert_eq!((saved.policy.version, saved.outcome), (4, Some(ChangeOutcome::Done { request: None })));
     assert_eq!(saved.policy.body.quorum.min_approvals, 2);
     let versions = policies::versions(&world.system, &cast.di, id, &PageRequest::first()).await.unwrap().items;
     assert_eq!(versions.iter().map(|v| v.body.quorum.min_approvals).collect::<Vec<_>>(), [2, 3, 1, 2]);
@@ -240,7 +243,7 @@ async fn restoring_a_policy_that_protects_itself_requires_approval() {
     save_version(&world, &cast, id, stricter).await;
     bind(&world, &cast, id, "api/production").await;
     let saved = policies::restore(&world.system, &cast.di, id, 1, "Too slow").await.unwrap();
-    assert!(matches!(saved.outcome, Some(Gated::Pending { .. })), "{:?}", saved.outcome);
+    assert!(matches!(saved.outcome, Some(ChangeOutcome::Pending { .. })), "{:?}", saved.outcome);
     assert_eq!(saved.policy.version, 2);
 }
 

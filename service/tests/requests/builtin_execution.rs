@@ -5,7 +5,7 @@ use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::ids::RequestId;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
-use governance::wire::policies::{BindBody, Gated, VersionBody};
+use governance::wire::policies::{BindBody, ChangeOutcome, VersionBody};
 use governance::wire::requests::ReviewBody;
 use serde_json::json;
 use service::{bindings, policies, requests};
@@ -29,10 +29,10 @@ async fn world_requiring_approval_for(actions: &[&str]) -> (World, SampleOrganiz
     (world, cast)
 }
 
-fn expect_pending(gated: Gated) -> RequestId {
+fn expect_pending(gated: ChangeOutcome) -> RequestId {
     match gated {
-        Gated::Pending { request, .. } => request,
-        done @ Gated::Done { .. } => panic!("{done:?}"),
+        ChangeOutcome::Pending { request, .. } => request,
+        done @ ChangeOutcome::Done { .. } => panic!("{done:?}"),
     }
 }
 

@@ -9,7 +9,7 @@ use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
 use governance::wire::directory::TokenBody;
-use governance::wire::policies::{BindBody, Gated};
+use governance::wire::policies::{BindBody, ChangeOutcome};
 use governance::wire::requests::{
     ClaimBody, OpenBody, PayloadBody, RequestView, ResultBody, ResultStatus, ReviewBody, TargetBody,
 };
@@ -66,7 +66,7 @@ async fn create_and_bind(
     let policy = policies::create(&world.system, caller, &body, None).await.unwrap();
     let bind = BindBody { policy: policy.id.to_string(), environment: Some(environment.into()), ..BindBody::default() };
     let (_, gated) = bindings::bind(&world.system, caller, &bind, "", None).await.unwrap();
-    assert!(matches!(gated, Gated::Done { .. }), "{gated:?}");
+    assert!(matches!(gated, ChangeOutcome::Done { .. }), "{gated:?}");
     policy.id
 }
 
@@ -457,7 +457,7 @@ async fn a_frozen_environment_blocks_opening_and_claiming() {
     let system = &world.system;
     let id = open_and_approve(&world, &cast).await;
     let gated = requests::gated::freeze(system, &cast.di, cast.production, "Black Friday").await.unwrap();
-    assert!(matches!(gated, Gated::Done { request: Some(_) }), "{gated:?}");
+    assert!(matches!(gated, ChangeOutcome::Done { request: Some(_) }), "{gated:?}");
 
     assert_eq!(
         violation_codes(
@@ -500,7 +500,7 @@ async fn binding_a_policy_to_a_protected_environment_requires_approval() {
     };
     let key = Idempotency::new("bind-1", "binding", &body).unwrap();
     let (binding, waits) = bindings::bind(system, &cast.di, &body, "stricter", Some(&key)).await.unwrap();
-    let Gated::Pending { request, .. } = waits else { panic!("{waits:?}") };
+    let ChangeOutcome::Pending { request, .. } = waits else { panic!("{waits:?}") };
     let repeated = bindings::bind(system, &cast.di, &body, "stricter", Some(&key)).await.unwrap();
     assert_eq!(repeated, (binding, waits));
     assert!(matches!(bindings::show(system, &cast.di, binding).await, Err(Error::NotFound(_))));
@@ -537,7 +537,7 @@ async fn deleting_a_project_deletes_its_environments_and_bindings() {
     let system = &world.system;
     let pending = open_and_approve(&world, &cast).await;
     let done = requests::gated::delete_project(system, &cast.di, cast.api, "retired").await.unwrap();
-    assert!(matches!(done, Gated::Done { .. }), "{done:?}");
+    assert!(matches!(done, ChangeOutcome::Done { .. }), "{done:?}");
     assert!(bindings::list(system, &cast.di, &bindings::BindingFilter::default()).await.unwrap().is_empty());
     assert!(service::directory::projects::list(system, &cast.di).await.unwrap().is_empty());
     let refused =

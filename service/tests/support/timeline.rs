@@ -3,7 +3,7 @@
 
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{MemberId, OrganizationId};
 use governance::organization::resources::Target;
 use governance::request::{Basis, Verdict};
@@ -76,8 +76,8 @@ impl Timeline<'_> {
         let turn = usize::try_from(newer_count).unwrap();
         let actor = if rare { self.actors[0] } else { self.actors[1 + turn % (self.actors.len() - 1)] };
         let place = self.places[turn / 5 % self.places.len()];
-        let happening =
-            if rare { Happening::OrganizationChanged { change: "rare".into() } } else { sample_event(newer_count) };
+        let detail =
+            if rare { EventDetail::OrganizationChanged { change: "rare".into() } } else { sample_event(newer_count) };
         let session = Self::session_id(newer_count);
         events::ActiveModel {
             id: Set(Uuid::now_v7()),
@@ -86,14 +86,14 @@ impl Timeline<'_> {
             at: Set(self.until - TimeDelta::minutes(newer_count)),
             actor_id: Set(Some(actor.0)),
             token_id: Set(None),
-            kind: Set(happening.kind().key().to_owned()),
+            kind: Set(detail.kind().key().to_owned()),
             subject: Set(format!("#{} release.deploy to api / production", newer_count / EVENTS_PER_REQUEST)),
             request_id: Set(Some(Self::request_id(newer_count))),
             session_id: Set(session),
             project_id: Set(place.project.map(|id| id.0)),
             environment_id: Set(place.environment.map(|id| id.0)),
             cluster_id: Set(place.cluster.map(|id| id.0)),
-            happening: Set(serde_json::to_string(&happening).unwrap()),
+            happening: Set(serde_json::to_string(&detail).unwrap()),
             prominent: Set(session.is_some()),
             hash: Set(String::new()),
             salt: Set(None),
@@ -102,22 +102,22 @@ impl Timeline<'_> {
     }
 }
 
-fn sample_event(newer_count: i64) -> Happening {
+fn sample_event(newer_count: i64) -> EventDetail {
     match newer_count % 6 {
-        0 => Happening::RequestCommented {
+        0 => EventDetail::RequestCommented {
             comment: format!("Part {} of it", newer_count % 97),
             changes_requested: false,
         },
-        1 | 2 => Happening::RequestReviewed {
+        1 | 2 => EventDetail::RequestReviewed {
             verdict: Verdict::Approve,
             comment: "Looks right".into(),
             on_behalf_of: None,
             confirmed: None,
             via: None,
         },
-        3 => Happening::RequestApproved { basis: Basis::Quorum },
-        4 => Happening::RequestSucceeded { detail: "rolled out".into(), executor: None },
-        _ => Happening::RequestExpired { approved: false, session_over: false },
+        3 => EventDetail::RequestApproved { basis: Basis::Quorum },
+        4 => EventDetail::RequestSucceeded { detail: "rolled out".into(), executor: None },
+        _ => EventDetail::RequestExpired { approved: false, session_over: false },
     }
 }
 

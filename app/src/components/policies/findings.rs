@@ -58,7 +58,7 @@ pub fn FindingNotices(findings: Vec<PolicyFinding>) -> impl IntoView {
                 view! { " "<a class="link" href=href>{t!(policies.see_other, policy = other.name)}</a>"." }
             });
             view! {
-                <Notice tone=Tone::Warn title=finding.code.title()>{finding.says}" "{finding.advice}{other}</Notice>
+                <Notice tone=Tone::Warn title=finding.code.title()>{finding.description}" "{finding.advice}{other}</Notice>
             }
         })
         .collect::<Vec<_>>()

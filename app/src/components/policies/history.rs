@@ -59,7 +59,7 @@ fn version_item(
     let changes = version.changes;
     let changed_fields = (!first).then(|| view! { <FieldChanges changes /> });
     let all_fields: Vec<_> =
-        version.fields.into_iter().map(|field| view! { <Fact term=field.field>{field.says}</Fact> }).collect();
+        version.fields.into_iter().map(|field| view! { <Fact term=field.field>{field.description}</Fact> }).collect();
     let compare_link = (number != current).then(|| {
         let href = format!("/approval-policies/{id}/versions?from={number}&to={current}");
         view! { <a class="link text-sm" href=href>{t!(policies.compare_with_current, number)}</a> }

@@ -106,7 +106,7 @@ fn describe_needs(policy: &PolicyView) -> String {
     let names_someone = required.iter().any(|names| !names.is_empty());
     let mut needs = Vec::new();
     if quorum.min_approvals > 0 || names_someone {
-        needs.push(policy.quorum_says.clone());
+        needs.push(policy.quorum_description.clone());
         if body.approvers.is_some() && !names_someone {
             needs.push(policy.approvers_say.clone());
         }
@@ -129,7 +129,7 @@ fn describe_needs(policy: &PolicyView) -> String {
     if body.conditions.require_reason {
         needs.push(t!(policies.needs_reason).to_owned());
     }
-    if needs.is_empty() { capital(&policy.quorum_says) } else { capital(&needs.join(" · ")) }
+    if needs.is_empty() { capital(&policy.quorum_description) } else { capital(&needs.join(" · ")) }
 }
 
 /// Returns the actions and conditions. Leaves out what most policies share: no condition, and the usual exceptions.

@@ -12,7 +12,7 @@ fn pending_requests_for_policy(changes: &[PendingChange], policy: TemplateId) ->
     let policy_changes: Vec<_> = changes.iter().filter(|change| change.policy == policy).collect();
     let by_request = policy_changes.chunk_by(|one, next| one.request == next.request);
     by_request
-        .map(|all| (all[0], all.iter().map(|change| change.says.as_str()).collect::<Vec<_>>().join(", ")))
+        .map(|all| (all[0], all.iter().map(|change| change.description.as_str()).collect::<Vec<_>>().join(", ")))
         .collect()
 }
 

@@ -7,7 +7,7 @@ use words::view;
 
 use super::scope::capital;
 use crate::actions;
-use crate::components::studio::{SummaryRow, setting_rows};
+use crate::components::editor::{SummaryRow, setting_rows};
 use crate::kit::{Chip, Fact, Facts, Notice, Tone};
 
 /// Lists a policy's actions, quorum, approvers and conditions.
@@ -36,7 +36,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
         <div class="grid gap-4">
             <Facts>
                 <Fact term=t!(policies.protects)>{actions}</Fact>
-                <Fact term=t!(policies.quorum)>{capital(&policy.quorum_says)}</Fact>
+                <Fact term=t!(policies.quorum)>{capital(&policy.quorum_description)}</Fact>
                 <Fact term=t!(policies.approvers)>{policy.approvers_say}</Fact>
                 <Fact term=t!(policies.conditions)>{conditions}</Fact>
                 {settings.into_iter().map(setting).collect_view()}

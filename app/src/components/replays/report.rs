@@ -60,7 +60,7 @@ fn difference_card(group: ReplayGroup, moment: Moment) -> impl IntoView {
     let rows = group.requests.into_iter().map(|request| request_row(request, changes, moment)).collect_view();
     view! {
         <Card title flush=true>
-            <p class="flex gap-2 px-4 py-2 text-sm text-muted"><Icon glyph=mark class="icon mt-0.5" /> <span>{group.says}</span></p>
+            <p class="flex gap-2 px-4 py-2 text-sm text-muted"><Icon glyph=mark class="icon mt-0.5" /> <span>{group.description}</span></p>
             <Table caption columns>{rows}</Table>
             {more}
         </Card>

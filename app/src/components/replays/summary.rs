@@ -18,7 +18,7 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
             <li class="requirement">
                 <Icon glyph={difference_icon(group.difference)} class="icon-sm" />
                 {match group.extra_approvals {
-                    Some(_) => view! { <span>{group.says.clone()}</span> }.into_any(),
+                    Some(_) => view! { <span>{group.description.clone()}</span> }.into_any(),
                     None => view! { <span>{group.difference.title()} ": " <strong>{group.count}</strong></span> }.into_any(),
                 }}
             </li>

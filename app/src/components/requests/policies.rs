@@ -161,9 +161,9 @@ fn requirement_item(finding: &Finding, is_pending: bool) -> AnyView {
     };
     // Drop the redundant second half of "0 of 2 approvals: needs 2 approvals".
     let text = match finding.rule {
-        Rule::MinApprovals => finding.says.split(':').next().unwrap_or_default().to_owned(),
-        Rule::MinDistinctTeams => capital(finding.says.split(':').next().unwrap_or_default()),
-        _ => finding.says.clone(),
+        Rule::MinApprovals => finding.description.split(':').next().unwrap_or_default().to_owned(),
+        Rule::MinDistinctTeams => capital(finding.description.split(':').next().unwrap_or_default()),
+        _ => finding.description.clone(),
     };
     view! {
         <li class=class>

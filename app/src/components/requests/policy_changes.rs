@@ -39,7 +39,7 @@ fn change_item(change: Planned) -> impl IntoView {
     let effect = change.effect.map(effect_badge);
     let examples: Vec<_> =
         change.examples.into_iter().map(|example| view! { <p class="text-sm text-muted">{example}</p> }).collect();
-    let description = change.fields.is_empty().then_some(change.says).flatten();
+    let description = change.fields.is_empty().then_some(change.description).flatten();
     let fields = (!change.fields.is_empty()).then(|| view! { <FieldChanges changes=change.fields /> });
     view! {
         <li class="grid gap-2">

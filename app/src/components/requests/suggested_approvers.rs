@@ -10,6 +10,6 @@ use words::view;
 pub fn SuggestedApproversLine(finish: FinishView) -> impl IntoView {
     let few = if finish.proven { "" } else { t!(request.fewer_could_be_enough) };
     (!finish.members.is_empty()).then(|| {
-        view! { <p class="text-sm">{rich!(request.can_be_completed_by, people = <strong>{finish.says}</strong>)} {few}</p> }
+        view! { <p class="text-sm">{rich!(request.can_be_completed_by, people = <strong>{finish.description}</strong>)} {few}</p> }
     })
 }

@@ -46,7 +46,8 @@ pub fn ActionsCard(
         let example = gap.as_ref().filter(|_| can_simulate).map(|gap| {
             view! { <a class="link" href=simulator_url(action, resource, gap)>{t!(coverage.simulate)}</a> }
         });
-        let sentences: Vec<String> = gap.map(|gap| gap.says).into_iter().chain(requires).chain(unsatisfiable).collect();
+        let sentences: Vec<String> =
+            gap.map(|gap| gap.description).into_iter().chain(requires).chain(unsatisfiable).collect();
         let name = capital(&Vec::from_iter(definitions.iter().map(|definition| definition.noun())).join(", "));
         let text = sentences.join(" ");
         let details = (!text.is_empty()).then(|| view! { <p class="text-sm text-muted">{text} " " {example}</p> });

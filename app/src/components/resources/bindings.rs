@@ -15,7 +15,7 @@ pub fn BindingsCard(
     #[prop(optional_no_strip)]
     next: Option<String>,
 ) -> impl IntoView {
-    let item = |PlaceBinding { binding, says, can_apply, .. }: PlaceBinding| {
+    let item = |PlaceBinding { binding, description, can_apply, .. }: PlaceBinding| {
         // An enforced binding gets no label, because that would look like protection whatever its conditions.
         let label = match (can_apply, binding.mode) {
             (false, _) => {
@@ -29,7 +29,7 @@ pub fn BindingsCard(
         view! {
             <div class="policy">
                 <div class="policy-head"><a class="policy-name link" href=href>{name}</a> {label}</div>
-                <p class="policy-why">{says}</p>
+                <p class="policy-why">{description}</p>
                 {next.clone().map(|next| view! { <div><BindingActions binding next /></div> })}
             </div>
         }

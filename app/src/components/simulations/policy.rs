@@ -87,7 +87,7 @@ fn EligibleApprovers(people: Vec<EligibleMember>) -> impl IntoView {
 /// Shows a policy that doesn't apply, with the first unmet condition above a collapsed list of all conditions.
 #[component]
 pub(super) fn UnmatchedPolicy(policy: SimulatedPolicy) -> impl IntoView {
-    let reason = policy.why.because.iter().find(|reason| !reason.holds).map(|reason| reason.says.clone());
+    let reason = policy.why.because.iter().find(|reason| !reason.holds).map(|reason| reason.description.clone());
     view! {
         <div class="policy">
             <div class="policy-head">

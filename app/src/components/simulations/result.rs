@@ -51,7 +51,7 @@ pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl Into
     });
     view! {
         <section class="stack" aria-label=t!(simulator.result_label)>
-            <Notice tone title={format!("{}.", capital(&simulation.says))}>
+            <Notice tone title={format!("{}.", capital(&simulation.description))}>
                 <p>{request_summary}</p>
                 {finish}
             </Notice>
@@ -80,13 +80,13 @@ fn unmatched_policies_card(policies: Vec<SimulatedPolicy>) -> impl IntoView {
 
 fn reviews_card(reviews: Vec<ReceivedReview>) -> impl IntoView {
     let lines = reviews.into_iter().map(|review| {
-        let (class, word) = if review.says.is_some() {
+        let (class, word) = if review.description.is_some() {
             ("icon-sm text-danger", t!(simulator.icon_refused))
         } else {
             ("icon-sm text-ok", t!(simulator.icon_recorded))
         };
         let name = review.by.name;
-        let (mark, says) = match (review.verdict, review.says) {
+        let (mark, says) = match (review.verdict, review.description) {
             (Verdict::Approve, None) => (Glyph::Check, t!(simulator.approves, name)),
             (Verdict::Reject, None) => (Glyph::X, t!(simulator.rejects, name)),
             (Verdict::Approve, Some(reason)) => (Glyph::Ban, t!(simulator.cannot_approve, name, reason)),

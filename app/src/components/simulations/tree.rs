@@ -13,8 +13,8 @@ pub(super) fn FindingTree(
     #[prop(optional)]
     open: bool,
 ) -> impl IntoView {
-    let Finding { holds, says, because, .. } = finding;
-    let line = move || finding_line(holds, says.clone());
+    let Finding { holds, description, because, .. } = finding;
+    let line = move || finding_line(holds, description.clone());
     if because.is_empty() {
         return view! { <p class="requirement">{line()}</p> }.into_any();
     }

@@ -17,7 +17,7 @@ pub(super) fn result_notice(result: Result<CheckedExport, UnusableFile>, has_key
                 FaultKind::UnknownKey => t!(verifier.other_key).to_owned(),
                 _ => t!(verifier.not_intact, sequence = fault.sequence),
             },
-            vec![format!("{}.", fault.says), format!("{}.", fault.kind.advice())],
+            vec![format!("{}.", fault.description), format!("{}.", fault.kind.advice())],
         ),
         Ok((header, Ok(summary))) => {
             let (count, key) = (summary.events(), header.head.key);

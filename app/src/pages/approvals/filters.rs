@@ -157,8 +157,8 @@ impl InboxQuery {
         }
     }
 
-    /// Converts the query to the service's filter.
-    pub fn filter(&self) -> RequestQuery {
+    pub fn to_service_query(&self, zone: Tz) -> RequestQuery {
+        let [from, until] = self.days.instants(zone);
         let status = match self.view {
             InboxTab::Waiting | InboxTab::Pending => Some(StatusFilter::Pending),
             InboxTab::Mine => self.status.map(StatusFilter::Only),
@@ -167,7 +167,6 @@ impl InboxQuery {
         RequestQuery {
             status,
             kind: self.kind,
-            can_approve: None,
             needs_me: (self.view == InboxTab::Waiting).then_some(true),
             requester: if self.view == InboxTab::Mine { Some("me".to_owned()) } else { self.requester.clone() },
             project: self.project.clone(),
@@ -176,24 +175,16 @@ impl InboxQuery {
             policy: self.policy.clone(),
             stale: self.stale,
             age: self.age,
-            number: None,
             text: self.text.clone(),
             order: self.order,
             emergencies_first: true,
-            ..RequestQuery::default()
-        }
-    }
-
-    pub fn to_service_query(&self, zone: Tz) -> RequestQuery {
-        let [from, until] = self.days.instants(zone);
-        RequestQuery {
             period: OpenedIn { from, until },
             date: self.date,
             basis: self.basis,
             overtaken_is_decided: self.view != InboxTab::Mine,
             finds_cluster_rollbacks: true,
             hides_free_session_starts: self.view == InboxTab::Decided,
-            ..self.filter()
+            ..RequestQuery::default()
         }
     }
 
@@ -382,7 +373,7 @@ mod tests {
     #[test]
     fn age_filter_only_applies_to_pending_requests() {
         let aged = InboxQuery { view: InboxTab::Pending, age: "1-4h".parse().ok(), ..InboxQuery::default() };
-        assert_eq!(aged.filter().age, Some(Age::ALL[1]));
+        assert_eq!(aged.to_service_query(Tz::UTC).age, Some(Age::ALL[1]));
         assert_eq!(aged.page_url(Some("7")), "/approvals?view=pending&age=1-4h&after=7");
         assert_eq!(aged.tab_url(InboxTab::Decided), "/approvals?view=decided");
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::timing::time::length_in_words;
 use governance::wire::events::{EventView, SessionRef};
 use leptos::prelude::*;
@@ -50,8 +50,7 @@ pub fn EventDays(
 fn sessions_of<'a>(rows: &'a [EventRow]) -> Vec<Option<&'a SessionRef>> {
     let mut by_start = BTreeMap::new();
     for event in rows.iter().map(EventRow::newest) {
-        if let (Some(session), Some(Happening::BreakGlassStarted { number, .. })) = (&event.session, event.happening())
-        {
+        if let (Some(session), Some(EventDetail::BreakGlassStarted { number, .. })) = (&event.session, event.detail()) {
             by_start.insert(number, session);
         }
     }
@@ -129,15 +128,15 @@ fn summarize_session(events: &[&EventView]) -> String {
     let count = |kind| events.iter().filter(|event| event.kind == Some(kind)).count();
     let counted = |kind, says: fn(usize) -> String| Some(count(kind)).filter(|count| *count > 0).map(says);
     // Later starts only widen the session.
-    let start = events.iter().rev().find_map(|event| match event.happening()? {
-        Happening::BreakGlassStarted { until, .. } => {
+    let start = events.iter().rev().find_map(|event| match event.detail()? {
+        EventDetail::BreakGlassStarted { until, .. } => {
             Some(t!(audit.session_started, length = length_in_words(until - event.at)))
         }
         _ => None,
     });
-    let verdict = events.iter().find_map(|event| match event.happening()? {
-        Happening::BreakGlassReviewed { justified: true, .. } => Some(t!(audit.session_justified).to_owned()),
-        Happening::BreakGlassReviewed { justified: false, .. } => Some(t!(audit.session_not_justified).to_owned()),
+    let verdict = events.iter().find_map(|event| match event.detail()? {
+        EventDetail::BreakGlassReviewed { justified: true, .. } => Some(t!(audit.session_justified).to_owned()),
+        EventDetail::BreakGlassReviewed { justified: false, .. } => Some(t!(audit.session_not_justified).to_owned()),
         _ => None,
     });
 

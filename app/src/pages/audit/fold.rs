@@ -236,5 +236,5 @@ fn report_use(event: &EventView) -> Option<ReportUse> {
     if event.kind != Some(EventKind::AuditExported) {
         return None;
     }
-    event.happening()?.report_use()
+    event.detail()?.report_use()
 }

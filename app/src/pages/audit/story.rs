@@ -1,7 +1,7 @@
 //! Says what a request's events come to, for its row in the log. A time stands only beside what happened at that time.
 
 use governance::StateName;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::organization::people::summarize_names;
 use governance::request::{Basis, Verdict};
 use governance::wire::events::EventView;
@@ -46,7 +46,7 @@ impl Story<'_> {
 
     fn opening(&self) -> Option<String> {
         let event = self.events.iter().find(|event| event.kind == Some(EventKind::RequestOpened))?;
-        let Some(Happening::RequestOpened { triggered_by, .. }) = event.happening() else { return None };
+        let Some(EventDetail::RequestOpened { triggered_by, .. }) = event.detail() else { return None };
         let actor = event.actor_name();
         let when = self.when(event);
         Some(match triggered_by {
@@ -62,8 +62,8 @@ impl Story<'_> {
         for event in self.events.iter().rev() {
             let reviewer = event.actor.as_ref().map(|actor| actor.id);
             let mut name = event.actor_name();
-            match event.happening() {
-                Some(Happening::RequestReviewed { verdict, on_behalf_of, .. }) => {
+            match event.detail() {
+                Some(EventDetail::RequestReviewed { verdict, on_behalf_of, .. }) => {
                     if let Some(absent) = on_behalf_of {
                         name = t!(audit.delegate_for, name, absent = absent.name);
                     }
@@ -73,14 +73,14 @@ impl Story<'_> {
                         Verdict::Reject => others.push(t!(audit.rejected_by, name)),
                     }
                 }
-                Some(Happening::ReviewRetracted) => approvals.retain(|(by, _)| *by != reviewer),
-                Some(Happening::RequestReevaluated { unconfirmed, .. }) => {
+                Some(EventDetail::ReviewRetracted) => approvals.retain(|(by, _)| *by != reviewer),
+                Some(EventDetail::RequestReevaluated { unconfirmed, .. }) => {
                     approvals.retain(|(by, _)| unconfirmed.iter().all(|member| Some(member.id.0) != *by));
                 }
-                Some(Happening::RequestApproved { basis: Basis::NoPolicy }) => {
+                Some(EventDetail::RequestApproved { basis: Basis::NoPolicy }) => {
                     others.push(t!(audit.no_approval).to_owned())
                 }
-                Some(Happening::RequestCancelled { .. }) => others.push(t!(audit.cancelled_by, name)),
+                Some(EventDetail::RequestCancelled { .. }) => others.push(t!(audit.cancelled_by, name)),
                 _ => {}
             }
         }

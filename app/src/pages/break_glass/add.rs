@@ -48,7 +48,8 @@ fn render_page(AddPageData { session, readiness, targets, step_up }: AddPageData
     let state = form::state_for::<AddToSession>();
     let form = FormHandle::new(state.clone());
     let covered = Vec::from_iter(session.actions.iter().map(|action| actions::name(*action))).join(", ");
-    let description = reveal_hidden(&t!(break_glass_add.description, actions = covered, scope = session.scope_says)).0;
+    let description =
+        reveal_hidden(&t!(break_glass_add.description, actions = covered, scope = session.scope_description)).0;
     let (id, back) = (session.id.to_string(), session_url(session.id));
     let breadcrumb = vec![
         Crumb::new(t!(break_glass.title), "/break-glass"),

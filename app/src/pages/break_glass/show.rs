@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use governance::delivery::credentials::IssuedCredentials;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::timing::time::{duration_in_words, length_in_words};
 use governance::wire::break_glass::{Debt, SessionState, SessionView, StatedPeriod};
@@ -225,7 +225,7 @@ fn unrecorded_end_item(session: &SessionView, timeline: &[EventView], moment: Mo
     if timeline.iter().filter_map(|event| event.kind).any(is_end) {
         return None;
     }
-    let text = Happening::BreakGlassExpired { seconds: session.seconds }.sentence();
+    let text = EventDetail::BreakGlassExpired { seconds: session.seconds }.sentence();
     let sentence = view! { <strong>"Countersign"</strong> " " {text} }.into_any();
     let time = moment.full_date(ended_at);
     Some(view! { <TimelineItem icon=Glyph::Hourglass sentence time /> }.into_any())
@@ -285,7 +285,7 @@ fn SessionFacts(
                 <Fact term=t!(break_glass_session.person_term)><Person name=session.holder.name /></Fact>
                 <Fact term=t!(break_glass_session.reason_term)><div class="quote"><PlainText text=session.reason /></div></Fact>
                 <Fact term=t!(break_glass_session.actions_term)><ul>{actions}</ul></Fact>
-                <Fact term=t!(break_glass_session.where_term)>{reveal_hidden(&session.scope_says).0}</Fact>
+                <Fact term=t!(break_glass_session.where_term)>{reveal_hidden(&session.scope_description).0}</Fact>
                 {course}
                 <Fact term=t!(break_glass_session.id_term)><Code>{session.id.to_string()}</Code> {audit_link}</Fact>
             </Facts>

@@ -61,7 +61,7 @@ fn SessionTableRow(session: SessionView, moment: Moment) -> impl IntoView {
     });
     let id = format!("session-{}", session.id);
     let (day, full_date) = (started.format("%-d %b %Y, %H:%M").to_string(), format_absolute(&started));
-    let (holder, scope) = (reveal_hidden(&session.holder.name).0, reveal_hidden(&session.scope_says).0);
+    let (holder, scope) = (reveal_hidden(&session.holder.name).0, reveal_hidden(&session.scope_description).0);
     let (reason, debt) = (one_line(&session.reason), session.debt);
     let skipped = match recorded_later {
         Some(_) => t!(break_glass_record.unknown_skips).into_any(),

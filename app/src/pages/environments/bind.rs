@@ -116,5 +116,5 @@ fn policy_choice(option: &BindingOption, total: usize) -> Choice {
     };
     let warning = if option.is_unsatisfiable { t!(coverage.then_unsatisfiable) } else { "" };
     let label = t!(coverage.option, policy = option.name, protected = option.protected, total);
-    Choice::new(option.id.to_string(), label).hint(format!("{} {reach} {warning}", option.says).trim_end())
+    Choice::new(option.id.to_string(), label).hint(format!("{} {reach} {warning}", option.description).trim_end())
 }

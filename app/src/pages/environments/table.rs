@@ -4,7 +4,7 @@
 //!   it's a cluster whose gate enforces. A private target shows this only to its readers.
 //! - The team filter keeps the targets that are restricted to the team, or whose policies name it.
 
-use governance::organization::resources::{GateMode, Project};
+use governance::organization::resources::{ClusterGateMode, Project};
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Scope};
 use leptos::prelude::*;
@@ -175,14 +175,17 @@ fn cell(item: &CoverageItem, name: &str, is_in_heading: bool, context: CellConte
     });
     let frozen = item.protection.frozen.as_ref().map(|frozen| frozen_label(frozen, moment));
     let gate = match item.gate {
-        Some(GateMode::Off) => Some(t!(coverage.gate_off)),
-        Some(GateMode::Observe) => Some(t!(coverage.gate_in_test_mode)),
-        Some(GateMode::Enforce) | None => None,
+        Some(ClusterGateMode::Off) => Some(t!(coverage.gate_off)),
+        Some(ClusterGateMode::Observe) => Some(t!(coverage.gate_in_test_mode)),
+        Some(ClusterGateMode::Enforce) | None => None,
     };
     let is_unused = never_requested.contains(&resource.id) && (item.production || item.protection.approvals > 0);
     // An enforcing gate asks by itself.
-    let badge =
-        if is_unused && item.gate != Some(GateMode::Enforce) { unused_protection_badge } else { protection_badge };
+    let badge = if is_unused && item.gate != Some(ClusterGateMode::Enforce) {
+        unused_protection_badge
+    } else {
+        protection_badge
+    };
     let approvers = match &item.protection.seats[..] {
         _ if item.protection.approvals == 0 => None,
         [] => (!item.has_gap()).then(|| t!(coverage.any_approver).to_owned()),

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use crate::islands::studio::PrefetchEditor;
+use crate::islands::editor::PrefetchEditor;
 use crate::kit::{Card, Glyph, Icon, LinkButton, Size, Variant};
 use crate::onboarding::{SetupStep, StepLink, next_step};
 

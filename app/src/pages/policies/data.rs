@@ -4,16 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use governance::ids::{ClusterId, EnvironmentId, ProjectId, TemplateId};
 use governance::policy::{Mode, PolicyBody};
+use governance::wire::editor::{Draft, EditorData};
 use governance::wire::policies::BindingView;
 use governance::wire::replays::ReplayView;
-use governance::wire::studio::{Draft, EditorData};
 use governance::{Permission, Place, Scope};
 use service::{Caller, System, directory};
 
 use crate::AppError;
+use crate::components::editor::EditorPreview;
 use crate::components::policies::editor::{NewPolicyDefaults, PolicyEditorOptions};
 use crate::components::resources::cluster_label;
-use crate::components::studio::EditorPreview;
 use crate::form::FormState;
 use crate::kit::Choice;
 use crate::server_functions::policies::binding::place_value;

@@ -37,13 +37,13 @@ pub fn EditPolicyPage() -> impl IntoView {
             };
             // Ignore errors here, because the form shows validation errors next to their fields.
             let comparison = service::policies::compare_draft(&system, &viewer.caller, id, &draft).await.ok();
-            let studio = data::EditorContext::load(&system, &viewer.caller).await?;
-            let mut options = studio.options();
+            let editor = data::EditorContext::load(&system, &viewer.caller).await?;
+            let mut options = editor.options();
             options.places = data::place_choices(&system, &viewer.caller, &policy.bindings).await?;
-            Ok((policy, studio, options, form, comparison, replay))
+            Ok((policy, editor, options, form, comparison, replay))
         },
-        |(policy, studio, options, form, comparison, replay)| {
-            render(policy, &studio, options, form, comparison, replay)
+        |(policy, editor, options, form, comparison, replay)| {
+            render(policy, &editor, options, form, comparison, replay)
         },
     )
 }

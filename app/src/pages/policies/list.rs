@@ -14,7 +14,7 @@ use words::view;
 
 use crate::components::policies::{FindingsSummary, PolicyList, PolicyTabs, PresetCards};
 use crate::components::settings::DuplicateNamesNotice;
-use crate::islands::studio::PrefetchEditor;
+use crate::islands::editor::PrefetchEditor;
 use crate::kit::{Card, Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, PageHeader, Select, Variant};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
@@ -127,7 +127,7 @@ async fn search(system: &System, caller: &Caller, archived: bool, text: &str) ->
         let own = [
             &policy.body.name,
             &policy.body.description,
-            &policy.quorum_says,
+            &policy.quorum_description,
             &policy.approvers_say,
             &policy.conditions_say,
         ];

@@ -26,8 +26,8 @@ pub fn NewPolicyPage() -> impl IntoView {
         async {
             let viewer = data::require_policy_manager().await?;
             let system = system()?;
-            let studio = data::EditorContext::load(&system, &viewer.caller).await?;
-            let mut options = studio.options();
+            let editor = data::EditorContext::load(&system, &viewer.caller).await?;
+            let mut options = editor.options();
             options.places = data::place_choices(&system, &viewer.caller, &[]).await?;
             let creates_teams = viewer.can(Permission::MembersManage);
             let preset = page::query("preset").as_deref().and_then(find_preset);
@@ -40,17 +40,17 @@ pub fn NewPolicyPage() -> impl IntoView {
                 Some(_) => compare_with_current(None, PolicyForm::from(&form).into_body_without_new_teams()).await.ok(),
                 None => None,
             };
-            Ok::<_, AppError>((studio, options, creates_teams, preset, action, form, replay, comparison))
+            Ok::<_, AppError>((editor, options, creates_teams, preset, action, form, replay, comparison))
         },
-        |(studio, options, creates_teams, preset, action, form, replay, comparison)| {
+        |(editor, options, creates_teams, preset, action, form, replay, comparison)| {
             let chosen = preset.as_ref().map(|preset| preset.key).unwrap_or_default();
             let mut stored = match (preset, action) {
                 (Some(preset), _) => preset.body,
                 (None, Some(action)) => policy_for_action(&action),
                 (None, None) => blank_policy(),
             };
-            let start = studio.initial_values(&mut stored, creates_teams);
-            let preview = studio.preview(None, &form, &stored, &start);
+            let start = editor.initial_values(&mut stored, creates_teams);
+            let preview = editor.preview(None, &form, &stored, &start);
             // Hide the presets after a submission, so that no one discards their input by mistake.
             let presets = form.refused.is_none().then(|| view! { <PresetLinks chosen /> });
             view! {

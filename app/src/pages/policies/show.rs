@@ -26,7 +26,7 @@ use crate::components::policies::{
 };
 use crate::components::resources::cluster_label;
 use crate::form;
-use crate::islands::studio::PrefetchEditor;
+use crate::islands::editor::PrefetchEditor;
 use crate::kit::{Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, Tone, Variant};
 use crate::moment::Moment;
 use crate::pages::pending_change::load_pending_change;

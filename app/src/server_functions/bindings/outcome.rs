@@ -1,12 +1,12 @@
 //! Redirects after a binding change, which was either applied or now awaits approval.
 
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 
 use crate::form;
 
 /// Redirects to `next`, which shows `notice` if the change was applied, or else links to its approval request.
-pub(super) fn redirect_with_outcome(gated: &Gated, next: &str, notice: &str) {
-    form::redirect_after_gate(gated, safe_return_path(next), notice);
+pub(super) fn redirect_with_outcome(outcome: &ChangeOutcome, next: &str, notice: &str) {
+    form::redirect_after_gate(outcome, safe_return_path(next), notice);
 }
 
 /// Returns `next` if it's the path of a policy or resource page, or else the policy list. Prevents open redirects.

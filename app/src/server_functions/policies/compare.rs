@@ -40,7 +40,7 @@ pub async fn compare_with_current(
             from: 0,
             to: None,
             change: Change::Same,
-            says: String::new(),
+            description: String::new(),
             weaker: None,
             stronger: None,
             fields: Vec::new(),

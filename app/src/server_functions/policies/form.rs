@@ -7,7 +7,7 @@ use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
 use governance::policy::reminders::RemindersBody;
 use governance::policy::{PolicyBody, PromotionRule, TicketRule};
-use governance::wire::studio::Draft;
+use governance::wire::editor::Draft;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

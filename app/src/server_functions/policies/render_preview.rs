@@ -8,8 +8,8 @@ use crate::AppError;
 /// Renders the preview of the policy in the form, with its validation errors. Saves nothing.
 #[server(endpoint = "policies/draw")]
 pub async fn render_policy_preview(#[server(flatten)] policy: PolicyForm) -> Result<String, AppError> {
+    use crate::components::editor::EditorPreview;
     use crate::components::policies::editor::PreviewFragment;
-    use crate::components::studio::EditorPreview;
     use crate::kit::form_answer::render_fragment;
     use crate::session::{caller, system};
 

@@ -125,7 +125,7 @@ pub async fn load_gate_preview(
     };
     let unmatched = |finding: Finding| {
         let why = finding.because.into_iter().find(|reason| !reason.holds)?;
-        Some((finding.says, why.says))
+        Some((finding.description, why.description))
     };
     Ok(GatePreview {
         gate: preview.gate,

@@ -4,7 +4,7 @@ pub mod fields;
 pub mod repeat;
 
 use governance::ids::ScheduleId;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use leptos::prelude::*;
 use service::directory;
 use service::schedules::{self, SchedulePreview};
@@ -33,7 +33,7 @@ pub async fn save_schedule(#[server(flatten)] schedule: ScheduleForm) -> Result<
     let body = schedule.try_into_body(&load_form_facts().await?)?;
     let saved = schedules::save(&system, &caller, id, &body).await?;
     // A new schedule has no page until its change is approved.
-    let exists = id.is_some() || matches!(saved.change, Gated::Done { .. });
+    let exists = id.is_some() || matches!(saved.change, ChangeOutcome::Done { .. });
     let page = if exists { schedule_path(saved.id) } else { "/schedules".to_owned() };
     form::redirect_after_gate(&saved.change, &page, t!(schedules.saved));
     Ok(())
@@ -73,7 +73,7 @@ pub async fn load_preview(mut schedule: ScheduleForm) -> Option<Result<ScheduleP
 
 #[server(endpoint = "schedules/archive")]
 pub async fn archive_schedule(id: ScheduleId, #[server(default)] reason: String) -> Result<(), AppError> {
-    let gated = schedules::archive(&system()?, &caller().await?, id, &reason).await?;
-    form::redirect_after_gate(&gated, "/schedules", t!(schedules.archived));
+    let outcome = schedules::archive(&system()?, &caller().await?, id, &reason).await?;
+    form::redirect_after_gate(&outcome, "/schedules", t!(schedules.archived));
     Ok(())
 }

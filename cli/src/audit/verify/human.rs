@@ -14,7 +14,7 @@ pub fn print(verification: &VerificationResult, out: &mut dyn Write) -> io::Resu
         print_summary(intact, &verification.organization_name, out)?;
     }
     if let Some(FaultWithAdvice { fault, advice }) = &verification.fault {
-        let (kind, sequence, says) = (fault.kind, fault.sequence, &fault.says);
+        let (kind, sequence, says) = (fault.kind, fault.sequence, &fault.description);
         let name = &verification.organization_name;
         writeln!(out, "{}", t!(audit.not_intact, RED, kind, BOLD, sequence, fault = says))?;
         writeln!(out, "  {}", t!(audit.export_of, organization = name, unsigned = NAME_NOT_SIGNED_NOTE))?;

@@ -22,15 +22,27 @@ pub fn print_plan(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
 }
 
 pub fn print_warnings(plan: &Plan, err: &mut dyn Write) -> io::Result<()> {
-    for PolicyWarning { policy, says, .. } in &plan.warnings {
-        writeln!(err, "{YELLOW}{}{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {says}", t!(common.warning))?;
+    for PolicyWarning { policy, description, .. } in &plan.warnings {
+        writeln!(err, "{YELLOW}{}{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {description}", t!(common.warning))?;
     }
     Ok(())
 }
 
 fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
-    let Planned { change, policy, action, level, version, current, places, mode, says, fields, effect, examples } =
-        planned;
+    let Planned {
+        change,
+        policy,
+        action,
+        level,
+        version,
+        current,
+        places,
+        mode,
+        description,
+        fields,
+        effect,
+        examples,
+    } = planned;
     let (mark, style) = match change {
         Verb::Create | Verb::Bind | Verb::CreateAction | Verb::RestoreAction | Verb::CreateSchedule => ("+", GREEN),
         Verb::Save | Verb::SetMode | Verb::ChangeAction | Verb::SetGate | Verb::SaveSchedule => ("~", YELLOW),
@@ -81,8 +93,8 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         )?;
     }
     // Show the changed fields. If there are none, as for a new item, show the description.
-    if let (Some(says), []) = (says, fields.as_slice()) {
-        writeln!(out, "    {says}")?;
+    if let (Some(description), []) = (description, fields.as_slice()) {
+        writeln!(out, "    {description}")?;
     }
     for FieldChange { field, was, is } in fields {
         if *change == Verb::CreateSchedule {

@@ -26,7 +26,7 @@ use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::{Conditions, Place, Policy, Scope, Template, UnknownTrigger};
 use serde::{Deserialize, Serialize};
@@ -139,17 +139,17 @@ pub fn compare_within(
     }
 
     let is_relabelled = old.conditions.labels != new.conditions.labels;
-    if is_relabelled || covered_deleted_target(old, places, &facts.directory) {
+    if is_relabelled || covered_deleted_target(old, places, &facts.resources) {
         return compare_at_places(old, new, &[], facts, now, budget);
     }
     comparison
 }
 
 /// Such a target can be added again, and then has the new version.
-fn covered_deleted_target(template: &Template, places: &[Place], directory: &Directory) -> bool {
-    directory.deleted_targets().any(|target| {
-        places.iter().any(|place| place.contains_target(&target, directory))
-            && template.conditions.matches_target(&target, directory)
+fn covered_deleted_target(template: &Template, places: &[Place], resources: &Resources) -> bool {
+    resources.deleted_targets().any(|target| {
+        places.iter().any(|place| place.contains_target(&target, resources))
+            && template.conditions.matches_target(&target, resources)
     })
 }
 
@@ -165,20 +165,20 @@ fn compare_at_places(
         return Comparison { weaker: None, stronger: None, proven: true };
     }
     let hypothetical =
-        places.is_empty().then(|| with_hypothetical_resources(&facts.directory, &old.conditions, &new.conditions));
-    let directory = hypothetical.as_ref().unwrap_or(&facts.directory);
+        places.is_empty().then(|| with_hypothetical_resources(&facts.resources, &old.conditions, &new.conditions));
+    let resources = hypothetical.as_ref().unwrap_or(&facts.resources);
     let bound = |template: &Template| match hypothetical {
-        Some(_) => Place::all(template.scope, directory),
+        Some(_) => Place::all(template.scope, resources),
         None => places.iter().copied().collect(),
     };
     let (old_places, new_places) = (bound(old), bound(new));
     let all: BTreeSet<Place> = old_places.union(&new_places).copied().collect();
-    let space = Space::new([old, new].into_iter(), &all, directory, facts.settings.timezone, now);
+    let space = Space::new([old, new].into_iter(), &all, resources, facts.settings.timezone, now);
     let (old_policy, new_policy) = (as_policy(old), as_policy(new));
     let version = |policy, places: &BTreeSet<Place>| ComparedVersion::new(policy, places, &space, facts, budget);
     let (old, new) = (version(&old_policy, &old_places), version(&new_policy, &new_places));
 
-    let builder = ExampleBuilder::new(facts, directory, &old_policy.template, &new_policy.template);
+    let builder = ExampleBuilder::new(facts, resources, &old_policy.template, &new_policy.template);
     let weaker = find_gap(&new, &old, &space, facts, budget);
     let stronger = find_gap(&old, &new, &space, facts, budget);
     Comparison {

@@ -41,7 +41,7 @@ impl Space<'_> {
         let in_places = places.into_iter().filter_map(|place| self.targets_by_place.get(place));
         let in_places = in_places.fold(empty, |all, place| all.union(place));
         // Test each distinct environment name only once, because many targets share one.
-        let names = self.targets.iter().map(|target| self.directory.environment_names(target)).collect::<Vec<_>>();
+        let names = self.targets.iter().map(|target| self.resources.environment_names(target)).collect::<Vec<_>>();
         let distinct: BTreeSet<_> = names.iter().copied().collect();
         let required_names = conditions.environment_keys();
         let name_matches = |names: EnvironmentNames<'_>| {
@@ -49,7 +49,7 @@ impl Space<'_> {
         };
         let matches_by_name: BTreeMap<_, _> = distinct.into_iter().map(|name| (name, name_matches(name))).collect();
         let required = &conditions.labels;
-        let labelled = |target: &Target| required.is_empty() || required.matches(&self.directory.labels_at(target));
+        let labelled = |target: &Target| required.is_empty() || required.matches(&self.resources.labels_at(target));
         let meets_conditions = BitSet::from_fn(self.targets.len(), |target| {
             matches_by_name[&names[target]] && labelled(&self.targets[target])
         });

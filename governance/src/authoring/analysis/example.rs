@@ -6,7 +6,7 @@ use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::action::Action;
 use crate::organization::people::Member;
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::payloads::danger::Dangers;
 use crate::policy::{Conditions, Template};
 use crate::timing::zone::Tz;
@@ -26,14 +26,14 @@ pub struct Example {
     /// The dangers in the payload, if the versions differ only for such a change. `None` stands for no payload.
     pub dangers: Option<Dangers>,
     /// The example in one sentence.
-    pub says: String,
+    pub description: String,
 }
 
 #[derive(Clone, Copy)]
 pub(super) struct ExampleBuilder<'a> {
     pub(super) facts: &'a Facts,
     /// The resources, including hypothetical ones.
-    pub(super) directory: &'a Directory,
+    pub(super) resources: &'a Resources,
     /// The time zone for displaying times. `None` if neither version has a time condition.
     pub(super) zone: Option<Tz>,
     /// The conditions of both versions.
@@ -42,12 +42,12 @@ pub(super) struct ExampleBuilder<'a> {
 
 impl<'a> ExampleBuilder<'a> {
     /// Creates a builder that displays times in the zone of the first version with a time condition.
-    pub(super) fn new(facts: &'a Facts, directory: &'a Directory, old: &'a Template, new: &'a Template) -> Self {
+    pub(super) fn new(facts: &'a Facts, resources: &'a Resources, old: &'a Template, new: &'a Template) -> Self {
         let timed = |conditions: &&Conditions| conditions.limits_time();
         let conditions = [&old.conditions, &new.conditions];
         let timed_conditions = conditions.into_iter().find(timed);
         let zone = timed_conditions.map(|conditions| conditions.zone(facts.settings.timezone));
-        Self { facts, directory, zone, conditions }
+        Self { facts, resources, zone, conditions }
     }
 
     /// Returns `required` if it's set. Otherwise returns the first member by name who can request the action and hasn't
@@ -80,17 +80,17 @@ impl<'a> ExampleBuilder<'a> {
             (None, Some(id)) => roster.member_name(id),
             (None, None) => t!(analysis.new_member),
         };
-        let target_name = self.directory.name(&cell.target);
+        let target_name = self.resources.name(&cell.target);
         let when = self.zone.map(|zone| {
             let local = cell.at.with_timezone(&zone);
             t!(analysis.when, day = local.format("%A"), time = local.format("%H:%M"), zone)
         });
         let approvals = self.describe_approvals(&scenario);
         let change = scenario.dangers.map(|dangers| t!(dangers.example, dangers = dangers.phrase_for_all()));
-        let says = t!(
+        let description = t!(
             analysis.example,
             requester = requester_name,
-            action = self.directory.actions().short_name(cell.action),
+            action = self.resources.actions().short_name(cell.action),
             target = target_name,
             labels = self.describe_labels(&cell.target) + &change.unwrap_or_default() + &scenario.detail,
             when = when.unwrap_or_default(),
@@ -108,7 +108,7 @@ impl<'a> ExampleBuilder<'a> {
             requester,
             approvals: scenario.approvals,
             dangers: scenario.dangers,
-            says,
+            description,
         }
     }
 
@@ -116,7 +116,7 @@ impl<'a> ExampleBuilder<'a> {
     fn describe_labels(&self, target: &Target) -> String {
         let keys = self.conditions.into_iter().flat_map(|conditions| conditions.labels.iter()).map(|(key, _)| key);
         let keys: BTreeSet<&str> = keys.collect();
-        let target_labels = self.directory.labels_at(target);
+        let target_labels = self.resources.labels_at(target);
         let label = |key: &str| {
             target_labels.value(key).map_or_else(|| t!(analysis.no_label, key), |value| format!("{key}: {value}"))
         };

@@ -53,14 +53,15 @@ pub struct PolicyFinding {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub other: Option<Ref>,
     /// The problem, in one sentence.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// Advice for fixing the problem, in one sentence.
     pub advice: String,
 }
 
 impl PolicyFinding {
-    pub(super) fn new(code: PolicyFlaw, policy: &Policy, says: String, advice: String) -> Self {
-        Self { code, policy: policy_ref(policy), other: None, says, advice }
+    pub(super) fn new(code: PolicyFlaw, policy: &Policy, description: String, advice: String) -> Self {
+        Self { code, policy: policy_ref(policy), other: None, description, advice }
     }
 
     pub(super) fn with_other(mut self, other: &Policy) -> Self {

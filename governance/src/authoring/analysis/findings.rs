@@ -11,7 +11,7 @@ use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::organization::action::Actions;
 use crate::organization::people::summarize_names;
-use crate::organization::resources::{Directory, Environment};
+use crate::organization::resources::{Environment, Resources};
 use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::production::PRODUCTION;
 use crate::policy::{Approvers, Conditions, Mode, Place, Policy, Scope, Template, UnknownTrigger};
@@ -36,17 +36,17 @@ pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> 
     let policies = set.by_name();
     let bound: BTreeSet<Place> = set.bindings.iter().map(|binding| binding.place).collect();
     let templates = policies.iter().map(|policy| &policy.template);
-    let space = Space::new(templates, &bound, &facts.directory, facts.settings.timezone, now);
+    let space = Space::new(templates, &bound, &facts.resources, facts.settings.timezone, now);
     let analyzed: Vec<AnalyzedPolicy> =
         policies.into_iter().map(|policy| AnalyzedPolicy::new(policy, &space, facts)).collect();
 
-    let known_environments = environment_names(&facts.directory);
-    let labels = known_labels(&facts.directory);
+    let known_environments = environment_names(&facts.resources);
+    let labels = known_labels(&facts.resources);
     let mut all = Vec::new();
     for (index, current) in analyzed.iter().enumerate() {
-        all.extend(check_protects_nothing(current.policy, facts.directory.actions()));
+        all.extend(check_protects_nothing(current.policy, facts.resources.actions()));
         all.extend(check_never_active(current, &space, facts));
-        all.extend(check_unknown_environments(current.policy, &known_environments, &facts.directory));
+        all.extend(check_unknown_environments(current.policy, &known_environments, &facts.resources));
         all.extend(check_unknown_labels(current.policy, &labels));
         all.extend(check_unbound(current));
         all.extend(check_several_stages(current, &analyzed, &space, facts));
@@ -117,10 +117,10 @@ fn check_never_active(analyzed: &AnalyzedPolicy, space: &Space, facts: &Facts) -
     // An organization-wide binding also covers projects, environments and clusters that are added later.
     let is_organization_wide = analyzed.places.contains(&Place::Organization);
     let active = is_organization_wide || analyzed.places.is_empty() || space.first(&analyzed.coverage).is_some();
-    if active || template.can_never_apply(facts.directory.actions()) {
+    if active || template.can_never_apply(facts.resources.actions()) {
         return None;
     }
-    let mut place_names: Vec<String> = analyzed.places.iter().map(|place| place.name(&facts.directory)).collect();
+    let mut place_names: Vec<String> = analyzed.places.iter().map(|place| place.name(&facts.resources)).collect();
     if place_names.len() > 3 {
         let more = place_names.len() - 2;
         place_names.truncate(2);
@@ -151,10 +151,10 @@ fn describe_required_target(conditions: &Conditions) -> String {
 }
 
 /// Maps each normalized label of an environment or cluster to its original spelling: "tier: critical".
-fn known_labels(directory: &Directory) -> BTreeMap<(String, String), String> {
-    let environments = directory.environments().map(|environment| Place::Environment(environment.id));
-    let places = environments.chain(directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
-    let labels = places.flat_map(|place| directory.labels(place));
+fn known_labels(resources: &Resources) -> BTreeMap<(String, String), String> {
+    let environments = resources.environments().map(|environment| Place::Environment(environment.id));
+    let places = environments.chain(resources.clusters().map(|cluster| Place::Cluster(cluster.id)));
+    let labels = places.flat_map(|place| resources.labels(place));
     labels.map(|(label, value)| ((key(label), key(value)), format!("{label}: {value}"))).collect()
 }
 
@@ -178,26 +178,26 @@ fn check_unknown_labels(policy: &Policy, known: &BTreeMap<(String, String), Stri
 }
 
 /// Maps each normalized environment name to its original spelling. Includes the names that resources count as.
-fn environment_names(directory: &Directory) -> BTreeMap<String, &str> {
-    directory.all_environment_names().map(|name| (key(name), name)).collect()
+fn environment_names(resources: &Resources) -> BTreeMap<String, &str> {
+    resources.all_environment_names().map(|name| (key(name), name)).collect()
 }
 
 fn check_unknown_environments(
     policy: &Policy,
     known: &BTreeMap<String, &str>,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Vec<PolicyFinding> {
     let upstream = policy.template.require_success_in.iter().flat_map(|rule| &rule.environments);
     let upstream = upstream
-        .filter(|name| !directory.environments().any(|found| directory.is_named(Place::Environment(found.id), name)));
+        .filter(|name| !resources.environments().any(|found| resources.is_named(Place::Environment(found.id), name)));
     let names =
         policy.template.conditions.environments.iter().filter(|name| !known.contains_key(&key(name))).chain(upstream);
     // An organization-wide policy can name production before any production environment exists.
     let is_future_production = |name: &&String| policy.template.scope == Scope::Organization && same(name, PRODUCTION);
     let finding = |name: &String| {
         // Pipelines can use an environment's aliases, but conditions can't.
-        let is_named = |found: &&Environment| directory.is_named(Place::Environment(found.id), name);
-        let aliased = directory.environments().find(is_named).map(|found| found.name.as_str());
+        let is_named = |found: &&Environment| resources.is_named(Place::Environment(found.id), name);
+        let aliased = resources.environments().find(is_named).map(|found| found.name.as_str());
         let suggestion = aliased.or_else(|| nearest(name, known.values().copied().filter(|other| !same(other, name))));
         let suggestion = suggestion.map(|suggestion| t!(analysis.did_you_mean, name = suggestion));
         let (says, advice) = if policy.template.conditions.environments.contains(name) {

@@ -4,7 +4,7 @@ use super::compare::compare_within;
 use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::Template;
 
 /// The targets at which two policies are compared.
@@ -37,6 +37,6 @@ pub(crate) fn asks_as_much(
         }
         template
     });
-    let directory = Directory::default().with_actions(facts.directory.actions().clone());
-    !compare_within(&lost, &kept, &[], &Facts { directory, ..facts.clone() }, now, budget).change().can_weaken()
+    let resources = Resources::default().with_actions(facts.resources.actions().clone());
+    !compare_within(&lost, &kept, &[], &Facts { resources, ..facts.clone() }, now, budget).change().can_weaken()
 }

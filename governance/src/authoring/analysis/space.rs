@@ -19,7 +19,7 @@ use super::targets::distinct_targets;
 use crate::Timestamp;
 use crate::organization::action::{Action, Definition};
 use crate::organization::people::Permission;
-use crate::organization::resources::{Directory, Scope, Target};
+use crate::organization::resources::{Resources, Scope, Target};
 use crate::policy::{Conditions, Place, Template};
 use crate::timing::zone::Tz;
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +35,7 @@ pub struct Cell {
 /// A request space with enough points to distinguish a given set of policies.
 #[derive(Clone, Debug)]
 pub struct Space<'a> {
-    pub(super) directory: &'a Directory,
+    pub(super) resources: &'a Resources,
     pub(super) organization_zone: Tz,
     pub(super) moments: Vec<Timestamp>,
     pub(super) targets: Vec<Target>,
@@ -65,7 +65,7 @@ impl<'a> Space<'a> {
     pub fn new<'t>(
         templates: impl Iterator<Item = &'t Template> + Clone,
         places: &BTreeSet<Place>,
-        directory: &'a Directory,
+        resources: &'a Resources,
         organization_zone: Tz,
         now: Timestamp,
     ) -> Self {
@@ -74,10 +74,10 @@ impl<'a> Space<'a> {
         let zones = conditions.clone().filter(timed).map(|conditions| conditions.zone(organization_zone));
         let zones: BTreeMap<&str, Tz> = zones.map(|zone| (zone.name(), zone)).collect();
         let zones: Vec<Tz> = zones.into_values().collect();
-        let targets = distinct_targets(directory, places, &ConditionTerms::from_conditions(conditions));
+        let targets = distinct_targets(resources, places, &ConditionTerms::from_conditions(conditions));
         let targets_where =
             |predicate: &dyn Fn(&Target) -> bool| BitSet::from_fn(targets.len(), |target| predicate(&targets[target]));
-        let known: Vec<&Definition> = directory.actions().all().collect();
+        let known: Vec<&Definition> = resources.actions().all().collect();
         let actions =
             |predicate: &dyn Fn(&Definition) -> bool| BitSet::from_fn(known.len(), |action| predicate(known[action]));
         // One action represents each group.
@@ -85,16 +85,16 @@ impl<'a> Space<'a> {
             known.iter().map(|definition| (group_key(definition), definition.action)).collect();
         let group = |(key, action): (_, Action)| ActionGroup {
             actions: actions(&|definition| group_key(definition) == key),
-            targets: targets_where(&|target| directory.can_act_on(action, target)),
+            targets: targets_where(&|target| resources.can_act_on(action, target)),
         };
         let needs: BTreeSet<&'static [Permission]> =
             known.iter().map(|definition| definition.action.required_permissions()).collect();
         let actions_needing = |needs: &'static [Permission]| {
             (needs, actions(&|definition| definition.action.required_permissions() == needs))
         };
-        let targets_in = |place: &Place| (*place, targets_where(&|target| place.contains_target(target, directory)));
+        let targets_in = |place: &Place| (*place, targets_where(&|target| place.contains_target(target, resources)));
         Self {
-            directory,
+            resources,
             organization_zone,
             moments: distinct_moments(&zones, now),
             actions: known.iter().map(|definition| definition.action).collect(),

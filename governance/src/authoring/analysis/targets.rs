@@ -3,7 +3,7 @@
 use super::condition_terms::ConditionTerms;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::organization::labels::Labels;
-use crate::organization::resources::{Cluster, Directory, Environment, Project, Target};
+use crate::organization::resources::{Cluster, Environment, Project, Resources, Target};
 use crate::policy::{Conditions, Place};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -13,20 +13,20 @@ use uuid::Uuid;
 ///
 /// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
 pub(super) fn distinct_targets(
-    directory: &Directory,
+    resources: &Resources,
     places: &BTreeSet<Place>,
     mentioned: &ConditionTerms,
 ) -> Vec<Target> {
     let bound_place = |place: Place| places.contains(&place).then_some(place);
-    let labels = |target: &Target| mentioned.label_values(&directory.labels_at(target));
+    let labels = |target: &Target| mentioned.label_values(&resources.labels_at(target));
     let on_cluster = |cluster: &Cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
 
-    let projects = first_per_key(directory.projects(), |project| bound_place(Place::Project(project.id)));
-    let clusters = first_per_key(directory.clusters(), |cluster| {
+    let projects = first_per_key(resources.projects(), |project| bound_place(Place::Project(project.id)));
+    let clusters = first_per_key(resources.clusters(), |cluster| {
         let name = mentioned.mentioned_name(cluster.environment.as_deref());
         (bound_place(Place::Cluster(cluster.id)), name, labels(&on_cluster(cluster)))
     });
-    let environments = first_per_key(directory.environments(), |environment| {
+    let environments = first_per_key(resources.environments(), |environment| {
         let hosted = environment.cluster.map(|cluster| bound_place(Place::Cluster(cluster)));
         let bound_places =
             (bound_place(Place::Project(environment.project)), bound_place(Place::Environment(environment.id)));
@@ -34,7 +34,7 @@ pub(super) fn distinct_targets(
             bound_places,
             hosted,
             mentioned.mentioned_name(Some(&environment.name)),
-            mentioned.mentioned_name(directory.counts_as(environment.id)),
+            mentioned.mentioned_name(resources.counts_as(environment.id)),
             labels(&Target::for_environment(environment)),
         )
     });
@@ -68,10 +68,10 @@ fn first_per_key<'a, T, K: Ord>(items: impl Iterator<Item = &'a T>, key: impl Fn
 /// Adds one project and one cluster that hosts its environments, plus an environment and a cluster for each mentioned
 /// name. If the conditions mention labels, also adds an environment for each class that can distinguish them.
 pub(super) fn with_hypothetical_resources(
-    directory: &Directory,
+    resources: &Resources,
     conditions: &Conditions,
     other: &Conditions,
-) -> Directory {
+) -> Resources {
     // Use the highest ids, so that these resources sort after the real ones.
     let id = |number: usize| Uuid::from_u128(u128::MAX - number as u128);
     let (project, host) = (ProjectId(id(0)), ClusterId(id(0)));
@@ -89,7 +89,7 @@ pub(super) fn with_hypothetical_resources(
     };
     let any =
         Project { id: project, slug: t!(analysis.any_project).to_owned(), name: String::new(), aliases: Vec::new() };
-    let mut extended = directory.clone().with_project(any).with_cluster(cluster(0, None));
+    let mut extended = resources.clone().with_project(any).with_cluster(cluster(0, None));
 
     let names = ConditionTerms::from_conditions([conditions, other]).names;
     let unlabelled = names.iter().cloned().map(Some).chain([None]).map(|name| (name, Labels::new()));
@@ -110,5 +110,5 @@ pub(super) fn with_hypothetical_resources(
         extended = extended.with_environment(environment);
     }
     let named = names.iter().enumerate().map(|(number, name)| cluster(number + 1, Some(name)));
-    named.fold(extended, Directory::with_cluster)
+    named.fold(extended, Resources::with_cluster)
 }

@@ -8,7 +8,7 @@ use super::file::{
 use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId};
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::payloads::danger::{Assessment, Danger};
 use crate::request::{ArtifactHistory, ArtifactRun, RequestInput, Verdict};
 use crate::support::names;
@@ -59,10 +59,10 @@ fn resolve_case(
     let request_path = path.key("request");
     validate_expected_names(&entry.expect, &path.key("expect"), document, errors);
     let requester = resolve_member(&entry.request.requester, &request_path.key("requester"), facts, errors);
-    if let Err(unknown) = facts.directory.actions().find(entry.request.action.key()) {
+    if let Err(unknown) = facts.resources.actions().find(entry.request.action.key()) {
         errors.push(DocumentIssue::new(request_path.key("action"), unknown.to_string()));
     }
-    let target = resolve_target(&entry.request.target, &facts.directory)
+    let target = resolve_target(&entry.request.target, &facts.resources)
         .map_err(|(key, message)| errors.push(DocumentIssue::new(request_path.key("target").key(key), message)));
     let reviews: Vec<Option<ResolvedReview>> = (entry.reviews.iter().enumerate())
         .map(|(number, review)| resolve_review(review, &path.key("reviews").index(number), facts, errors))
@@ -113,10 +113,10 @@ fn resolve_history(
     for (name, at) in request.succeeded_in.iter() {
         let run =
             ArtifactRun { request: RequestId(Uuid::nil()), number: 0, succeeded: true, at: at.0, replaced_at: None };
-        match facts.directory.find_environment(target.project, name).map(|environment| environment.id) {
+        match facts.resources.find_environment(target.project, name).map(|environment| environment.id) {
             None => errors.push(DocumentIssue::new(
                 path.key(name),
-                facts.directory.environment_lookup_error(target.project, name),
+                facts.resources.environment_lookup_error(target.project, name),
             )),
             Some(id) if Some(id) == target.environment => history.on_target = Some(run),
             Some(id) => drop(history.runs.insert(id, run)),
@@ -145,17 +145,17 @@ fn resolve_member(text: &str, path: &Path, facts: &Facts, errors: &mut Vec<Docum
 }
 
 /// Resolves a target. On failure, returns the invalid key and an error message.
-fn resolve_target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'static str, String)> {
+fn resolve_target(entry: &TargetEntry, resources: &Resources) -> Result<Target, (&'static str, String)> {
     let mut target = Target::ORGANIZATION;
     if let Some(text) = &entry.project {
-        let project = directory.find_project(text).ok_or_else(|| ("project", unknown_project(text, directory)))?;
+        let project = resources.find_project(text).ok_or_else(|| ("project", unknown_project(text, resources)))?;
         target.project = Some(project.id);
     }
     if let Some(text) = &entry.environment {
         let project =
             target.project.ok_or_else(|| ("environment", t!(policy_tests.environment_needs_project).to_owned()))?;
-        let found = directory.find_environment(Some(project), text).ok_or_else(|| {
-            let in_project = directory.environments().filter(|environment| environment.project == project);
+        let found = resources.find_environment(Some(project), text).ok_or_else(|| {
+            let in_project = resources.environments().filter(|environment| environment.project == project);
             (
                 "environment",
                 not_found_message(
@@ -168,7 +168,7 @@ fn resolve_target(entry: &TargetEntry, directory: &Directory) -> Result<Target, 
         target.environment = Some(found.id);
     }
     if let Some(text) = &entry.cluster {
-        let cluster = directory.find_cluster(text).ok_or_else(|| ("cluster", unknown_cluster(text, directory)))?;
+        let cluster = resources.find_cluster(text).ok_or_else(|| ("cluster", unknown_cluster(text, resources)))?;
         target.cluster = Some(cluster.id);
     }
     Ok(target)

@@ -42,7 +42,7 @@ impl CaseExplainer<'_> {
     pub(super) fn explain_match(&self, name: &str) -> Vec<String> {
         let decision = &self.actual.decision;
         let about = [t!(evaluation.applies, policy = name), t!(evaluation.does_not_apply, policy = name)];
-        decision.findings.iter().filter(|finding| about.contains(&finding.says)).map(format_finding).collect()
+        decision.findings.iter().filter(|finding| about.contains(&finding.description)).map(format_finding).collect()
     }
 
     /// Explains which approvals the named policy still needs.
@@ -96,9 +96,9 @@ impl CaseExplainer<'_> {
 fn format_finding(finding: &Finding) -> String {
     let because: Vec<&str> = (finding.because.iter())
         .filter(|reason| finding.holds || !reason.holds)
-        .map(|reason| reason.says.as_str())
+        .map(|reason| reason.description.as_str())
         .collect();
-    format!("{}: {}", finding.says, because.join("; "))
+    format!("{}: {}", finding.description, because.join("; "))
 }
 
 /// Describes in the third person why a member can't approve.

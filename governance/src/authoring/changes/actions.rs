@@ -1,7 +1,7 @@
 //! Validates, applies and describes changes to custom actions.
 
 use super::apply::{ChangeError, ChangeEvent, PolicyWorkingCopy};
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::organization::action::{Action, CustomAction, Definition};
 use crate::organization::resources::{BoundSchedule, Target};
 use crate::payloads::payload::Digest;
@@ -15,7 +15,7 @@ impl PolicyWorkingCopy<'_> {
             let message = if existing.archived { t!(actions.key_archived) } else { t!(actions.key_taken) };
             return Err(ChangeError::Field("key", message.to_owned()));
         }
-        Ok(self.put_action(action.clone(), Happening::ActionCreated))
+        Ok(self.put_action(action.clone(), EventDetail::ActionCreated))
     }
 
     /// Redefines an action if its digest is still `base`. Returns `None` if nothing changes. Never unarchives it.
@@ -35,7 +35,7 @@ impl PolicyWorkingCopy<'_> {
         }
         self.check_no_bypass(&before.definition, &after.definition)?;
         let descriptions: Vec<String> = differences.into_iter().map(|(_, descriptions)| descriptions).collect();
-        Ok(Some(self.put_action(after, Happening::ActionChanged { change: descriptions.join("; ") })))
+        Ok(Some(self.put_action(after, EventDetail::ActionChanged { change: descriptions.join("; ") })))
     }
 
     pub(super) fn archive_action(&mut self, action: Action) -> Result<Option<ChangeEvent>, ChangeError> {
@@ -49,7 +49,7 @@ impl PolicyWorkingCopy<'_> {
         if let Some(bound) = self.schedules.iter().find(|bound| bound.schedule.mentions(action)) {
             return Err(ChangeError::Conflict(t!(schedules.action_named, schedule = bound.schedule.name)));
         }
-        Ok(Some(self.put_action(CustomAction { archived: true, ..before }, Happening::ActionArchived)))
+        Ok(Some(self.put_action(CustomAction { archived: true, ..before }, EventDetail::ActionArchived)))
     }
 
     pub(super) fn restore_action(&mut self, action: Action) -> Result<Option<ChangeEvent>, ChangeError> {
@@ -57,7 +57,7 @@ impl PolicyWorkingCopy<'_> {
         if !before.archived {
             return Ok(None);
         }
-        Ok(Some(self.put_action(CustomAction { archived: false, ..before }, Happening::ActionRestored)))
+        Ok(Some(self.put_action(CustomAction { archived: false, ..before }, EventDetail::ActionRestored)))
     }
 
     /// Checks that the template's custom actions exist and aren't archived. Actions that the previous version already
@@ -75,10 +75,10 @@ impl PolicyWorkingCopy<'_> {
         Ok(())
     }
 
-    fn put_action(&mut self, action: CustomAction, happening: Happening) -> ChangeEvent {
+    fn put_action(&mut self, action: CustomAction, detail: EventDetail) -> ChangeEvent {
         let subject = format!("action {}", action.definition.action);
         self.actions = self.actions.clone().with(action);
-        ChangeEvent { subject, place: None, happening }
+        ChangeEvent { subject, place: None, detail }
     }
 
     fn find_custom_action(&self, action: Action) -> Result<&CustomAction, ChangeError> {
@@ -91,7 +91,7 @@ impl PolicyWorkingCopy<'_> {
 
     /// Checks that the new definition doesn't let requests bypass a policy, a schedule or an active freeze.
     fn check_no_bypass(&self, before: &Definition, after: &Definition) -> Result<(), ChangeError> {
-        if let Some(loss) = self.set.loss_from_redefinition(after, &self.facts.directory) {
+        if let Some(loss) = self.set.loss_from_redefinition(after, &self.facts.resources) {
             return Err(ChangeError::Conflict(t!(
                 actions.gets_around_policy,
                 action = after.action,
@@ -112,11 +112,11 @@ impl PolicyWorkingCopy<'_> {
                 schedule = bound.schedule.name
             )));
         }
-        let frozen = self.facts.directory.environments().find(|environment| lifted && environment.freeze.is_some());
+        let frozen = self.facts.resources.environments().find(|environment| lifted && environment.freeze.is_some());
         match frozen {
             Some(environment) => Err(ChangeError::Conflict(t!(
                 actions.blocked_by_freeze,
-                environment = self.facts.directory.name(&Target::for_environment(environment)),
+                environment = self.facts.resources.name(&Target::for_environment(environment)),
                 action = after.action
             ))),
             None => Ok(()),

@@ -7,7 +7,7 @@ use super::schedules::affected_places;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::organization::action::Action;
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::policy::{Change, ChangeSet, Mode, Place, Policy};
 use crate::request::Request;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,14 +19,14 @@ impl ChangeSet {
     /// resource without environments counts as a target itself, as does such a cluster within the organization. Further
     /// targets ensure that no one avoids an approval by deleting or adding an environment first.
     pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
-        let directory = &facts.directory;
+        let resources = &facts.resources;
         let mut places: BTreeSet<Place> =
             self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
-        let mut affected: BTreeSet<Target> = places.iter().flat_map(|place| targets_within(place, directory)).collect();
+        let mut affected: BTreeSet<Target> = places.iter().flat_map(|place| targets_within(place, resources)).collect();
 
         for change in &self.changes {
             if let Change::SetGate { cluster, settings, .. } = change {
-                let behind_gate = super::cluster_gate::affected_targets(*cluster, settings, directory);
+                let behind_gate = super::cluster_gate::affected_targets(*cluster, settings, resources);
                 if !behind_gate.is_empty() {
                     places.insert(Place::Cluster(*cluster));
                 }
@@ -35,10 +35,10 @@ impl ChangeSet {
         }
 
         let guards = Guards::new(facts);
-        let is_within = |target: &Target| Place::for_target(target, directory).any(|place| places.contains(&place));
-        let clusters = directory.clusters().map(|cluster| Place::Cluster(cluster.id).target(directory));
+        let is_within = |target: &Target| Place::for_target(target, resources).any(|place| places.contains(&place));
+        let clusters = resources.clusters().map(|cluster| Place::Cluster(cluster.id).target(resources));
         affected.extend(guards.with_further_guard(clusters.filter(is_within), &affected));
-        affected.extend(guards.one_for_each_set(directory.deleted_targets().filter(is_within)));
+        affected.extend(guards.one_for_each_set(resources.deleted_targets().filter(is_within)));
         affected
     }
 
@@ -47,13 +47,13 @@ impl ChangeSet {
     /// A new environment is never covered. A cluster, a deleted target, or a resource that has lost its environments is,
     /// unless it has a further policy for changes. Before 0.5.0, a request for the organization left out clusters.
     pub fn target_beyond(&self, request: &Request, facts: &Facts) -> Option<Target> {
-        let directory = &facts.directory;
+        let resources = &facts.resources;
         let guards = Guards::new(facts);
         let asked: BTreeSet<TemplateId> = request.enforced().map(|matched| matched.policy.id).collect();
-        let own_places = request.places(directory);
+        let own_places = request.places(resources);
 
         let is_new_resource = |target: &Target| match target.narrowest_place() {
-            Place::Environment(id) => directory.environment(id).is_some(),
+            Place::Environment(id) => resources.environment(id).is_some(),
             place @ Place::Project(_) => !own_places.contains(&place),
             Place::Organization | Place::Cluster(_) => false,
         };
@@ -65,24 +65,24 @@ impl ChangeSet {
 /// The enforced policies that protect policy changes, by the place that they're bound to.
 struct Guards<'a> {
     by_place: BTreeMap<Place, Vec<&'a Policy>>,
-    directory: &'a Directory,
+    resources: &'a Resources,
 }
 
 impl<'a> Guards<'a> {
-    fn new(Facts { policies, directory, .. }: &'a Facts) -> Self {
+    fn new(Facts { policies, resources, .. }: &'a Facts) -> Self {
         let mut by_place = BTreeMap::<Place, Vec<&Policy>>::new();
         for policy in policies.policies.iter().filter(|one| one.template.protects(Action::EnvironmentPolicyUpdate)) {
             for binding in policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce) {
                 by_place.entry(binding.place).or_default().push(policy);
             }
         }
-        Self { by_place, directory }
+        Self { by_place, resources }
     }
 
     /// Returns the guards that can apply to a target, at any time.
     fn at(&self, target: &Target) -> BTreeSet<TemplateId> {
-        let bound = Place::for_target(target, self.directory).filter_map(|place| self.by_place.get(&place)).flatten();
-        let matching = bound.filter(|policy| policy.template.conditions.matches_target(target, self.directory));
+        let bound = Place::for_target(target, self.resources).filter_map(|place| self.by_place.get(&place)).flatten();
+        let matching = bound.filter(|policy| policy.template.conditions.matches_target(target, self.resources));
         matching.map(|policy| policy.id).collect()
     }
 
@@ -134,9 +134,9 @@ impl Change {
 
 /// Returns the environments within a bound resource, or the resource itself if it has none. The organization also has
 /// the clusters that no environment stands for.
-fn targets_within(place: &Place, directory: &Directory) -> Vec<Target> {
-    let environments = directory.environments().map(Target::for_environment);
-    let mut within: Vec<Target> = environments.filter(|target| place.contains_target(target, directory)).collect();
+fn targets_within(place: &Place, resources: &Resources) -> Vec<Target> {
+    let environments = resources.environments().map(Target::for_environment);
+    let mut within: Vec<Target> = environments.filter(|target| place.contains_target(target, resources)).collect();
     if within.is_empty() {
         within.push(match *place {
             Place::Project(id) => Target { project: Some(id), ..Target::ORGANIZATION },
@@ -145,8 +145,8 @@ fn targets_within(place: &Place, directory: &Directory) -> Vec<Target> {
         });
     }
     if *place == Place::Organization {
-        let hosts: BTreeSet<_> = directory.environments().filter_map(|environment| environment.cluster).collect();
-        let others = directory.clusters().filter(|cluster| !hosts.contains(&cluster.id));
+        let hosts: BTreeSet<_> = resources.environments().filter_map(|environment| environment.cluster).collect();
+        let others = resources.clusters().filter(|cluster| !hosts.contains(&cluster.id));
         within.extend(others.map(|cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION }));
     }
     within

@@ -1,6 +1,6 @@
 //! Applies a change set in memory, and returns the resulting policies and actions or an error.
 
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::facts::Facts;
 use crate::ids::{BindingId, TemplateId};
 use crate::organization::action::Actions;
@@ -24,7 +24,7 @@ pub struct ChangeStep {
     pub subject: String,
     /// The changed binding's target, including its hosting cluster. `None` if no binding changed.
     pub target: Option<Target>,
-    pub happening: Happening,
+    pub detail: EventDetail,
 }
 
 /// The reason why a change set can't be applied to the current state.
@@ -52,13 +52,13 @@ impl ChangeError {
 impl ChangeSet {
     /// Applies all changes to a copy of the state, or fails on the first error.
     pub fn apply(&self, facts: &Facts) -> Result<AppliedChanges, ChangeError> {
-        let (set, actions) = (PolicySet::clone(&facts.policies), facts.directory.actions().clone());
-        let mut edit = PolicyWorkingCopy { set, actions, schedules: facts.directory.schedules().to_vec(), facts };
+        let (set, actions) = (PolicySet::clone(&facts.policies), facts.resources.actions().clone());
+        let mut edit = PolicyWorkingCopy { set, actions, schedules: facts.resources.schedules().to_vec(), facts };
         let mut steps = Vec::new();
         for change in &self.changes {
-            if let Some(ChangeEvent { subject, place, happening }) = edit.apply_change(change)? {
-                let target = place.map(|place| facts.directory.resolve_cluster(place.target(&facts.directory)));
-                steps.push(ChangeStep { change: change.clone(), subject, target, happening });
+            if let Some(ChangeEvent { subject, place, detail }) = edit.apply_change(change)? {
+                let target = place.map(|place| facts.resources.resolve_cluster(place.target(&facts.resources)));
+                steps.push(ChangeStep { change: change.clone(), subject, target, detail });
             }
         }
         Ok(AppliedChanges { policies: edit.set, actions: edit.actions, steps })
@@ -71,16 +71,16 @@ pub(super) struct ChangeEvent {
     pub subject: String,
     /// The resource of the changed binding.
     pub place: Option<Place>,
-    pub happening: Happening,
+    pub detail: EventDetail,
 }
 
 impl ChangeEvent {
-    fn for_policy(name: &str, happening: Happening) -> Self {
-        Self { subject: format!("policy {name}"), place: None, happening }
+    fn for_policy(name: &str, detail: EventDetail) -> Self {
+        Self { subject: format!("policy {name}"), place: None, detail }
     }
 
-    fn for_binding(policy: &str, place: Place, happening: Happening) -> Self {
-        Self { place: Some(place), ..Self::for_policy(policy, happening) }
+    fn for_binding(policy: &str, place: Place, detail: EventDetail) -> Self {
+        Self { place: Some(place), ..Self::for_policy(policy, detail) }
     }
 }
 
@@ -102,7 +102,7 @@ impl PolicyWorkingCopy<'_> {
                 let name = self.policy(*policy)?.template.name.clone();
                 self.set.policies.retain(|other| other.id != *policy);
                 self.set.bindings.retain(|binding| binding.policy != *policy);
-                ChangeEvent::for_policy(&name, Happening::PolicyArchived)
+                ChangeEvent::for_policy(&name, EventDetail::PolicyArchived)
             }
             Change::Bind { binding, policy, version, place, mode } => {
                 let binding = Binding { id: *binding, policy: *policy, place: *place, mode: *mode };
@@ -116,16 +116,16 @@ impl PolicyWorkingCopy<'_> {
                 }
                 found.mode = *mode;
                 let found = found.clone();
-                let happening =
-                    Happening::BindingChanged { place: found.place.name(&self.facts.directory), mode: *mode };
-                ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, happening)
+                let detail =
+                    EventDetail::BindingChanged { place: found.place.name(&self.facts.resources), mode: *mode };
+                ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, detail)
             }
             Change::Unbind { binding } => {
                 let found = self.binding(*binding)?;
-                let place = found.place.name(&self.facts.directory);
-                let happening = Happening::BindingRemoved { place, by_administrator: false };
+                let place = found.place.name(&self.facts.resources);
+                let detail = EventDetail::BindingRemoved { place, by_administrator: false };
                 self.set.bindings.retain(|known| known.id != *binding);
-                ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, happening)
+                ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, detail)
             }
             Change::CreateAction { action } => self.create_action(action)?,
             Change::ChangeAction { action, base } => return self.change_action(action, *base),
@@ -143,7 +143,7 @@ impl PolicyWorkingCopy<'_> {
         self.check_schedule_exists(template)?;
         self.check_actions_available(template, None)?;
         self.set.policies.push(Policy { id, version: 1, template: template.clone() });
-        Ok(ChangeEvent::for_policy(&template.name, Happening::PolicyCreated { version: 1 }))
+        Ok(ChangeEvent::for_policy(&template.name, EventDetail::PolicyCreated { version: 1 }))
     }
 
     fn save(&mut self, id: TemplateId, base: u32, template: &Template) -> Result<Option<ChangeEvent>, ChangeError> {
@@ -168,7 +168,7 @@ impl PolicyWorkingCopy<'_> {
         }
         policy.version = current + 1;
         policy.template = template.clone();
-        Ok(Some(ChangeEvent::for_policy(&template.name, Happening::PolicyChanged { version: current + 1 })))
+        Ok(Some(ChangeEvent::for_policy(&template.name, EventDetail::PolicyChanged { version: current + 1 })))
     }
 
     fn bind(&mut self, binding: Binding, version: u32) -> Result<ChangeEvent, ChangeError> {
@@ -184,17 +184,17 @@ impl PolicyWorkingCopy<'_> {
             let message = t!(policy_changes.wrong_level, policy = name, scope);
             return Err(ChangeError::Field(binding.place.scope().word(), message));
         }
-        if !binding.place.exists(&self.facts.directory) {
+        if !binding.place.exists(&self.facts.resources) {
             return Err(ChangeError::Gone(binding.place.scope().word()));
         }
         if self.set.bindings_of(binding.policy).any(|known| known.place == binding.place) {
             return Err(ChangeError::Conflict(t!(policy_changes.already_bound).to_owned()));
         }
-        let happening =
-            Happening::BindingCreated { place: binding.place.name(&self.facts.directory), mode: binding.mode };
+        let detail =
+            EventDetail::BindingCreated { place: binding.place.name(&self.facts.resources), mode: binding.mode };
         let place = binding.place;
         self.set.bindings.push(binding);
-        Ok(ChangeEvent::for_binding(&name, place, happening))
+        Ok(ChangeEvent::for_binding(&name, place, detail))
     }
 
     fn policy(&self, id: TemplateId) -> Result<&Policy, ChangeError> {

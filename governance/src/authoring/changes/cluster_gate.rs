@@ -5,11 +5,12 @@ use super::apply::{ChangeEvent, PolicyWorkingCopy};
 use super::safeguards::ProtectedTarget;
 use crate::Timestamp;
 use crate::authoring::analysis::Change;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::facts::Facts;
 use crate::ids::{ClusterId, MemberId};
 use crate::organization::resources::{
-    Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, RELEASE_TOLERANCES, SYNC_TOLERANCES, Target,
+    ClusterGateMode, ClusterGateSettings, GATE_TOLERANCES, Place, RELEASE_TOLERANCES, Resources, SYNC_TOLERANCES,
+    Target,
 };
 use crate::payloads::payload::Digest;
 use crate::policy::describe::FieldChange;
@@ -20,11 +21,11 @@ impl PolicyWorkingCopy<'_> {
         &self,
         id: ClusterId,
         base: Digest,
-        settings: &GateSettings,
+        settings: &ClusterGateSettings,
     ) -> Result<Option<ChangeEvent>, ChangeError> {
-        let directory = &self.facts.directory;
-        let cluster = directory.cluster(id).ok_or(ChangeError::Gone(t!(cluster_gate.gone)))?;
-        let current = directory.gate(id).cloned().unwrap_or_default();
+        let resources = &self.facts.resources;
+        let cluster = resources.cluster(id).ok_or(ChangeError::Gone(t!(cluster_gate.gone)))?;
+        let current = resources.gate(id).cloned().unwrap_or_default();
         if current.digest() != base {
             return Err(ChangeError::Conflict(t!(cluster_gate.changed_meanwhile).to_owned()));
         }
@@ -33,24 +34,32 @@ impl PolicyWorkingCopy<'_> {
         Ok((current != *settings).then(|| ChangeEvent {
             subject: format!("cluster {}", cluster.slug),
             place: Some(Place::Cluster(id)),
-            happening: Happening::ClusterGateChanged { change: t!(cluster_gate.changed, fields = fields.join("; ")) },
+            detail: EventDetail::ClusterGateChanged { change: t!(cluster_gate.changed, fields = fields.join("; ")) },
         }))
     }
 }
 
 /// Returns the targets that the gate protects before or after the change. A new gate that only observes affects none.
-pub(super) fn affected_targets(id: ClusterId, settings: &GateSettings, directory: &Directory) -> BTreeSet<Target> {
-    let is_new = directory.gate(id).is_none();
-    let observing = GateSettings { mode: GateMode::Observe, ..GateSettings::default() };
+pub(super) fn affected_targets(
+    id: ClusterId,
+    settings: &ClusterGateSettings,
+    resources: &Resources,
+) -> BTreeSet<Target> {
+    let is_new = resources.gate(id).is_none();
+    let observing = ClusterGateSettings { mode: ClusterGateMode::Observe, ..ClusterGateSettings::default() };
     if is_new && settings.clone().with_tolerances() == observing.with_tolerances() {
         return BTreeSet::new();
     }
-    let after = directory.clone().with_gate(id, settings.clone()).gate_targets(id);
-    directory.gate_targets(id).into_iter().chain(after).collect()
+    let after = resources.clone().with_gate(id, settings.clone()).gate_targets(id);
+    resources.gate_targets(id).into_iter().chain(after).collect()
 }
 
 /// Lists the settings that differ, with one entry for each item of a list.
-pub(crate) fn differences(before: &GateSettings, after: &GateSettings, facts: &Facts) -> Vec<FieldChange> {
+pub(crate) fn differences(
+    before: &ClusterGateSettings,
+    after: &ClusterGateSettings,
+    facts: &Facts,
+) -> Vec<FieldChange> {
     let (mut before, mut after) = (entries(before, facts), entries(after, facts));
     let keys: BTreeSet<(usize, String)> = before.keys().chain(after.keys()).cloned().collect();
     let change = |key: (usize, String)| {
@@ -62,8 +71,8 @@ pub(crate) fn differences(before: &GateSettings, after: &GateSettings, facts: &F
 }
 
 /// Returns each setting by its position and label, with its value and its text. Two members can have the same name.
-fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), (String, String)> {
-    let GateSettings {
+fn entries(settings: &ClusterGateSettings, facts: &Facts) -> BTreeMap<(usize, String), (String, String)> {
+    let ClusterGateSettings {
         mode,
         namespaces,
         users,
@@ -94,7 +103,7 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
     let groups: [Vec<(String, (String, String))>; 12] = [
         one(t!(cluster_gate.mode), mode.word()),
         Vec::from_iter(namespaces.iter().map(|(name, id)| {
-            (t!(cluster_gate.namespace, name), (id.to_string(), Place::Environment(*id).name(&facts.directory)))
+            (t!(cluster_gate.namespace, name), (id.to_string(), Place::Environment(*id).name(&facts.resources)))
         })),
         Vec::from_iter(users.iter().map(|(name, id)| {
             (t!(cluster_gate.user, name), (id.to_string(), facts.roster.member_name(*id).to_owned()))
@@ -114,10 +123,11 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
 }
 
 /// Rates a change of a gate. Returns `None` if it's neither weaker nor stronger.
-pub(crate) fn effect(id: ClusterId, after: &GateSettings, facts: &Facts, now: Timestamp) -> Option<Change> {
-    let before = facts.directory.gate(id).cloned().unwrap_or_default();
-    let target =
-        |gate: &GateSettings, name: &str| ProtectedTarget::new(id, gate.namespaces.get(name).copied(), facts, now);
+pub(crate) fn effect(id: ClusterId, after: &ClusterGateSettings, facts: &Facts, now: Timestamp) -> Option<Change> {
+    let before = facts.resources.gate(id).cloned().unwrap_or_default();
+    let target = |gate: &ClusterGateSettings, name: &str| {
+        ProtectedTarget::new(id, gate.namespaces.get(name).copied(), facts, now)
+    };
     let rate = |setting: &Loosening| match setting {
         Loosening::Namespace(name) => target(&before, name).rate_move(&target(after, name)),
         // Someone whose login is mapped to a colleague can approve their own changes.
@@ -157,7 +167,7 @@ pub(crate) enum Loosening {
     RequireToken,
 }
 
-pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSet<Loosening> {
+pub(crate) fn loosenings(before: &ClusterGateSettings, after: &ClusterGateSettings) -> BTreeSet<Loosening> {
     let argocd = &after.argocd_namespace;
     let gains_tolerances = (after.has_tolerances && !before.has_tolerances)
         || (after.has_release_tolerances && !before.has_release_tolerances)
@@ -165,7 +175,7 @@ pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSe
     let single = [
         (after.mode < before.mode, Loosening::Mode),
         (after.user_prefix != before.user_prefix, Loosening::UserPrefix),
-        (before.mode != GateMode::Off && gains_tolerances, Loosening::Tolerances),
+        (before.mode != ClusterGateMode::Off && gains_tolerances, Loosening::Tolerances),
         (*argocd != before.argocd_namespace && !argocd.is_empty(), Loosening::ArgoCdNamespace),
         (before.require_token && !after.require_token, Loosening::RequireToken),
     ];

@@ -23,7 +23,7 @@ pub struct BindingOption {
     pub name: String,
     pub scope: Scope,
     /// The policy in one sentence.
-    pub says: String,
+    pub description: String,
     /// The number of bindings that it gets.
     pub bindings: usize,
     /// The number of the targets that then always need someone else's approval.
@@ -42,9 +42,9 @@ impl ChangeSet {
         facts: &Facts,
         new_id: impl FnMut() -> BindingId,
     ) -> Self {
-        let (template, directory) = (&policy.template, &facts.directory);
-        let matching = targets.iter().filter(|target| template.conditions.matches_target(target, directory));
-        let mut places: BTreeSet<Place> = matching.flat_map(|target| Place::for_target(target, directory)).collect();
+        let (template, resources) = (&policy.template, &facts.resources);
+        let matching = targets.iter().filter(|target| template.conditions.matches_target(target, resources));
+        let mut places: BTreeSet<Place> = matching.flat_map(|target| Place::for_target(target, resources)).collect();
         places.retain(|place| place.scope() == template.scope);
         Self::for_places(policy, places, mode, facts, new_id)
     }
@@ -68,15 +68,15 @@ impl ChangeSet {
     /// Returns a warning for each group of targets that the changes leave with less need of approval, production first.
     pub fn opened_gaps(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let Ok(applied) = self.apply(facts) else { return Vec::new() };
-        let (changed, directory) = (applied.into_facts(facts), &facts.directory);
+        let (changed, resources) = (applied.into_facts(facts), &facts.resources);
         let (mut before, mut after) = (ProtectionAnalysis::new(facts, now), ProtectionAnalysis::new(&changed, now));
         let (mut targets_by_kinds, mut actions_by_targets) = (BTreeMap::new(), BTreeMap::<_, Vec<Action>>::new());
-        for definition in changed.directory.actions().all() {
+        for definition in changed.resources.actions().all() {
             let action = definition.action;
             let all =
-                targets_by_kinds.entry(&definition.targets).or_insert_with(|| targets_of(action, &changed.directory));
+                targets_by_kinds.entry(&definition.targets).or_insert_with(|| targets_of(action, &changed.resources));
             let mut opened = BTreeMap::<String, BTreeSet<_>>::new();
-            for target in all.iter().copied().filter(|_| directory.actions().definition(action).is_some()) {
+            for target in all.iter().copied().filter(|_| resources.actions().definition(action).is_some()) {
                 if after.need(action, target) >= before.need(action, target) {
                     continue;
                 }
@@ -85,7 +85,7 @@ impl ChangeSet {
                 let is_changed = |id| facts.policies.policy(id) != changed.policies.policy(id);
                 let cause = earlier.iter().find(|policy| !later.contains(policy) || is_changed(policy.id));
                 if let Some(cause) = cause.or(earlier.first()) {
-                    opened.entry(cause.name.clone()).or_default().insert((!is_production(&target, directory), target));
+                    opened.entry(cause.name.clone()).or_default().insert((!is_production(&target, resources), target));
                 }
             }
             for (cause, targets) in opened {
@@ -93,12 +93,12 @@ impl ChangeSet {
             }
         }
         let warning = |((targets, policy), actions): ((BTreeSet<(bool, Target)>, _), Vec<_>)| {
-            let says = t!(
+            let description = t!(
                 coverage.opens_gap,
-                actions = abridge(actions.iter().map(|action| directory.actions().short_name(*action).into_owned())),
-                targets = abridge(targets.iter().map(|(_, target)| directory.name(target)))
+                actions = abridge(actions.iter().map(|action| resources.actions().short_name(*action).into_owned())),
+                targets = abridge(targets.iter().map(|(_, target)| resources.name(target)))
             );
-            PolicyWarning { code: "opens-gap".to_owned(), policy, says }
+            PolicyWarning { code: "opens-gap".to_owned(), policy, description }
         };
         actions_by_targets.into_iter().map(warning).collect()
     }
@@ -107,7 +107,7 @@ impl ChangeSet {
 /// Returns the policies that could newly be enforced for an action on any of the targets, the most useful first. A target that is
 /// repeated with several actions counts as protected if all of them are.
 pub fn binding_options(facts: &Facts, wanted: &[(Action, Target)], now: Timestamp) -> Vec<BindingOption> {
-    let (mut analysis, directory) = (ProtectionAnalysis::new(facts, now), &facts.directory);
+    let (mut analysis, resources) = (ProtectionAnalysis::new(facts, now), &facts.resources);
     let mut targets: Vec<Target> = wanted.iter().map(|(_, target)| *target).collect();
     targets.dedup();
     let option = |(index, policy): (usize, &Policy)| {
@@ -117,19 +117,19 @@ pub fn binding_options(facts: &Facts, wanted: &[(Action, Target)], now: Timestam
         let set = ChangeSet::for_targets(policy, &targets, Mode::Enforce, facts, || BindingId(Uuid::nil()));
         set.changes.first()?;
         let mut is_protected = |(action, target): &(Action, Target)| {
-            let has_level = Place::for_target(target, directory).any(|place| place.scope() == template.scope);
-            match has_level && template.conditions.matches_target(target, directory) {
+            let has_level = Place::for_target(target, resources).any(|place| place.scope() == template.scope);
+            match has_level && template.conditions.matches_target(target, resources) {
                 true => analysis.is_always_with(*action, *target, index),
                 false => analysis.need(*action, *target) == ApprovalNeed::Always,
             }
         };
-        let pools = BindingPools::at_targets(template, targets.iter().copied(), &facts.roster, directory);
+        let pools = BindingPools::at_targets(template, targets.iter().copied(), &facts.roster, resources);
         let by_target = wanted.chunk_by(|(_, one), (_, next)| one == next);
         Some(BindingOption {
             id: policy.id,
             name: template.name.clone(),
             scope: template.scope,
-            says: template.sentence(&facts.roster, directory.actions(), facts.settings.timezone),
+            description: template.sentence(&facts.roster, resources.actions(), facts.settings.timezone),
             bindings: set.changes.len(),
             protected: by_target.filter(|actions| actions.iter().all(&mut is_protected)).count(),
             is_unsatisfiable: pools.pools().any(|pool| why_unsatisfiable(policy, pool.roster()).is_some()),
@@ -151,10 +151,10 @@ pub fn protected_as_production(
     now: Timestamp,
 ) -> BTreeSet<EnvironmentId> {
     let environments = targets.iter().filter_map(|target| target.environment);
-    let mut found = BTreeSet::from_iter(environments.filter(|id| facts.directory.counts_as(*id).is_none()));
+    let mut found = BTreeSet::from_iter(environments.filter(|id| facts.resources.counts_as(*id).is_none()));
     let mut changed = facts.clone();
     for id in &found {
-        changed.directory = changed.directory.with_counts_as(*id, Some(PRODUCTION.to_owned()));
+        changed.resources = changed.resources.with_counts_as(*id, Some(PRODUCTION.to_owned()));
     }
     let mut analysis = ProtectionAnalysis::new(&changed, now);
     for target in targets {
@@ -178,11 +178,11 @@ pub fn open_as_production(
         return Vec::new();
     }
     let mut changed = facts.clone();
-    for cluster in clusters.iter().filter_map(|id| facts.directory.cluster(*id)) {
+    for cluster in clusters.iter().filter_map(|id| facts.resources.cluster(*id)) {
         let cluster = Cluster { environment: Some(PRODUCTION.to_owned()), ..cluster.clone() };
-        changed.directory = changed.directory.with_cluster(cluster);
+        changed.resources = changed.resources.with_cluster(cluster);
     }
-    let targets = Vec::from_iter(clusters.iter().map(|id| Place::Cluster(*id).target(&changed.directory)));
+    let targets = Vec::from_iter(clusters.iter().map(|id| Place::Cluster(*id).target(&changed.resources)));
     let mut analysis = ProtectionAnalysis::new(&changed, now);
     let mut open = actions.to_vec();
     open.retain(|action| targets.iter().any(|target| analysis.need(*action, *target) != ApprovalNeed::Always));
@@ -192,7 +192,7 @@ pub fn open_as_production(
 impl AppliedChanges {
     /// Returns the policies, actions and schedules after the changes, with all else from `before`.
     pub(super) fn into_facts(self, before: &Facts) -> Facts {
-        let mut schedules = before.directory.schedules().to_vec();
+        let mut schedules = before.resources.schedules().to_vec();
         for step in self.steps {
             match step.change {
                 Change::SaveSchedule { next } => {
@@ -203,7 +203,7 @@ impl AppliedChanges {
                 _ => {}
             }
         }
-        let directory = before.directory.clone().with_actions(self.actions).with_schedules(schedules);
-        Facts { policies: self.policies.into(), directory, ..before.clone() }
+        let resources = before.resources.clone().with_actions(self.actions).with_schedules(schedules);
+        Facts { policies: self.policies.into(), resources, ..before.clone() }
     }
 }

@@ -32,15 +32,15 @@ impl ChangeSet {
                 Change::Save { policy: *policy, base: *base, template: current.clone() }
             }
             Change::ChangeAction { action, base } => {
-                let current = facts.directory.actions().custom_for(action.definition.action).unwrap_or(action);
+                let current = facts.resources.actions().custom_for(action.definition.action).unwrap_or(action);
                 Change::ChangeAction { action: current.clone(), base: *base }
             }
             Change::SetGate { cluster, base, .. } => {
-                let settings = facts.directory.gate(*cluster).cloned().unwrap_or_default();
+                let settings = facts.resources.gate(*cluster).cloned().unwrap_or_default();
                 Change::SetGate { cluster: *cluster, base: *base, settings }
             }
             Change::SaveSchedule { next } => {
-                Change::SaveSchedule { next: facts.directory.schedule(next.id).unwrap_or(next).clone() }
+                Change::SaveSchedule { next: facts.resources.schedule(next.id).unwrap_or(next).clone() }
             }
             other => other.clone(),
         };

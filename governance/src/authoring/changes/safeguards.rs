@@ -46,22 +46,22 @@ impl Safeguard {
 impl ProtectedTarget {
     /// `environment` is `None` for a namespace that isn't mapped.
     pub fn new(cluster: ClusterId, environment: Option<EnvironmentId>, facts: &Facts, now: Timestamp) -> Self {
-        let Facts { directory, policies, roster, .. } = facts;
-        let target = directory.mapped_target(cluster, environment);
+        let Facts { resources, policies, roster, .. } = facts;
+        let target = resources.mapped_target(cluster, environment);
         let blocks = |bound: &&BoundSchedule| {
-            bound.mode_at(&[target], directory) == Some(Mode::Enforce) && bound.schedule.can_block(now)
+            bound.mode_at(&[target], resources) == Some(Mode::Enforce) && bound.schedule.can_block(now)
         };
         let access = target.project.and_then(|id| roster.all_access().get(&Resource::Project(id)));
-        let enforced = policies.enforced_at(&target, directory).into_iter();
+        let enforced = policies.enforced_at(&target, resources).into_iter();
         let safeguards = (enforced.map(|policy| Safeguard::Policy(policy.id)))
-            .chain(directory.schedules().iter().filter(blocks).map(|bound| Safeguard::Schedule(bound.id)))
-            .chain(directory.freeze(&target).map(|_| Safeguard::Freeze))
+            .chain(resources.schedules().iter().filter(blocks).map(|bound| Safeguard::Schedule(bound.id)))
+            .chain(resources.freeze(&target).map(|_| Safeguard::Freeze))
             .chain(access.and_then(|access| Safeguard::for_access(access, &target)));
-        let labels = |place| directory.labels(place).clone();
+        let labels = |place| resources.labels(place).clone();
         Self {
             target,
-            environment_name: directory.environment_name(&target).map(str::to_owned),
-            counts_as: directory.environment_names(&target).counts_as.map(str::to_owned),
+            environment_name: resources.environment_name(&target).map(str::to_owned),
+            counts_as: resources.environment_names(&target).counts_as.map(str::to_owned),
             labels: target.environment.map(Place::Environment).map(labels).unwrap_or_default(),
             cluster_labels: labels(Place::Cluster(cluster)),
             safeguards: safeguards.collect(),

@@ -7,11 +7,11 @@ use super::ChangeError;
 use super::apply::{ChangeEvent, PolicyWorkingCopy};
 use crate::Timestamp;
 use crate::authoring::analysis::Change as Effect;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::facts::Facts;
 use crate::ids::ScheduleId;
 use crate::organization::action::Definition;
-use crate::organization::resources::{BoundSchedule, Directory, ScheduleBinding};
+use crate::organization::resources::{BoundSchedule, Resources, ScheduleBinding};
 use crate::policy::describe::FieldChange;
 use crate::policy::{Change, ChangeSet};
 use crate::policy::{Mode, Place, Policy, PolicySet, Template};
@@ -37,31 +37,31 @@ impl PolicyWorkingCopy<'_> {
             Some(current) if next.version != current.version + 1 => {
                 return Err(ChangeError::Conflict(t!(policy_changes.saved_meanwhile, version = current.version)));
             }
-            Some(current) if is_same(current, next, &self.facts.directory) => return Ok(None),
+            Some(current) if is_same(current, next, &self.facts.resources) => return Ok(None),
             Some(current) if !names::same(&current.schedule.name, name) => self.check_not_named(current)?,
             _ => {}
         }
         if self.schedules.iter().any(|other| other.id != next.id && names::same(&other.schedule.name, name)) {
             return Err(ChangeError::Field("name", t!(schedules.name_taken).to_owned()));
         }
-        if let Some(gone) = next.bindings.iter().find(|binding| !binding.place.exists(&self.facts.directory)) {
+        if let Some(gone) = next.bindings.iter().find(|binding| !binding.place.exists(&self.facts.resources)) {
             return Err(ChangeError::Gone(gone.place.scope().word()));
         }
-        let change = summarize(&differences(current, next, &self.facts.directory));
-        let happening = match current {
-            None => Happening::ScheduleCreated { change },
-            Some(_) => Happening::ScheduleChanged { version: next.version, change },
+        let change = summarize(&differences(current, next, &self.facts.resources));
+        let detail = match current {
+            None => EventDetail::ScheduleCreated { change },
+            Some(_) => EventDetail::ScheduleChanged { version: next.version, change },
         };
         self.schedules.retain(|known| known.id != next.id);
         self.schedules.push(next.clone());
-        Ok(Some(event(name, happening)))
+        Ok(Some(event(name, detail)))
     }
 
     pub(super) fn archive_schedule(&mut self, id: ScheduleId) -> Result<ChangeEvent, ChangeError> {
         let index =
             self.schedules.iter().position(|known| known.id == id).ok_or(ChangeError::Gone(t!(schedules.noun)))?;
         self.check_not_named(&self.schedules[index])?;
-        Ok(event(&self.schedules.remove(index).schedule.name, Happening::ScheduleArchived))
+        Ok(event(&self.schedules.remove(index).schedule.name, EventDetail::ScheduleArchived))
     }
 
     /// Policies refer to a schedule by name, so it keeps that name while one does.
@@ -99,27 +99,27 @@ impl ChangeSet {
                 Change::Bind { policy, .. } => &facts.policies.policy(*policy)?.template,
                 _ => return None,
             };
-            facts.directory.schedule_named(template.conditions.during.as_deref()?)
+            facts.resources.schedule_named(template.conditions.during.as_deref()?)
         })
     }
 }
 
-fn event(name: &str, happening: Happening) -> ChangeEvent {
-    ChangeEvent { subject: format!("schedule {name}"), place: None, happening }
+fn event(name: &str, detail: EventDetail) -> ChangeEvent {
+    ChangeEvent { subject: format!("schedule {name}"), place: None, detail }
 }
 
-pub(crate) fn is_same(current: &BoundSchedule, next: &BoundSchedule, directory: &Directory) -> bool {
+pub(crate) fn is_same(current: &BoundSchedule, next: &BoundSchedule, resources: &Resources) -> bool {
     current.schedule == next.schedule
         && current.environments == next.environments
-        && current.live_bindings(directory) == next.bindings
+        && current.live_bindings(resources) == next.bindings
 }
 
 /// Returns the places whose rules change: where bindings differ, and for new content wherever the schedule has an
 /// effect, also through `during`. `next` is `None` if the schedule is archived.
 pub(super) fn affected_places(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Vec<Place> {
-    let current = facts.directory.schedule(id);
+    let current = facts.resources.schedule(id);
     let bindings = |bound: Option<&BoundSchedule>| -> BTreeSet<ScheduleBinding> {
-        bound.into_iter().flat_map(|bound| bound.live_bindings(&facts.directory)).collect()
+        bound.into_iter().flat_map(|bound| bound.live_bindings(&facts.resources)).collect()
     };
     let (before, after) = (bindings(current), bindings(next));
     let [old, new] = [current, next].map(|bound| bound.map(|bound| (&bound.schedule, &bound.environments)));
@@ -137,7 +137,7 @@ pub(super) fn affected_places(id: ScheduleId, next: Option<&BoundSchedule>, fact
 pub(crate) fn differences(
     before: Option<&BoundSchedule>,
     after: &BoundSchedule,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Vec<FieldChange> {
     let mut changes = Vec::new();
     let mut add = |field: &str, was: Option<String>, is: Option<String>| {
@@ -152,7 +152,7 @@ pub(crate) fn differences(
     }
     add(t!(policy.field_description), old.map(|old| old.description.clone()), Some(new.description.clone()));
     add(t!(policy.field_zone), old.map(|old| old.timezone.to_string()), Some(new.timezone.to_string()));
-    let known = directory.actions();
+    let known = resources.actions();
     add(t!(policy.field_actions), old.map(|old| old.describe_actions(known)), Some(new.describe_actions(known)));
     let old_windows = old.map_or(&[][..], |old| &old.windows);
     let only_in = |one: &[Window], other: &[Window]| -> Vec<String> {
@@ -163,13 +163,13 @@ pub(crate) fn differences(
         add(t!(schedules.field_window), removed.get(index).cloned(), added.get(index).cloned());
     }
     let [old_bindings, new_bindings] =
-        [before, Some(after)].map(|bound| bound.map(|bound| bound.live_bindings(directory)).unwrap_or_default());
+        [before, Some(after)].map(|bound| bound.map(|bound| bound.live_bindings(resources)).unwrap_or_default());
     let places: BTreeSet<Place> = old_bindings.iter().chain(&new_bindings).map(|binding| binding.place).collect();
     for place in places {
         let mode = |bindings: &[ScheduleBinding]| {
             bindings.iter().find(|binding| binding.place == place).map(|binding| binding.mode.word().to_owned())
         };
-        add(&t!(schedules.field_binding, place = place.describe(directory)), mode(&old_bindings), mode(&new_bindings));
+        add(&t!(schedules.field_binding, place = place.describe(resources)), mode(&old_bindings), mode(&new_bindings));
     }
     let limit = |bound: &BoundSchedule| bound.environments.join(", ");
     add(t!(schedules.field_limit), before.map(limit), Some(limit(after)));
@@ -195,9 +195,9 @@ pub(crate) fn effect(
     facts: &Facts,
     now: Timestamp,
 ) -> Option<Effect> {
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let enforced = |bound: Option<&BoundSchedule>| -> Vec<Place> {
-        let bindings = bound.into_iter().flat_map(|bound| bound.live_bindings(directory));
+        let bindings = bound.into_iter().flat_map(|bound| bound.live_bindings(resources));
         bindings.filter(|binding| binding.mode == Mode::Enforce).map(|binding| binding.place).collect()
     };
     let is_named = before.is_some_and(|bound| facts.policies.applying_during(&bound.schedule.name).next().is_some());
@@ -207,13 +207,13 @@ pub(crate) fn effect(
         let Some(other) = other else { return !places.is_empty() };
         let is_covered = |place: &Place| {
             other_places.iter().any(|wider| match wider {
-                Place::Organization => is_within_limit(*place, one, &other.environments, directory),
-                _ => wider.contains_target(&place.target(directory), directory),
+                Place::Organization => is_within_limit(*place, one, &other.environments, resources),
+                _ => wider.contains_target(&place.target(resources), resources),
             })
         };
         let covers =
             |bound: &BoundSchedule, action: &Definition| bound.schedule.covers(action.action, action.blocked_by_freeze);
-        let has_more_actions = || directory.actions().all().any(|action| covers(one, action) && !covers(other, action));
+        let has_more_actions = || resources.actions().all().any(|action| covers(one, action) && !covers(other, action));
         !places.iter().all(is_covered)
             || (!places.is_empty() && has_more_actions())
             || ((is_named || !places.is_empty()) && one.schedule.closes_more_than(&other.schedule, now))
@@ -231,7 +231,7 @@ pub(crate) fn effect(
 }
 
 /// Whether everything that `bound` covers through its binding to `place` has one of the names in `limit`.
-fn is_within_limit(place: Place, bound: &BoundSchedule, limit: &[String], directory: &Directory) -> bool {
+fn is_within_limit(place: Place, bound: &BoundSchedule, limit: &[String], resources: &Resources) -> bool {
     if limit.is_empty() {
         return true;
     }
@@ -240,7 +240,7 @@ fn is_within_limit(place: Place, bound: &BoundSchedule, limit: &[String], direct
             let own = &bound.environments;
             !own.is_empty() && own.iter().all(|name| limit.iter().any(|other| names::same(name, other)))
         }
-        Place::Environment(_) => directory.environment_names(&place.target(directory)).find_in(limit).is_some(),
+        Place::Environment(_) => resources.environment_names(&place.target(resources)).find_in(limit).is_some(),
         // They can get environments of any name.
         Place::Project(_) | Place::Cluster(_) => false,
     }

@@ -24,7 +24,8 @@ pub struct PolicyWarning {
     /// The name of the policy, action or schedule.
     pub policy: String,
     /// A description of the problem, and advice for fixing it.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
 }
 
 impl PolicyBody {
@@ -34,8 +35,8 @@ impl PolicyBody {
         if self.conditions.time_match.is_some() {
             return None;
         }
-        let says = t!(policy.off_hours_warning, gap = self.conditions.describe_off_hours_gap()?);
-        Some(PolicyWarning { code: "off-hours-gap".to_owned(), policy: self.name.clone(), says })
+        let description = t!(policy.off_hours_warning, gap = self.conditions.describe_off_hours_gap()?);
+        Some(PolicyWarning { code: "off-hours-gap".to_owned(), policy: self.name.clone(), description })
     }
 }
 
@@ -68,18 +69,18 @@ impl ChangeSet {
 fn schedule_warning(change: &Change, now: Timestamp) -> Option<PolicyWarning> {
     let Change::SaveSchedule { next } = change else { return None };
     let (code, says) = next.schedule.finding(now)?;
-    Some(PolicyWarning { code: code.to_owned(), policy: next.schedule.name.clone(), says: says.to_owned() })
+    Some(PolicyWarning { code: code.to_owned(), policy: next.schedule.name.clone(), description: says.to_owned() })
 }
 
 /// A mistyped name would freeze nothing. Production can be named before it exists.
-fn limit_warnings(change: &Change, Facts { directory, .. }: &Facts) -> Vec<PolicyWarning> {
+fn limit_warnings(change: &Change, Facts { resources, .. }: &Facts) -> Vec<PolicyWarning> {
     let Change::SaveSchedule { next } = change else { return Vec::new() };
     let is_known =
-        |name: &str| directory.all_environment_names().chain([PRODUCTION]).any(|known| names::same(known, name));
+        |name: &str| resources.all_environment_names().chain([PRODUCTION]).any(|known| names::same(known, name));
     let warning = |name: &String| PolicyWarning {
         code: "unknown-environment".to_owned(),
         policy: next.schedule.name.clone(),
-        says: t!(schedules.limit_unknown, name),
+        description: t!(schedules.limit_unknown, name),
     };
     next.environments.iter().filter(|name| !is_known(name)).map(warning).collect()
 }
@@ -88,7 +89,7 @@ fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
     let (Change::CreateAction { action } | Change::ChangeAction { action, .. }) = change else { return Vec::new() };
     let Definition { action: key, name, risk, .. } = &action.definition;
     let warning =
-        |code: &str, message| PolicyWarning { code: code.to_owned(), policy: name.to_string(), says: message };
+        |code: &str, message| PolicyWarning { code: code.to_owned(), policy: name.to_string(), description: message };
     let payload_schema = action.payload_schema.as_deref().and_then(|text| serde_json::from_str(text).ok());
     let ignored = payload_schema.iter().flat_map(schema::warnings).map(|message| warning("ignored-in-schema", message));
     // Warn if an action has the key of a critical ready-made action but only the default risk, which is high.
@@ -125,7 +126,7 @@ fn feasibility_warnings(policy: &Policy, facts: &Facts) -> Vec<PolicyWarning> {
     let warning = |code: &str, message| PolicyWarning {
         code: code.to_owned(),
         policy: policy.template.name.clone(),
-        says: message,
+        description: message,
     };
     let FeasibilityOutlook { infeasible, in_vain } = BindingPools::new(policy, facts).outlook(policy);
     let never = (!infeasible.is_empty()).then(|| {
@@ -141,7 +142,7 @@ impl From<&PolicyFinding> for PolicyWarning {
         Self {
             code: code.as_ref().and_then(serde_json::Value::as_str).unwrap_or_default().to_owned(),
             policy: finding.policy.name.clone(),
-            says: format!("{} {}", finding.says, finding.advice),
+            description: format!("{} {}", finding.description, finding.advice),
         }
     }
 }

@@ -13,23 +13,23 @@ const MAX_TARGETS_PER_POLICY: usize = 10;
 
 /// Adds the policies that could be satisfied at a target with the roster of `before`, but not with `after`.
 pub fn add_restricted_policies(impact: &mut Impact, before: &Facts, after: &Roster) {
-    let Facts { roster, directory, policies, .. } = before;
+    let Facts { roster, resources, policies, .. } = before;
     if !roster.has_restrictions() && !after.has_restrictions() {
         return;
     }
-    let places = [Scope::Environment, Scope::Cluster, Scope::Project].map(|scope| Place::all(scope, directory));
-    let targets: Vec<Target> = places.iter().flatten().map(|place| place.target(directory)).collect();
+    let places = [Scope::Environment, Scope::Cluster, Scope::Project].map(|scope| Place::all(scope, resources));
+    let targets: Vec<Target> = places.iter().flatten().map(|place| place.target(resources)).collect();
     // Many targets have the same teams.
     let mut answers = BTreeMap::new();
     for target in targets {
         let actions =
-            Vec::from_iter(directory.actions().all().filter(|one| directory.check(one.action, &target).is_ok()));
+            Vec::from_iter(resources.actions().all().filter(|one| resources.check(one.action, &target).is_ok()));
         for policy in
-            policies.enforced_at(&target, directory).into_iter().filter(|one| one.template.approvers.is_none())
+            policies.enforced_at(&target, resources).into_iter().filter(|one| one.template.approvers.is_none())
         {
             let mut reasons = BTreeSet::new();
             for definition in actions.iter().filter(|one| policy.template.protects(one.action)) {
-                let scope = access_scope(definition, &[target], directory.cluster_of(&target));
+                let scope = access_scope(definition, &[target], resources.cluster_of(&target));
                 let insiders = [roster, after].map(|roster| roster.insiders_of(&scope));
                 if insiders[1].is_everyone() {
                     continue;
@@ -50,7 +50,7 @@ pub fn add_restricted_policies(impact: &mut Impact, before: &Facts, after: &Rost
                     impact.policies.push(PolicyImpact { id: policy.id, name, reasons: Vec::new() });
                     impact.policies.len() - 1
                 });
-                let (reasons, target) = (&mut impact.policies[known].reasons, directory.name(&target));
+                let (reasons, target) = (&mut impact.policies[known].reasons, resources.name(&target));
                 reasons.extend((reasons.len() < MAX_TARGETS_PER_POLICY).then(|| t!(grants.at_target, target, reason)));
             }
         }
@@ -60,6 +60,6 @@ pub fn add_restricted_policies(impact: &mut Impact, before: &Facts, after: &Rost
 
 /// Returns the rosters that judge a policy's requests at these targets: one for each group of people who could approve.
 pub fn rosters_at(policy: &Policy, targets: impl IntoIterator<Item = Target>, facts: &Facts) -> Vec<Roster> {
-    let pools = BindingPools::at_targets(&policy.template, targets, &facts.roster, &facts.directory);
+    let pools = BindingPools::at_targets(&policy.template, targets, &facts.roster, &facts.resources);
     pools.pools().map(|pool| pool.roster().clone()).collect()
 }

@@ -172,8 +172,8 @@ fn protects_own_removal(policy: &Policy, facts: &Facts) -> bool {
 /// Whether the policy is enforced for an action on a target, ignoring time conditions.
 fn is_enforced_for(policy: &Policy, action: Action, target: &Target, facts: &Facts) -> bool {
     let here =
-        |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, &facts.directory);
+        |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, &facts.resources);
     policy.template.protects(action)
-        && policy.template.conditions.matches_target(target, &facts.directory)
+        && policy.template.conditions.matches_target(target, &facts.resources)
         && facts.policies.bindings_of(policy.id).any(here)
 }

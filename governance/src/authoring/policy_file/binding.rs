@@ -1,6 +1,6 @@
 //! Bindings in policy files, each with the name of a policy or a schedule, and exactly one resource.
 
-use crate::organization::resources::{Directory, Environment};
+use crate::organization::resources::{Environment, Resources};
 use crate::policy::{Mode, Place};
 use crate::support::names;
 use crate::support::nearest::nearest;
@@ -42,19 +42,19 @@ fn enforces(mode: &Mode) -> bool {
 
 impl BindingEntry {
     /// Creates the entry for a binding of the policy with this name.
-    pub fn new(policy: &str, place: &Place, mode: Mode, directory: &Directory) -> Self {
+    pub fn new(policy: &str, place: &Place, mode: Mode, resources: &Resources) -> Self {
         let mut entry = Self { policy: policy.to_owned(), mode, ..Self::default() };
         match *place {
             Place::Organization => entry.organization = Some(true),
             Place::Project(id) => {
-                entry.project = Some(directory.project(id).map_or_else(|| id.to_string(), |it| it.slug.clone()));
+                entry.project = Some(resources.project(id).map_or_else(|| id.to_string(), |it| it.slug.clone()));
             }
             Place::Cluster(id) => {
-                entry.cluster = Some(directory.cluster(id).map_or_else(|| id.to_string(), |it| it.slug.clone()));
+                entry.cluster = Some(resources.cluster(id).map_or_else(|| id.to_string(), |it| it.slug.clone()));
             }
             Place::Environment(id) => {
-                let found = directory.environment(id);
-                entry.environment = Some(found.map_or_else(|| id.to_string(), |it| full_name(it, directory)));
+                let found = resources.environment(id);
+                entry.environment = Some(found.map_or_else(|| id.to_string(), |it| full_name(it, resources)));
             }
         }
         entry
@@ -62,26 +62,26 @@ impl BindingEntry {
 
     /// Looks up the bound resource. An error holds the invalid key (empty for the whole entry) and a message. `holder`
     /// says in that message where the resource was looked up: "this document", "this organization".
-    pub fn place(&self, directory: &Directory, holder: &str) -> Result<Place, (&'static str, String)> {
+    pub fn place(&self, resources: &Resources, holder: &str) -> Result<Place, (&'static str, String)> {
         match (self.organization, &self.project, &self.environment, &self.cluster) {
             (Some(true), None, None, None) => Ok(Place::Organization),
             (Some(false), None, None, None) => Err(("organization", t!(policy_files.organization_not_true).to_owned())),
             (None, Some(text), None, None) => {
-                let found = directory.find_project(text).map(|project| Place::Project(project.id));
-                let known = directory.projects().map(|project| project.slug.clone());
+                let found = resources.find_project(text).map(|project| Place::Project(project.id));
+                let known = resources.projects().map(|project| project.slug.clone());
                 found.ok_or_else(|| ("project", lookup_error(holder, t!(policy_files.noun_project), text, known)))
             }
             (None, None, Some(text), None) => {
-                let found = directory.find_environment_path(text);
+                let found = resources.find_environment_path(text);
                 found.map(|environment| Place::Environment(environment.id)).ok_or_else(|| {
-                    let known = directory.environments().map(|environment| full_name(environment, directory));
+                    let known = resources.environments().map(|environment| full_name(environment, resources));
                     let message = lookup_error(holder, t!(policy_files.noun_environment), text, known);
                     ("environment", t!(policy_files.environment_unknown, not_found = message))
                 })
             }
             (None, None, None, Some(text)) => {
-                let found = directory.find_cluster(text).map(|cluster| Place::Cluster(cluster.id));
-                let known = directory.clusters().map(|cluster| cluster.slug.clone());
+                let found = resources.find_cluster(text).map(|cluster| Place::Cluster(cluster.id));
+                let known = resources.clusters().map(|cluster| cluster.slug.clone());
                 found.ok_or_else(|| ("cluster", lookup_error(holder, t!(policy_files.noun_cluster), text, known)))
             }
             _ => {
@@ -92,8 +92,8 @@ impl BindingEntry {
     }
 }
 
-fn full_name(environment: &Environment, directory: &Directory) -> String {
-    let project = directory.project(environment.project).map_or("", |project| &project.slug);
+fn full_name(environment: &Environment, resources: &Resources) -> String {
+    let project = resources.project(environment.project).map_or("", |project| &project.slug);
     format!("{project}/{}", environment.name)
 }
 

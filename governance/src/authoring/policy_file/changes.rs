@@ -51,7 +51,7 @@ impl PolicyFile {
     /// `policies[2].quorum.requiredTeamIds`.
     pub fn changes(&self, facts: &Facts, mut new_id: impl FnMut() -> Uuid) -> Result<ChangeSet, FieldErrors> {
         let mut errors = FieldErrors::default();
-        let action_diff = self.action_changes(facts.directory.actions(), &mut errors);
+        let action_diff = self.action_changes(facts.resources.actions(), &mut errors);
         let (declared_policies, changes) = self.policy_changes(facts, &action_diff, &mut new_id, &mut errors);
         let declared = self.resolve_bindings(&declared_policies, facts, &mut errors);
         let (saved_schedules, archived_schedules) =
@@ -106,20 +106,20 @@ impl PolicyFile {
         new_id: &mut impl FnMut() -> Uuid,
         errors: &mut FieldErrors,
     ) -> (Vec<Change>, Vec<Change>) {
-        let (directory, schedules) = (&facts.directory, self.schedules.as_deref());
+        let (resources, schedules) = (&facts.resources, self.schedules.as_deref());
         let declared = DeclaredSchedules {
             schedules,
             bindings: &self.bindings,
             policies: &self.policies,
             holder: ORGANIZATION_LABEL,
         };
-        let mut next = declared.check(directory, known_actions, facts.settings.timezone, new_id, errors);
-        let omitted = directory
+        let mut next = declared.check(resources, known_actions, facts.settings.timezone, new_id, errors);
+        let omitted = resources
             .schedules()
             .iter()
             .filter(|current| schedules.is_some() && next.iter().all(|next| next.id != current.id));
         let archived = omitted.map(|current| Change::ArchiveSchedule { schedule: current.id }).collect();
-        next.retain(|next| directory.schedule(next.id).is_none_or(|current| !is_same(current, next, directory)));
+        next.retain(|next| resources.schedule(next.id).is_none_or(|current| !is_same(current, next, resources)));
         (next.into_iter().map(|next| Change::SaveSchedule { next }).collect(), archived)
     }
 
@@ -234,7 +234,7 @@ impl PolicyFile {
         for (number, entry) in self.bindings.iter().enumerate().filter(|(_, entry)| entry.schedule.is_none()) {
             let at = |key: &str| format!("bindings[{number}]{}{key}", if key.is_empty() { "" } else { "." });
             let place = entry
-                .place(&facts.directory, ORGANIZATION_LABEL)
+                .place(&facts.resources, ORGANIZATION_LABEL)
                 .map_err(|(key, message)| errors.add(at(key), message))
                 .ok();
             if entry.policy.is_empty() {

@@ -63,7 +63,7 @@ impl PolicyFile {
     /// Exports an organization's current policies, bindings and custom actions, if any. Policies are sorted by name,
     /// bindings by policy, scope and resource, and actions by key.
     pub fn from_facts(facts: &Facts) -> Self {
-        let own = facts.directory.actions().custom().filter(|action| !action.archived);
+        let own = facts.resources.actions().custom().filter(|action| !action.archived);
         let actions: Vec<ActionBody> = own.map(ActionBody::without_defaults).collect();
         let set = &facts.policies;
         let mut policies: Vec<PolicyBody> =
@@ -74,16 +74,16 @@ impl PolicyFile {
             .iter()
             .filter_map(|binding| {
                 let policy = &set.policy(binding.policy)?.template.name;
-                let entry = BindingEntry::new(policy, &binding.place, binding.mode, &facts.directory);
-                Some((binding.place.scope(), binding.place.name(&facts.directory), entry))
+                let entry = BindingEntry::new(policy, &binding.place, binding.mode, &facts.resources);
+                Some((binding.place.scope(), binding.place.name(&facts.resources), entry))
             })
             .collect();
         bindings.sort_by(|(level, name, a), (other, other_name, b)| {
             (&a.policy, level, name).cmp(&(&b.policy, other, other_name))
         });
-        let schedules = facts.directory.schedules();
+        let schedules = facts.resources.schedules();
         let schedule_bindings = schedules.iter().flat_map(|bound| {
-            let entries = BindingEntry::for_schedule(bound, &facts.directory).into_iter();
+            let entries = BindingEntry::for_schedule(bound, &facts.resources).into_iter();
             entries.map(|entry| BindingEntry { schedule: Some(bound.schedule.name.clone()), ..entry })
         });
         Self {

@@ -57,8 +57,8 @@ pub struct Planned {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
     /// A description of the new policy or action.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub says: Option<String>,
+    #[serde(rename = "says", default, skip_serializing_if = "Option::is_none")]
+    pub description: Option<String>,
     /// The changed fields.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
@@ -151,9 +151,9 @@ impl ChangeSet {
     /// Returns one entry for each change, which is `None` if its subject doesn't exist.
     pub(crate) fn plan_each(&self, facts: &Facts, now: Timestamp, budget: SearchBudget) -> Vec<Option<Planned>> {
         // Describe policies with the action definitions as they will be after the changes.
-        let actions = self.actions_after(facts.directory.actions());
-        let later = (actions != *facts.directory.actions())
-            .then(|| Facts { directory: facts.directory.clone().with_actions(actions), ..facts.clone() });
+        let actions = self.actions_after(facts.resources.actions());
+        let later = (actions != *facts.resources.actions())
+            .then(|| Facts { resources: facts.resources.clone().with_actions(actions), ..facts.clone() });
         let planner = Planner { set: self, before: facts, facts: later.as_ref().unwrap_or(facts), now, budget };
         self.changes.iter().map(|change| planner.plan_change(change)).collect()
     }
@@ -200,7 +200,7 @@ impl Planned {
             .map(|FieldChange { field, was, is }| t!(policy_files.field_change, field, new = is, old = was));
         let fields = fields.collect::<Vec<_>>().join("; ");
         // Show the changed fields for an update, and the description for something new.
-        let more = if fields.is_empty() { self.says.clone() } else { Some(fields) };
+        let more = if fields.is_empty() { self.description.clone() } else { Some(fields) };
         let strength = self.effect.map(|effect| effect.label().to_owned());
         [Some(self.headline()), strength, more].into_iter().flatten().collect::<Vec<_>>().join(". ")
     }
@@ -233,9 +233,9 @@ impl Planner<'_> {
         Some(match change {
             Change::Create { template, .. } => Planned {
                 version: Some(1),
-                says: Some(template.sentence(
+                description: Some(template.sentence(
                     &self.facts.roster,
-                    self.facts.directory.actions(),
+                    self.facts.resources.actions(),
                     self.facts.settings.timezone,
                 )),
                 ..policy_entry(Verb::Create, template)
@@ -269,7 +269,7 @@ impl Planner<'_> {
                 self.plan_binding(Verb::Unbind, binding.policy, &binding.place, binding.mode, effect)?
             }
             Change::CreateAction { action } => {
-                Planned { says: Some(summarize(action)), ..action_entry(Verb::CreateAction, action) }
+                Planned { description: Some(summarize(action)), ..action_entry(Verb::CreateAction, action) }
             }
             Change::ChangeAction { action, .. } => {
                 let differences = differences(self.custom_action(action.definition.action)?, action);
@@ -279,26 +279,26 @@ impl Planner<'_> {
             Change::ArchiveAction { action } => action_entry(Verb::ArchiveAction, self.custom_action(*action)?),
             Change::RestoreAction { action } => action_entry(Verb::RestoreAction, self.custom_action(*action)?),
             Change::SaveSchedule { next } => {
-                let current = self.facts.directory.schedule(next.id);
+                let current = self.facts.resources.schedule(next.id);
                 let verb = if next.version == 1 { Verb::CreateSchedule } else { Verb::SaveSchedule };
                 Planned {
                     version: Some(next.version),
-                    fields: schedules::differences(current, next, &self.facts.directory),
+                    fields: schedules::differences(current, next, &self.facts.resources),
                     effect: schedules::effect(current, Some(next), self.facts, self.now),
                     ..new_entry(verb, &next.schedule.name, Scope::Organization)
                 }
             }
             Change::ArchiveSchedule { schedule } => {
-                let current = self.facts.directory.schedule(*schedule)?;
+                let current = self.facts.resources.schedule(*schedule)?;
                 let effect = schedules::effect(Some(current), None, self.facts, self.now);
                 Planned { effect, ..new_entry(Verb::ArchiveSchedule, &current.schedule.name, Scope::Organization) }
             }
             Change::SetGate { cluster, settings, .. } => {
-                let current = self.facts.directory.gate(*cluster).cloned().unwrap_or_default();
+                let current = self.facts.resources.gate(*cluster).cloned().unwrap_or_default();
                 Planned {
                     fields: cluster_gate::differences(&current, settings, self.facts),
                     effect: cluster_gate::effect(*cluster, settings, self.facts, self.now),
-                    ..new_entry(Verb::SetGate, &self.facts.directory.cluster(*cluster)?.slug, Scope::Cluster)
+                    ..new_entry(Verb::SetGate, &self.facts.resources.cluster(*cluster)?.slug, Scope::Cluster)
                 }
             }
         })
@@ -306,7 +306,7 @@ impl Planner<'_> {
 
     /// Returns the current definition of a custom action.
     fn custom_action(&self, action: Action) -> Option<&CustomAction> {
-        self.before.directory.actions().custom_for(action)
+        self.before.resources.actions().custom_for(action)
     }
 
     /// Describes a new policy version. The versions are compared at the resources where the policy stays enforced,
@@ -322,14 +322,14 @@ impl Planner<'_> {
         let examples = comparison.iter().flat_map(|found| [&found.weaker, &found.stronger]).flatten();
         Planned {
             version: Some(policy.version + 1),
-            says: Some(template.sentence(
+            description: Some(template.sentence(
                 &self.facts.roster,
-                self.facts.directory.actions(),
+                self.facts.resources.actions(),
                 self.facts.settings.timezone,
             )),
-            fields: describe::changes(&policy.template, template, &self.facts.roster, self.facts.directory.actions()),
+            fields: describe::changes(&policy.template, template, &self.facts.roster, self.facts.resources.actions()),
             effect: comparison.as_ref().map(analysis::Comparison::change),
-            examples: examples.map(|example| example.says.clone()).collect(),
+            examples: examples.map(|example| example.description.clone()).collect(),
             ..policy_entry(Verb::Save, template)
         }
     }
@@ -355,7 +355,7 @@ impl Planner<'_> {
             _ => None,
         });
         let protects_nothing = || {
-            analysis::protected_actions(saved.unwrap_or(template), &[*place].into(), &self.facts.directory).is_empty()
+            analysis::protected_actions(saved.unwrap_or(template), &[*place].into(), &self.facts.resources).is_empty()
         };
         let effect = effect.filter(|effect| *effect != analysis::Change::Stronger || !protects_nothing());
         let places = vec![self.place_name(place)];
@@ -367,7 +367,7 @@ impl Planner<'_> {
     }
 
     fn place_name(&self, place: &Place) -> String {
-        place.name(&self.facts.directory)
+        place.name(&self.facts.resources)
     }
 }
 
@@ -389,7 +389,7 @@ fn new_entry(change: Verb, name: &str, level: Scope) -> Planned {
         current: None,
         places: Vec::new(),
         mode: None,
-        says: None,
+        description: None,
         fields: Vec::new(),
         effect: None,
         examples: Vec::new(),
@@ -398,7 +398,7 @@ fn new_entry(change: Verb, name: &str, level: Scope) -> Planned {
 
 /// Warns of a schedule that covers less than its file seems to say.
 fn unstated_limit(entry: &ScheduleEntry, set: &ChangeSet, facts: &Facts) -> Option<PolicyWarning> {
-    let current = facts.directory.schedule_named(&entry.name)?;
+    let current = facts.resources.schedule_named(&entry.name)?;
     let saved = set.changes.iter().find_map(|change| match change {
         Change::SaveSchedule { next } if next.id == current.id => Some(next),
         _ => None,
@@ -407,6 +407,6 @@ fn unstated_limit(entry: &ScheduleEntry, set: &ChangeSet, facts: &Facts) -> Opti
     (entry.environments.is_none() && !limit.is_empty()).then(|| PolicyWarning {
         code: "keeps-limit".to_owned(),
         policy: entry.name.clone(),
-        says: t!(schedules.keeps_limit, names = limit.join(", ")),
+        description: t!(schedules.keeps_limit, names = limit.join(", ")),
     })
 }

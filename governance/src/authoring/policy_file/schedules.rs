@@ -3,7 +3,7 @@
 use super::{BindingEntry, ScheduleEntry, lookup_error};
 use crate::ids::ScheduleId;
 use crate::organization::action::Actions;
-use crate::organization::resources::{BoundSchedule, Directory, ScheduleBinding};
+use crate::organization::resources::{BoundSchedule, Resources, ScheduleBinding};
 use crate::policy::PolicyBody;
 use crate::support::fields::FieldErrors;
 use crate::support::names;
@@ -21,10 +21,10 @@ pub(crate) struct DeclaredSchedules<'a> {
 }
 
 impl DeclaredSchedules<'_> {
-    /// Returns the valid schedules, each as the version that follows the one in `directory`.
+    /// Returns the valid schedules, each as the version that follows the one in `resources`.
     pub fn check(
         &self,
-        directory: &Directory,
+        resources: &Resources,
         known_actions: &Actions,
         zone: Tz,
         new_id: &mut impl FnMut() -> Uuid,
@@ -41,7 +41,7 @@ impl DeclaredSchedules<'_> {
             match body.body().check(known_actions, zone) {
                 Err(found) => errors.add_under(&format!("schedules[{number}]"), found),
                 Ok(schedule) => {
-                    let current = directory.schedule_named(&schedule.name);
+                    let current = resources.schedule_named(&schedule.name);
                     let id = current.map_or_else(|| ScheduleId(new_id()), |current| current.id);
                     let version = current.map_or(1, |current| current.version + 1);
                     all.push(BoundSchedule { id, version, schedule, bindings: Vec::new(), environments: Vec::new() });
@@ -60,21 +60,21 @@ impl DeclaredSchedules<'_> {
             } else if let Some(message) = not_declared(name) {
                 errors.add(format!("{path}.schedule"), message);
             } else if let Some(bound) = all.iter_mut().find(|bound| names::same(&bound.schedule.name, name)) {
-                entry.add_to(&mut bound.bindings, &path, directory, self.holder, errors);
+                entry.add_to(&mut bound.bindings, &path, resources, self.holder, errors);
             }
         }
         for (number, body) in bodies.iter().enumerate() {
             let Some(bound) = all.iter_mut().find(|bound| names::same(&bound.schedule.name, &body.name)) else {
                 continue;
             };
-            if let Err(found) = bound.set_limit(body.environments.as_deref(), directory) {
+            if let Err(found) = bound.set_limit(body.environments.as_deref(), resources) {
                 errors.add_under(&format!("schedules[{number}]"), found);
             }
         }
         for (number, policy) in self.policies.iter().enumerate() {
             let missing = policy.conditions.during.as_deref().and_then(|name| match self.schedules {
                 Some(_) => not_declared(name),
-                None => directory.schedule_named(name).is_none().then(|| t!(schedules.unknown, name)),
+                None => resources.schedule_named(name).is_none().then(|| t!(schedules.unknown, name)),
             });
             missing
                 .into_iter()
@@ -90,11 +90,11 @@ impl BindingEntry {
         &self,
         bindings: &mut Vec<ScheduleBinding>,
         path: &str,
-        directory: &Directory,
+        resources: &Resources,
         holder: &str,
         errors: &mut FieldErrors,
     ) {
-        match self.place(directory, holder) {
+        match self.place(resources, holder) {
             Err(("", message)) => errors.add(path, message),
             Err((key, message)) => errors.add(format!("{path}.{key}"), message),
             Ok(place) => match bindings.binary_search_by_key(&place, |binding| binding.place) {
@@ -105,9 +105,9 @@ impl BindingEntry {
     }
 
     /// Returns the entries for a schedule's bindings, without the schedule's name.
-    pub fn for_schedule(bound: &BoundSchedule, directory: &Directory) -> Vec<Self> {
-        let mut bindings = bound.live_bindings(directory);
-        bindings.sort_by_cached_key(|binding| (binding.place.scope(), binding.place.name(directory)));
-        bindings.iter().map(|binding| Self::new("", &binding.place, binding.mode, directory)).collect()
+    pub fn for_schedule(bound: &BoundSchedule, resources: &Resources) -> Vec<Self> {
+        let mut bindings = bound.live_bindings(resources);
+        bindings.sort_by_cached_key(|binding| (binding.place.scope(), binding.place.name(resources)));
+        bindings.iter().map(|binding| Self::new("", &binding.place, binding.mode, resources)).collect()
     }
 }

@@ -22,7 +22,7 @@ impl Coverage<'_> {
     /// The `changes` condition is left to [`super::Replay::add_request`].
     pub fn applies_to_request(&self, past: &PastRequest) -> Option<bool> {
         let targets = targets(past.target, &past.touches);
-        let known: Vec<&Target> = targets.iter().filter(|target| self.facts.directory.has_target(target)).collect();
+        let known: Vec<&Target> = targets.iter().filter(|target| self.facts.resources.has_target(target)).collect();
         (!known.is_empty()).then(|| known.iter().any(|target| self.applies_to_target(past, target)))
     }
 
@@ -30,12 +30,12 @@ impl Coverage<'_> {
         let Self { template, places, facts } = self;
         let covers = |(action, target): (Action, Target)| {
             template.protects(action)
-                && places.iter().any(|place| place.contains_target(&target, &facts.directory))
-                && template.conditions.matches_target(&target, &facts.directory)
+                && places.iter().any(|place| place.contains_target(&target, &facts.resources))
+                && template.conditions.matches_target(&target, &facts.resources)
         };
-        let implied = facts.policies.implied_by(past.action, target, &facts.directory);
+        let implied = facts.policies.implied_by(past.action, target, &facts.resources);
         (covers((past.action, *target)) || implied.into_iter().any(covers))
             && template.conditions.matches_time(past.opened_at, facts.settings.timezone)
-            && template.conditions.matches_schedule(past.opened_at, &facts.directory)
+            && template.conditions.matches_schedule(past.opened_at, &facts.resources)
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::ids::ExecutorId;
 use crate::organization::action::{Action, Executor};
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::policy::Place;
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ pub fn find_executor<'a>(
     executors: &'a [ExecutorRoute],
     action: Action,
     target: &Target,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Option<&'a ExecutorRoute> {
     let executor_at =
         |place: Place| executors.iter().find(|executor| executor.place == place && executor.handles(action));
@@ -39,13 +39,13 @@ pub fn find_executor<'a>(
         return executor_at(Place::Cluster(cluster));
     }
     let project_executor = target.project.and_then(|project| executor_at(Place::Project(project)));
-    project_executor.or_else(|| executor_at(Place::Cluster(directory.cluster_of(target)?)))
+    project_executor.or_else(|| executor_at(Place::Cluster(resources.cluster_of(target)?)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::samples::{API, EU_1, PRODUCTION, STAGING, directory};
+    use crate::samples::{API, EU_1, PRODUCTION, STAGING, resources};
     use uuid::Uuid;
 
     const PROJECT_EXECUTOR: ExecutorId = ExecutorId(Uuid::from_u128(1));
@@ -89,7 +89,7 @@ mod tests {
             ("a disabled one", &disabled, A::ReleaseDeploy, production, Some(CLUSTER_EXECUTOR)),
         ];
         for (description, executors, action, target, expected) in table {
-            let found = find_executor(executors, *action, target, &directory()).map(|one| one.id);
+            let found = find_executor(executors, *action, target, &resources()).map(|one| one.id);
             assert_eq!(found, *expected, "{description}");
         }
     }
@@ -100,7 +100,7 @@ mod tests {
         let executors = [ExecutorRoute { actions: all, ..api_executor(&[]) }, api_executor(&[]), eu_1_executor(&[])];
         let production = Target { project: Some(API), environment: Some(PRODUCTION), cluster: None };
         for action in Action::BUILT_IN {
-            let found = find_executor(&executors, action, &production, &directory());
+            let found = find_executor(&executors, action, &production, &resources());
             assert_eq!(found.is_some(), action.executor() == Executor::Caller, "{action}");
         }
     }

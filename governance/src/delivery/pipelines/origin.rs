@@ -4,7 +4,7 @@ use super::claims::{JobClaims, id};
 use super::{TrustedPipeline, gitlab_ref};
 use crate::organization::people::CodeHost;
 use crate::support::visible::one_line;
-use crate::timing::superseding::{Lineage, RunRank};
+use crate::timing::superseding::{RunRank, VerifiedRun};
 use serde::{Deserialize, Serialize};
 
 const MAX_CHARS: usize = 255;
@@ -102,11 +102,11 @@ impl Origin {
         Some(RunRank { branch, run_id: self.run.as_ref()?.parse().ok()? })
     }
 
-    /// Returns the lineage of a new request from this run. A leg counts only if the run is known.
-    pub fn lineage(&self, leg: Option<String>) -> Lineage {
+    /// Describes this run for a new request. A leg counts only if the run is known.
+    pub fn verified_run(&self, leg: Option<String>) -> VerifiedRun {
         match &self.run_url {
-            Some(run) => Lineage { run: Some(run.clone()), leg, rank: self.rank(), ..Lineage::default() },
-            None => Lineage::default(),
+            Some(run) => VerifiedRun { run: Some(run.clone()), leg, rank: self.rank(), ..VerifiedRun::default() },
+            None => VerifiedRun::default(),
         }
     }
 

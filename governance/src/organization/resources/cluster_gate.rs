@@ -1,7 +1,7 @@
 //! The settings of a cluster's gate, the admission webhook that Kubernetes asks about each change (docs/guides/kubernetes.md).
 
 use super::gate_json::GateJson;
-use super::{Directory, Target};
+use super::{Resources, Target};
 use crate::ids::{ClusterId, EnvironmentId, MemberId};
 use crate::organization::people::Roster;
 use crate::payloads::payload::Digest;
@@ -62,9 +62,9 @@ pub const SYNC_TOLERANCES: &[&str] = &[
 
 /// The effect of a cluster's gate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = GateMode))]
 #[serde(rename_all = "lowercase")]
-pub enum GateMode {
+pub enum ClusterGateMode {
     /// Allows everything.
     #[default]
     Off,
@@ -74,7 +74,7 @@ pub enum GateMode {
     Enforce,
 }
 
-impl GateMode {
+impl ClusterGateMode {
     pub const ALL: [Self; 3] = [Self::Off, Self::Observe, Self::Enforce];
 
     /// Returns the serialized name.
@@ -89,8 +89,8 @@ impl GateMode {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "GateJson", into = "GateJson")]
-pub struct GateSettings {
-    pub mode: GateMode,
+pub struct ClusterGateSettings {
+    pub mode: ClusterGateMode,
     /// Other namespaces count as the cluster alone.
     pub namespaces: BTreeMap<String, EnvironmentId>,
     /// The member or service account for each Kubernetes user whose name isn't a member's email address.
@@ -118,10 +118,10 @@ pub struct GateSettings {
     pub has_sync_tolerances: bool,
 }
 
-impl Default for GateSettings {
+impl Default for ClusterGateSettings {
     fn default() -> Self {
         Self {
-            mode: GateMode::Off,
+            mode: ClusterGateMode::Off,
             namespaces: BTreeMap::new(),
             users: BTreeMap::new(),
             user_prefix: String::new(),
@@ -139,7 +139,7 @@ impl Default for GateSettings {
     }
 }
 
-impl GateSettings {
+impl ClusterGateSettings {
     /// Returns the digest that a change stores as its base, to detect concurrent edits.
     pub fn digest(&self) -> Digest {
         Digest::compute(serde_json::to_string(self).unwrap_or_default())
@@ -219,9 +219,9 @@ impl GateSettings {
     }
 }
 
-impl Directory {
+impl Resources {
     #[must_use]
-    pub fn with_gate(mut self, cluster: ClusterId, settings: GateSettings) -> Self {
+    pub fn with_gate(mut self, cluster: ClusterId, settings: ClusterGateSettings) -> Self {
         if let Some(cluster) = self.0.clusters.get_mut(&cluster) {
             cluster.gate = Some(settings);
         }
@@ -229,14 +229,14 @@ impl Directory {
     }
 
     /// Returns the settings of a cluster's gate, or `None` if it was never set up.
-    pub fn gate(&self, cluster: ClusterId) -> Option<&GateSettings> {
+    pub fn gate(&self, cluster: ClusterId) -> Option<&ClusterGateSettings> {
         self.cluster(cluster)?.gate.as_ref()
     }
 
     /// Returns the gates that let no protected sync start without a request.
-    pub fn sync_gates(&self) -> impl Iterator<Item = (ClusterId, &GateSettings)> {
+    pub fn sync_gates(&self) -> impl Iterator<Item = (ClusterId, &ClusterGateSettings)> {
         let gates = self.clusters().filter_map(|cluster| Some((cluster.id, cluster.gate.as_ref()?)));
-        gates.filter(|(_, gate)| gate.mode == GateMode::Enforce && gate.sees_hooks())
+        gates.filter(|(_, gate)| gate.mode == ClusterGateMode::Enforce && gate.sees_hooks())
     }
 
     /// Returns the target of a change in a namespace: the cluster, with the environment that its gate maps it to.

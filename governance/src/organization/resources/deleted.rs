@@ -3,11 +3,11 @@
 //! Facts have them only where those two actions need them, because deleted previews pile up. Lists and lookups by name never find
 //! them. But a target that refers to one keeps its names, labels and cluster, so the same policies match it.
 
-use super::{Cluster, Directory, Environment, Project, Target};
+use super::{Cluster, Environment, Project, Resources, Target};
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::organization::action::Action;
 
-impl Directory {
+impl Resources {
     /// Adds the deleted resources, as they were at their deletion.
     #[must_use]
     pub fn with_deleted(mut self, deleted: Self) -> Self {

@@ -1,6 +1,6 @@
 //! The names by which conditions, schedules and filters find an environment (docs/reference/rules.md, section 4).
 
-use super::{Directory, Target};
+use super::{Resources, Target};
 use crate::ids::EnvironmentId;
 use crate::support::names;
 
@@ -25,7 +25,7 @@ impl<'a> EnvironmentNames<'a> {
     }
 }
 
-impl Directory {
+impl Resources {
     /// Sets the name that an environment counts as, besides its own.
     #[must_use]
     pub fn with_counts_as(mut self, id: EnvironmentId, name: Option<String>) -> Self {

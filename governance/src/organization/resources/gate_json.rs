@@ -3,7 +3,7 @@
 //! The tolerances and the accounts that can sync are marker texts among the free paths. No one can enter a marker as a
 //! path, because a path has no space.
 
-use super::{GateMode, GateSettings};
+use super::{ClusterGateMode, ClusterGateSettings};
 use crate::ids::{EnvironmentId, MemberId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +17,7 @@ const SYNC_ACCOUNT_PREFIX: &str = "(syncs) ";
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct GateJson {
-    mode: GateMode,
+    mode: ClusterGateMode,
     namespaces: BTreeMap<String, EnvironmentId>,
     users: BTreeMap<String, MemberId>,
     user_prefix: String,
@@ -29,8 +29,8 @@ pub(super) struct GateJson {
     require_token: bool,
 }
 
-impl From<GateSettings> for GateJson {
-    fn from(settings: GateSettings) -> Self {
+impl From<ClusterGateSettings> for GateJson {
+    fn from(settings: ClusterGateSettings) -> Self {
         let mut free_paths = settings.free_paths;
         free_paths.extend(settings.sync_accounts.iter().map(|id| format!("{SYNC_ACCOUNT_PREFIX}{id}")));
         for (is_on, marker) in [
@@ -58,7 +58,7 @@ impl From<GateSettings> for GateJson {
     }
 }
 
-impl From<GateJson> for GateSettings {
+impl From<GateJson> for ClusterGateSettings {
     fn from(json: GateJson) -> Self {
         let mut free_paths = json.free_paths;
         let sync_account = |entry: &String| entry.strip_prefix(SYNC_ACCOUNT_PREFIX)?.parse::<MemberId>().ok();
@@ -94,7 +94,7 @@ mod tests {
     #[test]
     fn stored_settings_keep_their_bytes() {
         let stored = r#"{"mode":"enforce","namespaces":{},"users":{},"userPrefix":"oidc:","trustedUsers":["flux"],"trustedGroups":[],"exemptNamespaces":["countersign"],"argocdNamespace":"argocd","freePaths":["(syncs) 00000000-0000-0000-0000-000000000007","(tolerances 1)","(tolerances 3)","spec.priority"],"requireToken":true}"#;
-        let settings: GateSettings = serde_json::from_str(stored).unwrap();
+        let settings: ClusterGateSettings = serde_json::from_str(stored).unwrap();
         assert_eq!(settings.free_paths, ["spec.priority".to_owned()].into());
         assert_eq!(settings.sync_accounts, [MemberId(uuid::Uuid::from_u128(7))].into());
         assert!(settings.has_tolerances && !settings.has_release_tolerances && settings.has_sync_tolerances);

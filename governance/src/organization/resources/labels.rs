@@ -1,10 +1,10 @@
 //! The labels of environments and clusters, and their inheritance.
 
-use super::{Directory, Environment, Place, Target};
+use super::{Environment, Place, Resources, Target};
 use crate::organization::labels::{EffectiveLabels, Labels};
 use crate::support::names;
 
-impl Directory {
+impl Resources {
     /// Replaces all labels of an environment or a cluster.
     #[must_use]
     pub fn with_labels(mut self, place: Place, labels: Labels) -> Self {

@@ -1,6 +1,6 @@
 //! Looks up projects, environments and clusters by slug, name, alias or id.
 
-use super::{Cluster, Directory, Environment, Place, Project};
+use super::{Cluster, Environment, Place, Project, Resources};
 use crate::ids::{EnvironmentId, ProjectId};
 use crate::support::names;
 use crate::support::nearest::nearest;
@@ -11,7 +11,7 @@ const MAX_PROJECT_NAME_SLASHES: usize = 32;
 
 pub(crate) const MAX_SUGGESTED_BYTES: usize = 100;
 
-impl Directory {
+impl Resources {
     /// Finds a project by slug, alias or id. [`Self::project_lookup_error`] explains an unknown or ambiguous name.
     pub fn find_project(&self, text: &str) -> Option<&Project> {
         names::only(&self.projects_named(text))

@@ -1,6 +1,6 @@
 //! Places: the resources that policies are bound to and break-glass sessions cover.
 
-use super::{Directory, Target};
+use super::{Resources, Target};
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::support::scope::Scope;
 use serde::{Deserialize, Serialize};
@@ -36,23 +36,23 @@ impl Target {
 
 impl Place {
     /// Returns every place to which a template of this scope can be bound.
-    pub fn all(scope: Scope, directory: &Directory) -> BTreeSet<Self> {
+    pub fn all(scope: Scope, resources: &Resources) -> BTreeSet<Self> {
         match scope {
             Scope::Organization => BTreeSet::from([Self::Organization]),
-            Scope::Project => directory.projects().map(|project| Self::Project(project.id)).collect(),
-            Scope::Cluster => directory.clusters().map(|cluster| Self::Cluster(cluster.id)).collect(),
+            Scope::Project => resources.projects().map(|project| Self::Project(project.id)).collect(),
+            Scope::Cluster => resources.clusters().map(|cluster| Self::Cluster(cluster.id)).collect(),
             Scope::Environment => {
-                directory.environments().map(|environment| Self::Environment(environment.id)).collect()
+                resources.environments().map(|environment| Self::Environment(environment.id)).collect()
             }
         }
     }
 
-    pub fn exists(&self, directory: &Directory) -> bool {
+    pub fn exists(&self, resources: &Resources) -> bool {
         match *self {
             Self::Organization => true,
-            Self::Project(id) => directory.project(id).is_some(),
-            Self::Cluster(id) => directory.cluster(id).is_some(),
-            Self::Environment(id) => directory.environment(id).is_some(),
+            Self::Project(id) => resources.project(id).is_some(),
+            Self::Cluster(id) => resources.cluster(id).is_some(),
+            Self::Environment(id) => resources.environment(id).is_some(),
         }
     }
 
@@ -66,25 +66,25 @@ impl Place {
     }
 
     /// Returns the places that contain the target, widest first.
-    pub fn for_target(target: &Target, directory: &Directory) -> impl Iterator<Item = Self> + use<> {
+    pub fn for_target(target: &Target, resources: &Resources) -> impl Iterator<Item = Self> + use<> {
         let project = target.project.map(Self::Project);
-        let cluster = directory.cluster_of(target).map(Self::Cluster);
+        let cluster = resources.cluster_of(target).map(Self::Cluster);
         let environment = target.environment.map(Self::Environment);
         [Some(Self::Organization), project, cluster, environment].into_iter().flatten()
     }
 
     /// Returns whether this place contains the target.
-    pub fn contains_target(&self, target: &Target, directory: &Directory) -> bool {
-        Self::for_target(target, directory).any(|place| place == *self)
+    pub fn contains_target(&self, target: &Target, resources: &Resources) -> bool {
+        Self::for_target(target, resources).any(|place| place == *self)
     }
 
-    pub fn target(&self, directory: &Directory) -> Target {
+    pub fn target(&self, resources: &Resources) -> Target {
         match *self {
             Self::Organization => Target::ORGANIZATION,
             Self::Project(project) => Target { project: Some(project), ..Target::ORGANIZATION },
             Self::Cluster(cluster) => Target { cluster: Some(cluster), ..Target::ORGANIZATION },
             Self::Environment(id) => Target {
-                project: directory.environment(id).map(|environment| environment.project),
+                project: resources.environment(id).map(|environment| environment.project),
                 environment: Some(id),
                 cluster: None,
             },
@@ -92,12 +92,12 @@ impl Place {
     }
 
     /// Returns the display name, such as "api / production", "eu-1" or "the organization".
-    pub fn name(&self, directory: &Directory) -> String {
-        directory.name(&self.target(directory))
+    pub fn name(&self, resources: &Resources) -> String {
+        resources.name(&self.target(resources))
     }
 
     /// Returns the display name with its kind: "environment api / production", "cluster eu-1", "the organization".
-    pub fn describe(&self, directory: &Directory) -> String {
-        self.scope().qualify_name(&self.name(directory))
+    pub fn describe(&self, resources: &Resources) -> String {
+        self.scope().qualify_name(&self.name(resources))
     }
 }

@@ -1,6 +1,6 @@
 //! An organization's schedules, and the places that they're bound to.
 
-use super::{Directory, Place, Target};
+use super::{Place, Resources, Target};
 use crate::ids::ScheduleId;
 use crate::organization::action::Action;
 use crate::support::fields::{FieldErrors, required_line};
@@ -31,19 +31,19 @@ pub struct BoundSchedule {
 
 impl BoundSchedule {
     /// Whether the schedule is bound to a target in either mode, and covers an action as it's defined now.
-    pub fn covers(&self, action: Action, target: Target, directory: &Directory) -> bool {
-        let is_blocked = directory.actions().definition(action).is_none_or(|definition| definition.blocked_by_freeze);
-        self.schedule.covers(action, is_blocked) && self.mode_at(&[target], directory).is_some()
+    pub fn covers(&self, action: Action, target: Target, resources: &Resources) -> bool {
+        let is_blocked = resources.actions().definition(action).is_none_or(|definition| definition.blocked_by_freeze);
+        self.schedule.covers(action, is_blocked) && self.mode_at(&[target], resources).is_some()
     }
 
     /// Returns the strictest mode in which the schedule is bound at one of the targets.
-    pub fn mode_at(&self, targets: &[Target], directory: &Directory) -> Option<Mode> {
+    pub fn mode_at(&self, targets: &[Target], resources: &Resources) -> Option<Mode> {
         let reaches = |place: Place, target: &Target| match place {
             Place::Organization => {
                 let limit = &self.environments;
-                limit.is_empty() || directory.environment_names(target).find_in(limit).is_some()
+                limit.is_empty() || resources.environment_names(target).find_in(limit).is_some()
             }
-            _ => place.contains_target(target, directory),
+            _ => place.contains_target(target, resources),
         };
         let covers = |binding: &&ScheduleBinding| targets.iter().any(|target| reaches(binding.place, target));
         self.bindings.iter().filter(covers).map(|binding| binding.mode).max()
@@ -51,8 +51,8 @@ impl BoundSchedule {
 
     /// Limits a new version to these environment names. Without any, it keeps the limit of the current version. Set its
     /// bindings first.
-    pub(crate) fn set_limit(&mut self, texts: Option<&[String]>, directory: &Directory) -> Result<(), FieldErrors> {
-        self.environments = match (texts, directory.schedule(self.id)) {
+    pub(crate) fn set_limit(&mut self, texts: Option<&[String]>, resources: &Resources) -> Result<(), FieldErrors> {
+        self.environments = match (texts, resources.schedule(self.id)) {
             (Some(texts), _) => self.check_limit(texts)?,
             (None, Some(current)) if self.is_bound_to_organization() => current.environments.clone(),
             (None, _) => Vec::new(),
@@ -87,12 +87,12 @@ impl BoundSchedule {
     }
 
     /// Returns the bindings whose places still exist. A deleted project takes its bindings with it.
-    pub fn live_bindings(&self, directory: &Directory) -> Vec<ScheduleBinding> {
-        self.bindings.iter().copied().filter(|binding| binding.place.exists(directory)).collect()
+    pub fn live_bindings(&self, resources: &Resources) -> Vec<ScheduleBinding> {
+        self.bindings.iter().copied().filter(|binding| binding.place.exists(resources)).collect()
     }
 }
 
-impl Directory {
+impl Resources {
     /// Replaces the schedules with these current versions.
     #[must_use]
     pub fn with_schedules(mut self, mut schedules: Vec<BoundSchedule>) -> Self {
@@ -115,7 +115,7 @@ impl Directory {
         self.schedules().iter().find(|bound| names::has_key(&bound.schedule.name, &key))
     }
 
-    /// Returns a schedule that is enforced at `target`, but not at `other` in the directory `after`.
+    /// Returns a schedule that is enforced at `target`, but not at `other` in `after`.
     pub fn lost_schedule(&self, target: &Target, other: &Target, after: &Self) -> Option<&Schedule> {
         self.lost_schedules(*target, *other, after).into_iter().next()
     }

@@ -12,7 +12,7 @@ use crate::ids::{BindingId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::organization::grants::{Resource, ResourceAccess};
 use crate::organization::labels::Labels;
 use crate::organization::people::{OrgRole, Permission};
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::{Binding, Change, ChangeSet, Place, Template};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -118,7 +118,7 @@ impl Evidence {
     /// Returns the evidence of each step. `facts` are those before the changes.
     pub fn for_changes(applied: &AppliedChanges, facts: &Facts, now: Timestamp) -> Vec<Self> {
         let set = ChangeSet { changes: applied.steps.iter().map(|step| step.change.clone()).collect() };
-        let mut judge = LossJudge::new(facts, &applied.policies, &facts.directory, now);
+        let mut judge = LossJudge::new(facts, &applied.policies, &facts.resources, now);
         let for_change = |(change, planned): (&Change, Option<Planned>)| {
             let summary = planned.map(without_examples);
             let organization_wide = change.affected_places(facts).contains(&Place::Organization);
@@ -202,13 +202,13 @@ impl Evidence {
     }
 
     /// Records the environment name and the labels of an environment or a cluster.
-    pub fn set_attributes(&mut self, place: Place, directory: &Directory) {
-        let names = directory.environment_names(&place.target(directory));
+    pub fn set_attributes(&mut self, place: Place, resources: &Resources) {
+        let names = resources.environment_names(&place.target(resources));
         self.changes.push(StateChange::Attributes {
             place,
             environment_name: names.own.map(str::to_owned),
             counts_as: names.counts_as.map(str::to_owned),
-            labels: directory.labels(place).clone(),
+            labels: resources.labels(place).clone(),
         });
     }
 

@@ -9,7 +9,7 @@ use crate::event::PolicyRef;
 use crate::facts::Facts;
 use crate::ids::{ProjectId, ScheduleId, TemplateId};
 use crate::organization::action::Definition;
-use crate::organization::resources::{BoundSchedule, Directory, GateMode, Scope, Target};
+use crate::organization::resources::{BoundSchedule, ClusterGateMode, Resources, Scope, Target};
 use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicySet, Template};
 use crate::support::list::abridge;
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,7 @@ impl Uncovered {
 pub(super) struct LossJudge<'a> {
     before: &'a Facts,
     policies: &'a PolicySet,
-    directory: &'a Directory,
+    resources: &'a Resources,
     now: Timestamp,
     budget: SearchBudget,
     /// Whether the first policy, as it is afterwards, replaces the second, as it was before.
@@ -42,8 +42,8 @@ pub(super) struct LossJudge<'a> {
 }
 
 impl<'a> LossJudge<'a> {
-    pub fn new(before: &'a Facts, policies: &'a PolicySet, directory: &'a Directory, now: Timestamp) -> Self {
-        Self { before, policies, directory, now, budget: SearchBudget::default(), compared: BTreeMap::new() }
+    pub fn new(before: &'a Facts, policies: &'a PolicySet, resources: &'a Resources, now: Timestamp) -> Self {
+        Self { before, policies, resources, now, budget: SearchBudget::default(), compared: BTreeMap::new() }
     }
 
     /// Records what a step of `set` loses.
@@ -69,30 +69,30 @@ impl<'a> LossJudge<'a> {
             Change::SetGate { .. } if evidence.gate.as_deref().is_some_and(is_only_tuned) => Vec::new(),
             _ => {
                 let affected = ChangeSet::from(change.clone()).affected_targets(before).into_iter();
-                affected.filter(|target| before.directory.has_target(target)).collect()
+                affected.filter(|target| before.resources.has_target(target)).collect()
             }
         };
-        evidence.loss = Some(TargetNames::new(&targets, &before.directory));
+        evidence.loss = Some(TargetNames::new(&targets, &before.resources));
     }
 
     /// Returns the targets within these bindings at which nothing replaces the bound policy. Records the names and
     /// labels of bound environments, so that the report can tell when something does.
     fn losing_bindings(&mut self, bindings: impl Iterator<Item = &'a Binding>, evidence: &mut Evidence) -> Vec<Target> {
-        let (directory, mut losing) = (&self.before.directory, Vec::new());
+        let (resources, mut losing) = (&self.before.resources, Vec::new());
         for Binding { policy, place, .. } in bindings.filter(|binding| binding.mode == Mode::Enforce) {
             let Some(policy) = self.before.policies.policy(*policy) else { continue };
-            let within = targets_in(*place, directory).into_iter();
-            let matching = within.filter(|target| can_apply(&policy.template, target, directory));
+            let within = targets_in(*place, resources).into_iter();
+            let matching = within.filter(|target| can_apply(&policy.template, target, resources));
             losing.extend(matching.filter(|target| !self.is_replaced(policy, target)));
             if place.scope() == Scope::Environment {
-                evidence.set_attributes_with_host(*place, directory);
+                evidence.set_attributes_with_host(*place, resources);
             }
         }
         losing
     }
 
     fn is_replaced(&mut self, lost: &Policy, target: &Target) -> bool {
-        self.policies.enforced_at(target, self.directory).into_iter().any(|kept| {
+        self.policies.enforced_at(target, self.resources).into_iter().any(|kept| {
             *self.compared.entry((kept.id, lost.id)).or_insert_with(|| {
                 asks_as_much(&kept.template, &lost.template, Reach::MatchingTarget, self.before, self.now, &self.budget)
             })
@@ -101,36 +101,36 @@ impl<'a> LossJudge<'a> {
 
     /// Returns the targets at which no schedule blocks as much after `set` as this one did before.
     fn losing_schedule(&self, id: ScheduleId, set: &ChangeSet) -> Vec<Target> {
-        let Facts { directory, policies, .. } = self.before;
-        let Some(lost) = directory.schedule(id) else { return Vec::new() };
-        let rules = ScheduleRules::new(lost, directory);
-        let mut kept = schedules_after(set, directory);
-        kept.retain(|_, bound| ScheduleRules::new(bound, directory).blocks_as_much(&rules, self.now));
+        let Facts { resources, policies, .. } = self.before;
+        let Some(lost) = resources.schedule(id) else { return Vec::new() };
+        let rules = ScheduleRules::new(lost, resources);
+        let mut kept = schedules_after(set, resources);
+        kept.retain(|_, bound| ScheduleRules::new(bound, resources).blocks_as_much(&rules, self.now));
         // Only the schedule itself can stand in where a policy names it.
         let naming = Vec::from_iter(policies.applying_during(&lost.schedule.name).filter(|_| !kept.contains_key(&id)));
         let is_losing = |target: &Target| {
-            let blocks = |bound: &BoundSchedule| bound.mode_at(&[*target], directory) == Some(Mode::Enforce);
+            let blocks = |bound: &BoundSchedule| bound.mode_at(&[*target], resources) == Some(Mode::Enforce);
             (blocks(lost) && !kept.values().any(|bound| blocks(bound)))
-                || naming.iter().any(|policy| policies.enforced_at(target, directory).contains(policy))
+                || naming.iter().any(|policy| policies.enforced_at(target, resources).contains(policy))
         };
-        targets_in(Place::Organization, directory).into_iter().filter(is_losing).collect()
+        targets_in(Place::Organization, resources).into_iter().filter(is_losing).collect()
     }
 }
 
 /// Exceptions take nothing away from a gate that doesn't enforce.
 fn is_only_tuned(GateChange { before, after, .. }: &GateChange) -> bool {
-    before.mode != GateMode::Enforce && after.mode >= before.mode
+    before.mode != ClusterGateMode::Enforce && after.mode >= before.mode
 }
 
 /// Whether requests at the target can meet the policy. Those for a cluster never meet one for deployments.
-fn can_apply(template: &Template, target: &Target, directory: &Directory) -> bool {
+fn can_apply(template: &Template, target: &Target, resources: &Resources) -> bool {
     let is_for_clusters = |one: &Definition| one.targets.contains(&Scope::Cluster) && template.protects(one.action);
-    template.conditions.matches_target(target, directory)
-        && (target.environment.is_some() || directory.actions().all().any(is_for_clusters))
+    template.conditions.matches_target(target, resources)
+        && (target.environment.is_some() || resources.actions().all().any(is_for_clusters))
 }
 
-fn schedules_after<'a>(set: &'a ChangeSet, directory: &'a Directory) -> BTreeMap<ScheduleId, &'a BoundSchedule> {
-    let mut all = BTreeMap::from_iter(directory.schedules().iter().map(|bound| (bound.id, bound)));
+fn schedules_after<'a>(set: &'a ChangeSet, resources: &'a Resources) -> BTreeMap<ScheduleId, &'a BoundSchedule> {
+    let mut all = BTreeMap::from_iter(resources.schedules().iter().map(|bound| (bound.id, bound)));
     for change in &set.changes {
         match change {
             Change::SaveSchedule { next } => _ = all.insert(next.id, next),
@@ -143,11 +143,11 @@ fn schedules_after<'a>(set: &'a ChangeSet, directory: &'a Directory) -> BTreeMap
 
 impl Evidence {
     /// Returns the new name and labels of an environment or a cluster, and the policies that its change takes away.
-    pub fn for_resource_change(place: Place, before: &Facts, after: &Directory, now: Timestamp) -> Self {
+    pub fn for_resource_change(place: Place, before: &Facts, after: &Resources, now: Timestamp) -> Self {
         let mut evidence = Self::default();
         let mut judge = LossJudge::new(before, &before.policies, after, now);
         let (mut described, mut losing) = (BTreeSet::from([place]), Vec::new());
-        for (policy, target) in before.policies.uncovered(&before.directory, after) {
+        for (policy, target) in before.policies.uncovered(&before.resources, after) {
             let place = target.narrowest_place();
             // The others combine a cluster with a project or an environment that doesn't run there.
             if target == place.target(after) {
@@ -158,28 +158,28 @@ impl Evidence {
         }
         described.into_iter().for_each(|place| evidence.set_attributes_with_host(place, after));
         if !evidence.uncovered.is_empty() {
-            evidence.loss = Some(TargetNames::new(&losing, &before.directory));
+            evidence.loss = Some(TargetNames::new(&losing, &before.resources));
         }
         evidence
     }
 
     /// Records the bindings that end with a project. A new project of the same name wouldn't have them.
     pub fn delete_project(&mut self, id: ProjectId, before: &Facts, now: Timestamp) {
-        let is_ended = |binding: &&Binding| binding.place.target(&before.directory).project == Some(id);
+        let is_ended = |binding: &&Binding| binding.place.target(&before.resources).project == Some(id);
         let ended = || before.policies.bindings.iter().filter(is_ended);
         let mut after = PolicySet::clone(&before.policies);
         after.bindings.retain(|binding| !is_ended(&binding));
         self.remove_bindings(ended());
-        let losing = LossJudge::new(before, &after, &before.directory, now).losing_bindings(ended(), self);
-        self.loss = Some(TargetNames::new(&losing, &before.directory));
+        let losing = LossJudge::new(before, &after, &before.resources, now).losing_bindings(ended(), self);
+        self.loss = Some(TargetNames::new(&losing, &before.resources));
     }
 
     /// An environment also has the labels of its cluster.
-    fn set_attributes_with_host(&mut self, place: Place, directory: &Directory) {
-        self.set_attributes(place, directory);
-        let host = directory.cluster_of(&place.target(directory)).map(Place::Cluster);
+    fn set_attributes_with_host(&mut self, place: Place, resources: &Resources) {
+        self.set_attributes(place, resources);
+        let host = resources.cluster_of(&place.target(resources)).map(Place::Cluster);
         if let Some(host) = host.filter(|host| !self.has_attributes(*host)) {
-            self.set_attributes(host, directory);
+            self.set_attributes(host, resources);
         }
     }
 

@@ -6,7 +6,7 @@ use crate::facts::Facts;
 use crate::ids::{MemberId, OrgRoleId, OrganizationId, Ref, TeamId, TemplateId};
 use crate::organization::action::Action;
 use crate::organization::people::Roster;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::production::{hosted_production, is_production};
 use crate::policy::{Approval, Place, Policy};
 use crate::request::{Outcome, Request, targets};
@@ -58,11 +58,11 @@ impl Evidence {
     pub fn for_outcome(outcome: &Outcome, facts: &Facts) -> Vec<Self> {
         let (request, digest) = (&outcome.request, Some(outcome.request.digest));
         let scope = || Some(request.access_scope()).filter(|scope| facts.roster.is_restricted(scope));
-        let for_event = |event: &Event| match event.happening.kind() {
+        let for_event = |event: &Event| match event.detail.kind() {
             EventKind::RequestOpened => {
                 let scope = scope().filter(|_| request.needs_grant() && request.session.is_none());
                 let origin = outcome.origin().cloned().map(Box::new);
-                let rolls_back_to = request.lineage.rolls_back_to;
+                let rolls_back_to = request.verified_run.rolls_back_to;
                 Self {
                     request: Some(Opening::new(request, facts)),
                     origin,
@@ -76,7 +76,7 @@ impl Evidence {
                 let quorums =
                     request.enforced().map(|matched| RecordedQuorum::new(&matched.policy, request, &facts.roster));
                 let evidence = Self { digest, quorums: Some(quorums.collect()), scope: scope(), ..Self::default() };
-                if event.happening.kind() != EventKind::RequestClaimed {
+                if event.detail.kind() != EventKind::RequestClaimed {
                     return evidence;
                 }
                 let credentials = outcome.credentials().cloned().map(Box::new);
@@ -91,25 +91,25 @@ impl Evidence {
 }
 
 impl Opening {
-    pub(super) fn new(request: &Request, Facts { directory, roster, .. }: &Facts) -> Self {
+    pub(super) fn new(request: &Request, Facts { resources, roster, .. }: &Facts) -> Self {
         let (mut projects, mut clusters) = (Vec::new(), Vec::new());
-        for place in request.places(directory) {
+        for place in request.places(resources) {
             match place {
-                Place::Project(id) => projects.push(Ref::new(id.0, place.name(directory))),
-                Place::Cluster(id) => clusters.push(Ref::new(id.0, place.name(directory))),
+                Place::Project(id) => projects.push(Ref::new(id.0, place.name(resources))),
+                Place::Cluster(id) => clusters.push(Ref::new(id.0, place.name(resources))),
                 Place::Organization | Place::Environment(_) => {}
             }
         }
-        let mut environments = environment_names(request, directory);
+        let mut environments = environment_names(request, resources);
         for target in targets(request.target, &request.touches) {
-            environments.extend(hosted_production(&target, directory).into_iter().map(str::to_owned));
+            environments.extend(hosted_production(&target, resources).into_iter().map(str::to_owned));
         }
         // A report for production must show the deletion of a project that had it.
         if let (Action::ProjectDelete, Some(project)) = (request.action, request.target.project) {
             // Old previews would bloat the event.
-            let all = directory.environments_ever_in(project);
-            let own = all.filter(|one| directory.has_target(one) || is_production(one, directory));
-            let names = own.flat_map(|one| directory.environment_names(&one).all());
+            let all = resources.environments_ever_in(project);
+            let own = all.filter(|one| resources.has_target(one) || is_production(one, resources));
+            let names = own.flat_map(|one| resources.environment_names(&one).all());
             environments.extend(names.map(str::to_owned));
         }
         Self {
@@ -139,9 +139,9 @@ impl RecordedQuorum {
 }
 
 /// Returns the names that a policy's `environments` condition compares for this request.
-pub fn environment_names(request: &Request, directory: &Directory) -> BTreeSet<String> {
+pub fn environment_names(request: &Request, resources: &Resources) -> BTreeSet<String> {
     let all = targets(request.target, &request.touches);
-    all.iter().flat_map(|target| directory.environment_names(target).all()).map(str::to_owned).collect()
+    all.iter().flat_map(|target| resources.environment_names(target).all()).map(str::to_owned).collect()
 }
 
 /// Returns the ID under which requests for an environment name are indexed, like those for a resource. Databases hold

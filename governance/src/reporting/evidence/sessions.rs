@@ -2,7 +2,7 @@
 
 use super::Evidence;
 use super::targets::{TargetNames, targets_in};
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::support::sessions::{Grant, StatedPeriod};
 use serde::{Deserialize, Serialize};
 
@@ -18,12 +18,12 @@ impl Evidence {
         Self { adds_to_session: true, ..Self::default() }
     }
 
-    pub fn for_recorded_session(period: StatedPeriod, grant: &Grant, directory: &Directory) -> Self {
+    pub fn for_recorded_session(period: StatedPeriod, grant: &Grant, resources: &Resources) -> Self {
         let places = grant
             .scope
             .iter()
-            .flat_map(|place| targets_in(*place, directory).into_iter().chain([place.target(directory)]));
-        let targets = TargetNames::new(&Vec::from_iter(places), directory);
+            .flat_map(|place| targets_in(*place, resources).into_iter().chain([place.target(resources)]));
+        let targets = TargetNames::new(&Vec::from_iter(places), resources);
         Self { recorded_later: Some(Box::new(RecordedLater { period, targets })), ..Self::default() }
     }
 }

@@ -6,7 +6,7 @@ use crate::authoring::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::facts::Facts;
 use crate::ids::{ClusterId, ScheduleId};
 use crate::organization::action::Action;
-use crate::organization::resources::{BoundSchedule, Directory, GateSettings, Place, Scope, Target};
+use crate::organization::resources::{BoundSchedule, ClusterGateSettings, Place, Resources, Scope, Target};
 use crate::policy::Mode;
 use crate::timing::schedule::{Schedule, Window};
 use crate::timing::zone::Tz;
@@ -17,8 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 #[serde(rename_all = "camelCase")]
 pub(crate) struct GateChange {
     pub cluster: ClusterId,
-    pub before: GateSettings,
-    pub after: GateSettings,
+    pub before: ClusterGateSettings,
+    pub after: ClusterGateSettings,
     /// Both sides of each namespace's move, and the target of the namespaces that aren't mapped.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub targets: Vec<ProtectedTarget>,
@@ -50,18 +50,18 @@ pub(crate) struct ScheduleRules {
 }
 
 impl GateChange {
-    pub(super) fn new(cluster: ClusterId, after: &GateSettings, facts: &Facts, now: Timestamp) -> Self {
-        let directory = &facts.directory;
-        let [mut before, mut after] = [directory.gate(cluster).cloned().unwrap_or_default(), after.clone()];
+    pub(super) fn new(cluster: ClusterId, after: &ClusterGateSettings, facts: &Facts, now: Timestamp) -> Self {
+        let resources = &facts.resources;
+        let [mut before, mut after] = [resources.gate(cluster).cloned().unwrap_or_default(), after.clone()];
         // A deleted environment stays mapped until the next change, but protects nothing.
         for settings in [&mut before, &mut after] {
-            settings.namespaces.retain(|_, id| directory.environment(*id).is_some());
+            settings.namespaces.retain(|_, id| resources.environment(*id).is_some());
         }
         let sides = |name: &String| [before.namespaces.get(name).copied(), after.namespaces.get(name).copied(), None];
         let environments = BTreeSet::from_iter(changed_keys(&before.namespaces, &after.namespaces).flat_map(sides));
         let targets = Vec::from_iter(environments.into_iter().map(|id| ProtectedTarget::new(cluster, id, facts, now)));
         let protects = |bound: &&BoundSchedule| targets.iter().any(|one| one.has(&Safeguard::Schedule(bound.id)));
-        let schedules = directory.schedules().iter().filter(protects);
+        let schedules = resources.schedules().iter().filter(protects);
         let schedule_ends = schedules.filter_map(|bound| Some((bound.id, bound.schedule.last_end()?))).collect();
         Self { cluster, before, after, targets, schedule_ends }
     }
@@ -70,13 +70,13 @@ impl GateChange {
 impl ScheduleChange {
     /// `next` is `None` if the schedule is archived.
     pub(super) fn new(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Self {
-        let directory = &facts.directory;
-        let current = directory.schedule(id);
+        let resources = &facts.resources;
+        let current = resources.schedule(id);
         let [before, after] =
-            [current, next].map(|one| one.map(|one| ScheduleRules::new(one, directory)).unwrap_or_default());
-        let is_enforced = |one: &Target| next.and_then(|next| next.mode_at(&[*one], directory)) == Some(Mode::Enforce);
+            [current, next].map(|one| one.map(|one| ScheduleRules::new(one, resources)).unwrap_or_default());
+        let is_enforced = |one: &Target| next.and_then(|next| next.mode_at(&[*one], resources)) == Some(Mode::Enforce);
         let is_everywhere = after.targets.contains(&Target::ORGANIZATION);
-        let environments = directory.environments().map(Target::for_environment);
+        let environments = resources.environments().map(Target::for_environment);
         let is_named = |bound: &BoundSchedule| facts.policies.applying_during(&bound.schedule.name).next().is_some();
         let environments = environments.filter(|one| !is_everywhere && is_enforced(one)).collect();
         Self { id, before, after, environments, named_by_policy: current.is_some_and(is_named) }
@@ -84,15 +84,15 @@ impl ScheduleChange {
 }
 
 impl ScheduleRules {
-    pub(super) fn new(bound: &BoundSchedule, directory: &Directory) -> Self {
+    pub(super) fn new(bound: &BoundSchedule, resources: &Resources) -> Self {
         let schedule = &bound.schedule;
-        let covered = directory.actions().all().filter(|one| schedule.covers(one.action, one.blocked_by_freeze));
-        let enforced = bound.live_bindings(directory).into_iter().filter(|binding| binding.mode == Mode::Enforce);
+        let covered = resources.actions().all().filter(|one| schedule.covers(one.action, one.blocked_by_freeze));
+        let enforced = bound.live_bindings(resources).into_iter().filter(|binding| binding.mode == Mode::Enforce);
         Self {
             timezone: schedule.timezone,
             windows: schedule.windows.iter().map(Window::without_name).collect(),
             actions: covered.map(|one| one.action).collect(),
-            targets: enforced.flat_map(|binding| bound_targets(binding.place, bound, directory)).collect(),
+            targets: enforced.flat_map(|binding| bound_targets(binding.place, bound, resources)).collect(),
         }
     }
 
@@ -112,12 +112,12 @@ impl ScheduleRules {
 }
 
 /// A limited binding stands for the environments and clusters that it covers now.
-fn bound_targets(place: Place, bound: &BoundSchedule, directory: &Directory) -> Vec<Target> {
+fn bound_targets(place: Place, bound: &BoundSchedule, resources: &Resources) -> Vec<Target> {
     let limit = &bound.environments;
     if place != Place::Organization || limit.is_empty() {
-        return vec![place.target(directory)];
+        return vec![place.target(resources)];
     }
-    let places = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, directory));
-    let targets = places.map(|place| place.target(directory));
-    targets.filter(|target| directory.environment_names(target).find_in(limit).is_some()).collect()
+    let places = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, resources));
+    let targets = places.map(|place| place.target(resources));
+    targets.filter(|target| resources.environment_names(target).find_in(limit).is_some()).collect()
 }

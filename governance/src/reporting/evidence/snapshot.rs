@@ -58,7 +58,7 @@ impl QuorumSnapshot {
             duplicates: people.filter_map(|id| Some((id, roster.duplicate_of(id)?))).collect(),
             teams: teams.filter_map(|id| Some((*id, roster.team(*id)?.name.clone()))).collect(),
             roles: roles.filter_map(|id| roster.role(*id)).map(role).collect(),
-            places: bindings.map(|binding| (binding.place, binding.place.name(&facts.directory))).collect(),
+            places: bindings.map(|binding| (binding.place, binding.place.name(&facts.resources))).collect(),
             zone: facts.settings.timezone,
             insiders: insiders.clone(),
         }

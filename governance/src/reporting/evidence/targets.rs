@@ -1,7 +1,7 @@
 //! The targets that an event concerns, by which the report selects it.
 
 use crate::ids::Ref;
-use crate::organization::resources::{Directory, Place, Scope, Target};
+use crate::organization::resources::{Place, Resources, Scope, Target};
 use crate::policy::production::{hosted_production, is_production, names_production};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -19,15 +19,15 @@ pub(crate) struct TargetNames {
 }
 
 impl TargetNames {
-    pub(super) fn new(targets: &[Target], directory: &Directory) -> Self {
-        let named = |id, place: Place| Ref::new(id, place.name(directory));
+    pub(super) fn new(targets: &[Target], resources: &Resources) -> Self {
+        let named = |id, place: Place| Ref::new(id, place.name(resources));
         let projects = BTreeSet::from_iter(targets.iter().filter_map(|target| target.project));
-        let clusters = BTreeSet::from_iter(targets.iter().filter_map(|target| directory.cluster_of(target)));
-        let names = targets.iter().flat_map(|target| directory.environment_names(target).all());
-        let hosted = targets.iter().flat_map(|target| hosted_production(target, directory));
-        let production = targets.iter().filter(|target| is_production(target, directory));
+        let clusters = BTreeSet::from_iter(targets.iter().filter_map(|target| resources.cluster_of(target)));
+        let names = targets.iter().flat_map(|target| resources.environment_names(target).all());
+        let hosted = targets.iter().flat_map(|target| hosted_production(target, resources));
+        let production = targets.iter().filter(|target| is_production(target, resources));
         Self {
-            production: production.map(|target| target.narrowest_place().name(directory)).collect(),
+            production: production.map(|target| target.narrowest_place().name(resources)).collect(),
             projects: projects.into_iter().map(|id| named(id.0, Place::Project(id))).collect(),
             environments: names.chain(hosted).map(str::to_owned).collect(),
             clusters: clusters.into_iter().map(|id| named(id.0, Place::Cluster(id))).collect(),
@@ -44,10 +44,10 @@ impl TargetNames {
 }
 
 /// Returns the environments and clusters within a resource.
-pub(super) fn targets_in(place: Place, directory: &Directory) -> Vec<Target> {
+pub(super) fn targets_in(place: Place, resources: &Resources) -> Vec<Target> {
     if place.scope() == Scope::Environment {
-        return vec![place.target(directory)];
+        return vec![place.target(resources)];
     }
-    let all = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, directory));
-    all.map(|one| one.target(directory)).filter(|target| place.contains_target(target, directory)).collect()
+    let all = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, resources));
+    all.map(|one| one.target(resources)).filter(|target| place.contains_target(target, resources)).collect()
 }

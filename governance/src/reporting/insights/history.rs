@@ -1,7 +1,7 @@
 //! Derives how a request's wait for approval ended from the request's events.
 
 use crate::Timestamp;
-use crate::event::{EventKind, Happening};
+use crate::event::{EventDetail, EventKind};
 use crate::gate::Gate;
 use crate::ids::{MemberId, ProjectId, TemplateId};
 use crate::support::state::{Basis, Verdict};
@@ -26,7 +26,7 @@ pub struct HistoryEvent {
     pub at: Timestamp,
     pub by: Option<MemberId>,
     pub project: Option<ProjectId>,
-    pub happening: Happening,
+    pub detail: EventDetail,
 }
 
 /// The way in which a wait for approval ended.
@@ -78,8 +78,8 @@ impl FinishedWait {
     /// waited for people because no policy required approval or break-glass skipped it.
     pub fn from_events(history: &[HistoryEvent]) -> Option<Self> {
         let mut events = history.iter();
-        let (opened, policies, triggered_by) = events.find_map(|event| match &event.happening {
-            Happening::RequestOpened { gate: Gate::Pending, policies, triggered_by, .. } => {
+        let (opened, policies, triggered_by) = events.find_map(|event| match &event.detail {
+            EventDetail::RequestOpened { gate: Gate::Pending, policies, triggered_by, .. } => {
                 Some((event, policies, triggered_by))
             }
             _ => None,
@@ -90,22 +90,22 @@ impl FinishedWait {
         let mut first_review = None;
         let mut reviews = BTreeMap::new();
         for event in events {
-            let end = match &event.happening {
-                Happening::RequestReviewed { verdict, .. } => {
+            let end = match &event.detail {
+                EventDetail::RequestReviewed { verdict, .. } => {
                     first_review = first_review.or(Some(since(event.at)));
                     reviews.extend(event.by.map(|by| (by, (*verdict, since(event.at)))));
                     continue;
                 }
-                Happening::ReviewRetracted => {
+                EventDetail::ReviewRetracted => {
                     reviews.retain(|by, _| Some(*by) != event.by);
                     continue;
                 }
-                Happening::RequestApproved { basis: Basis::Quorum } => WaitOutcome::Approved,
+                EventDetail::RequestApproved { basis: Basis::Quorum } => WaitOutcome::Approved,
                 // The request was approved without a quorum, so no reviewer decided it.
-                Happening::RequestApproved { .. } => return None,
-                Happening::RequestRejected => WaitOutcome::Rejected,
-                Happening::RequestCancelled { .. } => WaitOutcome::Cancelled,
-                Happening::RequestExpired { .. } => WaitOutcome::Expired,
+                EventDetail::RequestApproved { .. } => return None,
+                EventDetail::RequestRejected => WaitOutcome::Rejected,
+                EventDetail::RequestCancelled { .. } => WaitOutcome::Cancelled,
+                EventDetail::RequestExpired { .. } => WaitOutcome::Expired,
                 _ => continue,
             };
             return Some(Self {

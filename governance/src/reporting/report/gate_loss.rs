@@ -4,15 +4,15 @@ use super::namespaces::{Move, NamespaceTargets};
 use crate::Timestamp;
 use crate::authoring::changes::cluster_gate::{Loosening, loosenings};
 use crate::ids::{ClusterId, MemberId, TemplateId};
-use crate::organization::resources::{GateMode, GateSettings};
+use crate::organization::resources::{ClusterGateMode, ClusterGateSettings};
 use crate::reporting::evidence::GateChange;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug, PartialEq)]
 pub(super) struct GateLoss {
     pub cluster: ClusterId,
-    before: GateSettings,
-    current: GateSettings,
+    before: ClusterGateSettings,
+    current: ClusterGateSettings,
     /// The settings that the change loosened, and that aren't back yet.
     loosened: BTreeSet<Loosening>,
     /// The settings that earlier changes had left loosened. `before` is no standard for them.
@@ -27,7 +27,7 @@ impl GateLoss {
         let (cluster, mut before, after) = (change.cluster, change.before.clone(), change.after.clone());
         let lowered = open.iter().find(|loss| loss.loosened.contains(&Loosening::Mode));
         // Exceptions take nothing away from a gate that didn't enforce yet.
-        let was_enforcing = lowered.map_or(before.mode, |loss| loss.before.mode) == GateMode::Enforce;
+        let was_enforcing = lowered.map_or(before.mode, |loss| loss.before.mode) == ClusterGateMode::Enforce;
         before.mode = before.mode.max(after.mode);
         let mut loosened = loosenings(&before, &after);
         loosened.retain(|setting| was_enforcing || *setting == Loosening::Mode);
@@ -117,7 +117,7 @@ impl GateLoss {
         self.is_undone() && self.moves.is_empty()
     }
 
-    fn lost_in(&self, settings: &GateSettings) -> BTreeSet<Loosening> {
+    fn lost_in(&self, settings: &ClusterGateSettings) -> BTreeSet<Loosening> {
         loosenings(&self.before, settings)
     }
 }
@@ -131,19 +131,19 @@ mod tests {
     use proptest::prelude::*;
     use proptest::sample::select;
 
-    fn settings() -> impl Strategy<Value = GateSettings> {
-        let mode = select(vec![GateMode::Off, GateMode::Observe, GateMode::Enforce]);
+    fn settings() -> impl Strategy<Value = ClusterGateSettings> {
+        let mode = select(vec![ClusterGateMode::Off, ClusterGateMode::Observe, ClusterGateMode::Enforce]);
         let environment = select(vec![Some(PRODUCTION), Some(PRODUCTION), Some(STAGING), None]);
         let member = select(vec![None, None, Some(ANA), Some(BO)]);
         let flags = [prop::bool::weighted(0.3), prop::bool::weighted(0.5)];
         (mode, environment, member, flags).prop_map(|(mode, environment, member, [is_trusted, require_token])| {
-            GateSettings {
+            ClusterGateSettings {
                 mode,
                 namespaces: environment.into_iter().map(|id| ("shop".into(), id)).collect(),
                 users: member.into_iter().map(|id| ("bob".into(), id)).collect(),
                 trusted_users: is_trusted.then(|| "eve".into()).into_iter().collect(),
                 require_token,
-                ..GateSettings::default()
+                ..ClusterGateSettings::default()
             }
         })
     }
@@ -162,10 +162,10 @@ mod tests {
         #[test]
         fn loss_is_open_exactly_while_less_is_enforced_than_before(saves in prop::collection::vec(settings(), 40)) {
             let namespaces = [("shop".into(), PRODUCTION)].into();
-            let mut strictest = GateSettings { mode: GateMode::Enforce, namespaces, ..GateSettings::default() };
+            let mut strictest = ClusterGateSettings { mode: ClusterGateMode::Enforce, namespaces, ..ClusterGateSettings::default() };
             let (mut before, mut open, mut known) = (strictest.clone(), Vec::new(), NamespaceTargets::default());
             for after in saves {
-                strictest.require_token |= after.require_token && after.mode == GateMode::Enforce;
+                strictest.require_token |= after.require_token && after.mode == ClusterGateMode::Enforce;
                 let change = GateChange { cluster: EU_1, before, after, targets: targets(), schedule_ends: BTreeMap::new() };
                 let moves = known.read_moves(&change, |_| Default::default());
                 let loss = GateLoss::read(&change, moves, open.iter_mut().collect());

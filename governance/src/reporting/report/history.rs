@@ -5,7 +5,7 @@ use super::removals::Removals;
 use super::setup::Setup;
 use crate::Timestamp;
 use crate::audit::SealedEntry;
-use crate::event::{DelegationRef, Happening};
+use crate::event::{DelegationRef, EventDetail};
 use crate::ids::{BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::organization::action::Action;
 use crate::organization::grants::{AccessByResource, AccessScope};
@@ -145,12 +145,12 @@ impl History {
     }
 
     /// Reads the rights that an event gives. Those before the first enforced binding don't count.
-    pub fn read_rights(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence) {
+    pub fn read_rights(&mut self, entry: &SealedEntry, detail: &EventDetail, evidence: &Evidence) {
         if !self.has_enforced {
             return;
         }
         self.removals.read(entry, evidence);
-        for given in evidence.given_rights(happening.kind(), entry.actor, entry.sequence, entry.at) {
+        for given in evidence.given_rights(detail.kind(), entry.actor, entry.sequence, entry.at) {
             if matches!(given.right, Right::Invitation { .. }) {
                 for right in memberships(&evidence.changes) {
                     self.quiet_rights.insert(self.rights.len());
@@ -181,15 +181,15 @@ impl History {
     }
 
     /// Reads what all releases have recorded.
-    pub fn read(&mut self, entry: &SealedEntry, happening: &Happening) {
+    pub fn read(&mut self, entry: &SealedEntry, detail: &EventDetail) {
         self.now = self.now.max(entry.at);
         self.has_older_events |= self.since.is_none();
-        self.places.read(entry, happening.kind());
-        self.setup.read(entry, happening.kind());
+        self.places.read(entry, detail.kind());
+        self.setup.read(entry, detail.kind());
         self.is_stale |=
-            self.is_upgrading() && CHANGE_KINDS.contains(&happening.kind()) && entry.detail.get(FIELD).is_none();
-        match (happening, entry.session.and_then(|id| self.sessions.get_mut(&id))) {
-            (Happening::BreakGlassStarted { reason, actions, until, .. }, None) => {
+            self.is_upgrading() && CHANGE_KINDS.contains(&detail.kind()) && entry.detail.get(FIELD).is_none();
+        match (detail, entry.session.and_then(|id| self.sessions.get_mut(&id))) {
+            (EventDetail::BreakGlassStarted { reason, actions, until, .. }, None) => {
                 let session = Session {
                     holder: entry.actor,
                     actions: actions.clone(),
@@ -203,22 +203,22 @@ impl History {
                 };
                 self.sessions.extend(entry.session.map(|id| (id, session)));
             }
-            (Happening::BreakGlassRevoked { .. } | Happening::BreakGlassExpired { .. }, Some(session)) => {
+            (EventDetail::BreakGlassRevoked { .. } | EventDetail::BreakGlassExpired { .. }, Some(session)) => {
                 session.until = None
             }
-            (Happening::BreakGlassReviewed { justified, .. }, Some(session)) => {
+            (EventDetail::BreakGlassReviewed { justified, .. }, Some(session)) => {
                 (session.reviewer, session.justified) = (entry.actor, Some(*justified));
                 session.reviewed_at = Some(entry.at);
             }
-            (Happening::BreakGlassReviewOverdue { .. }, Some(session)) => {
+            (EventDetail::BreakGlassReviewOverdue { .. }, Some(session)) => {
                 _ = session.overdue_at.get_or_insert(entry.at)
             }
-            (Happening::DelegationCreated { delegation }, _) => self.delegations.push(delegation.clone()),
-            (Happening::DelegationEnded { delegation, .. }, _) => {
+            (EventDetail::DelegationCreated { delegation }, _) => self.delegations.push(delegation.clone()),
+            (EventDetail::DelegationEnded { delegation, .. }, _) => {
                 let key = |one: &DelegationRef| (one.delegator.id, one.delegate.id, one.first_day);
                 self.delegations.retain(|other| key(other) != key(delegation));
             }
-            (Happening::MemberJoined, _) if self.since.is_none() => {
+            (EventDetail::MemberJoined, _) if self.since.is_none() => {
                 if let Some((id, name)) = entry.actor.zip(entry.subject.strip_prefix("member ")) {
                     name.clone_into(&mut self.member(id).name);
                 }

@@ -43,7 +43,7 @@ pub use selection::Selection;
 pub use verdict::ReportStatus;
 
 use crate::audit::{ExportStream, Fault, Header, SealedEntry, UnreadableExport};
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::RequestId;
 use crate::organization::action::Actions;
 use crate::policy::PolicyBody;
@@ -131,7 +131,7 @@ impl ReportStream {
             self.log;
         protection.mark_renamed(&policy_names.possibly_renamed);
         let problem = match &verified {
-            Err(fault) => Some(t!(report.broken, fault = fault.says)),
+            Err(fault) => Some(t!(report.broken, fault = fault.description)),
             Ok(summary) if summary.shown < summary.last => {
                 Some(t!(report.incomplete, count = summary.last - summary.shown))
             }
@@ -178,15 +178,15 @@ impl ReportStream {
 
 impl LogState {
     /// Gives an event without evidence its changes of bindings, and replaces provisional IDs once they're known.
-    fn identify_policies(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &mut Evidence) {
-        if matches!(happening, Happening::PolicyCreated { .. }) {
+    fn identify_policies(&mut self, entry: &SealedEntry, detail: &EventDetail, evidence: &mut Evidence) {
+        if matches!(detail, EventDetail::PolicyCreated { .. }) {
             self.policy_names.release(entry);
         }
         if entry.detail.get(evidence::FIELD).is_none()
-            && let Some(policy) = self.policy_names.identify(entry, happening)
+            && let Some(policy) = self.policy_names.identify(entry, detail)
         {
-            evidence.changes = older_changes(policy, entry, happening, &self.history);
-            if matches!(happening, Happening::PolicyChanged { .. }) {
+            evidence.changes = older_changes(policy, entry, detail, &self.history);
+            if matches!(detail, EventDetail::PolicyChanged { .. }) {
                 self.protection.read_older_version(policy, &self.history);
             }
         }
@@ -200,8 +200,8 @@ impl LogState {
         self.events += 1;
         let evidence = entry.detail.get(evidence::FIELD).map_or_else(|| Ok(Evidence::default()), Evidence::deserialize);
         // A later release can add kinds of events.
-        let happening = entry.kind.parse().ok().map(|kind| Happening::from_detail(kind, &entry.detail)).transpose();
-        let (Ok(mut evidence), Ok(happening)) = (evidence, happening) else {
+        let detail = entry.kind.parse().ok().map(|kind| EventDetail::from_detail(kind, &entry.detail)).transpose();
+        let (Ok(mut evidence), Ok(detail)) = (evidence, detail) else {
             self.malformed.get_or_insert(entry.sequence);
             return;
         };
@@ -216,20 +216,20 @@ impl LogState {
         if evidence.organization_wide {
             self.requests.mark_organization_wide(entry);
         }
-        if let Some(happening) = &happening {
-            self.identify_policies(entry, happening, &mut evidence);
-            self.protection.read(entry, happening, &evidence, &self.history, || self.requests.subject_of(entry));
-            self.history.read_rights(entry, happening, &evidence);
+        if let Some(detail) = &detail {
+            self.identify_policies(entry, detail, &mut evidence);
+            self.protection.read(entry, detail, &evidence, &self.history, || self.requests.subject_of(entry));
+            self.history.read_rights(entry, detail, &evidence);
         }
         evidence.changes.drain(..).for_each(|change| self.history.apply(change, entry.at));
         self.protection.update_gates(entry, &self.history);
-        if let Some(happening) = &happening {
-            self.history.read(entry, happening);
-            self.protection.update_policies(entry, happening, &evidence, &self.history);
-            self.recorded.extend(RecordedSession::read(entry, happening, &evidence));
-            self.requests.read(entry, happening, evidence, &self.history, &self.selection);
+        if let Some(detail) = &detail {
+            self.history.read(entry, detail);
+            self.protection.update_policies(entry, detail, &evidence, &self.history);
+            self.recorded.extend(RecordedSession::read(entry, detail, &evidence));
+            self.requests.read(entry, detail, evidence, &self.history, &self.selection);
         }
-        if let Some(Happening::BreakGlassStarted { number, actions, .. }) = happening
+        if let Some(EventDetail::BreakGlassStarted { number, actions, .. }) = detail
             && let Some(session) = entry.session.and_then(|id| self.history.sessions.get_mut(&id))
         {
             if self.requests.is_starting_session(number, entry.actor) && entry.actor == session.holder {

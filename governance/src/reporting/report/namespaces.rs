@@ -34,11 +34,11 @@ use crate::audit::SealedEntry;
 use crate::authoring::analysis::Change;
 use crate::authoring::changes::cluster_gate::changed_keys;
 use crate::authoring::changes::safeguards::{ProtectedTarget, Safeguard};
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::{ClusterId, EnvironmentId, ScheduleId, TemplateId};
 use crate::organization::grants::Resource;
 use crate::organization::labels::EffectiveLabels;
-use crate::organization::resources::{EnvironmentNames, GateSettings, Place, Target};
+use crate::organization::resources::{ClusterGateSettings, EnvironmentNames, Place, Target};
 use crate::policy::Template;
 use crate::policy::labels::accepts;
 use crate::reporting::erasure::ALIAS_PREFIX;
@@ -83,7 +83,7 @@ pub(super) struct Move {
 
 impl NamespaceTargets {
     /// Reads an event, and returns whether it can change what protects a namespace.
-    pub fn read(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence) -> bool {
+    pub fn read(&mut self, entry: &SealedEntry, detail: &EventDetail, evidence: &Evidence) -> bool {
         for change in &evidence.changes {
             match change {
                 StateChange::Policy { id, .. } => _ = self.changed_policies.insert(*id),
@@ -119,8 +119,8 @@ impl NamespaceTargets {
                 None => self.schedule_ends.remove(&change.id),
             };
         }
-        let is_frozen = matches!(happening, Happening::EnvironmentFrozen { .. });
-        let changes_freeze = is_frozen || matches!(happening, Happening::EnvironmentUnfrozen);
+        let is_frozen = matches!(detail, EventDetail::EnvironmentFrozen { .. });
+        let changes_freeze = is_frozen || matches!(detail, EventDetail::EnvironmentUnfrozen);
         if changes_freeze && let Some(id) = entry.target.and_then(|target| target.environment) {
             let is_here = |one: &ProtectedTarget| one.target.environment == Some(id);
             self.set(&Safeguard::Freeze, |one| if is_here(one) { is_frozen } else { one.has(&Safeguard::Freeze) });
@@ -197,8 +197,8 @@ impl NamespaceTargets {
         &self,
         cluster: ClusterId,
         namespace: &str,
-        before: &GateSettings,
-        current: &GateSettings,
+        before: &ClusterGateSettings,
+        current: &ClusterGateSettings,
     ) -> Option<(&ProtectedTarget, &ProtectedTarget)> {
         let at = |environment: Option<&EnvironmentId>| self.targets.get(&(Some(cluster), environment.copied()));
         let former = at(before.namespaces.get(namespace))?;

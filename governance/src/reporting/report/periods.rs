@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::audit::SealedEntry;
 use crate::authoring::analysis::Change;
 use crate::authoring::policy_file::Planned;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::RequestId;
 use crate::reporting::evidence::{Evidence, Uncovered};
 use serde::Serialize;
@@ -43,11 +43,11 @@ impl WeakerPeriod {
     /// Starts a period. `request` is the subject of the request that made the change, if there is one.
     pub(super) fn new(
         entry: &SealedEntry,
-        happening: &Happening,
+        detail: &EventDetail,
         evidence: &Evidence,
         request: Option<&Subject>,
     ) -> Self {
-        let mut in_words = format!("{}: {}", entry.subject, happening.sentence());
+        let mut in_words = format!("{}: {}", entry.subject, detail.sentence());
         if !evidence.uncovered.is_empty() {
             in_words = Uncovered::add_to(&in_words, &evidence.uncovered);
         }
@@ -57,7 +57,7 @@ impl WeakerPeriod {
             from: entry.at,
             until: None,
             change: summary.map_or_else(|| in_words.clone(), Planned::line),
-            by: happening.system_actor_name(),
+            by: detail.system_actor_name(),
             uncertain: false,
             headline: summary.map_or(in_words, Planned::headline),
             subject: Arc::new(Subject::for_loss(entry, evidence, request)),

@@ -17,7 +17,7 @@ use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::organization::action::{Actions, CustomAction};
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::{Place, Policy, Scope, Template};
 use crate::reporting::evidence::Uncovered;
 use std::collections::BTreeMap;
@@ -67,9 +67,9 @@ impl Replacements {
         history.enforced_policies().filter_map(|id| history.current_policy(id)).filter(applies).any(|kept| {
             *self.0.entry(((kept.id, kept.version), lost.version, reach)).or_insert_with(|| {
                 let roster = history.roster(history.members.keys().copied(), &[old, kept]);
-                let directory = Directory::default().with_actions(named_actions([&old.template, &kept.template]));
+                let resources = Resources::default().with_actions(named_actions([&old.template, &kept.template]));
                 let (facts, budget) =
-                    (Facts { roster, directory, ..Facts::default() }, SearchBudget::new(MAX_COMPARISON_STEPS));
+                    (Facts { roster, resources, ..Facts::default() }, SearchBudget::new(MAX_COMPARISON_STEPS));
                 asks_as_much(&kept.template, &old.template, reach, &facts, now, &budget)
             })
         })

@@ -2,7 +2,7 @@
 
 use super::history::History;
 use crate::audit::SealedEntry;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::TemplateId;
 use crate::policy::{Binding, Mode};
 use crate::reporting::evidence::{StateChange, parse_definition};
@@ -28,9 +28,9 @@ impl PolicyNames {
     }
 
     /// Returns the policy that an event without evidence is about.
-    pub fn identify(&mut self, entry: &SealedEntry, happening: &Happening) -> Option<TemplateId> {
+    pub fn identify(&mut self, entry: &SealedEntry, detail: &EventDetail) -> Option<TemplateId> {
         let name = policy_name(entry)?;
-        if matches!(happening, Happening::PolicyChanged { .. }) && !self.ids.contains_key(name) {
+        if matches!(detail, EventDetail::PolicyChanged { .. }) && !self.ids.contains_key(name) {
             self.possibly_renamed.extend(self.ids.values().filter(|id| self.provisional.contains(id)));
         }
         let id = self.ids.entry(name.to_owned()).or_insert_with(|| {
@@ -64,18 +64,18 @@ impl PolicyNames {
 pub(super) fn older_changes(
     policy: TemplateId,
     entry: &SealedEntry,
-    happening: &Happening,
+    detail: &EventDetail,
     history: &History,
 ) -> Vec<StateChange> {
     let binding = |place, mode| Binding { id: Uuid::nil().into(), policy, place, mode };
     let removal = |place| StateChange::BindingRemoved(binding(place, Mode::Enforce));
     let place = entry.target.unwrap_or_default().narrowest_place();
-    match happening {
-        Happening::BindingCreated { mode, .. } | Happening::BindingChanged { mode, .. } => {
+    match detail {
+        EventDetail::BindingCreated { mode, .. } | EventDetail::BindingChanged { mode, .. } => {
             vec![StateChange::Binding(binding(place, *mode))]
         }
-        Happening::BindingRemoved { .. } => vec![removal(place)],
-        Happening::PolicyArchived => {
+        EventDetail::BindingRemoved { .. } => vec![removal(place)],
+        EventDetail::PolicyArchived => {
             history.enforced_places(policy).map(removal).chain([StateChange::PolicyArchived { id: policy }]).collect()
         }
         _ => Vec::new(),

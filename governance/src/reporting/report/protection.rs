@@ -39,10 +39,10 @@ use crate::authoring::analysis::{Change, compare_within};
 use crate::authoring::changes::safeguards::{ProtectedTarget, Safeguard};
 use crate::authoring::policy_file::Planned;
 use crate::evaluation::SearchBudget;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId, ScheduleId, TemplateId};
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::policy::{Binding, Mode, Place, Template};
 use crate::reporting::evidence::{Evidence, GateChange, ScheduleChange, StateChange, parse_definition};
 use std::cell::LazyCell;
@@ -124,7 +124,7 @@ impl Protection {
     pub fn read(
         &mut self,
         entry: &SealedEntry,
-        happening: &Happening,
+        detail: &EventDetail,
         evidence: &Evidence,
         before: &History,
         request: impl Fn() -> Option<Arc<Subject>>,
@@ -132,7 +132,7 @@ impl Protection {
         let was_enforced = |one: &Binding| before.enforced_places(one.policy).any(|place| place == one.place);
         self.end_schedules(entry.at);
         let mut losses = Vec::new();
-        self.affects_gates = self.namespace_targets.read(entry, happening, evidence) || evidence.gate.is_some();
+        self.affects_gates = self.namespace_targets.read(entry, detail, evidence) || evidence.gate.is_some();
         for change in &evidence.changes {
             self.affects_policies |=
                 matches!(change, StateChange::Binding(_) | StateChange::Policy { .. } | StateChange::Attributes { .. });
@@ -148,7 +148,7 @@ impl Protection {
                 _ => {}
             }
         }
-        self.read_removal(entry, happening, evidence, before);
+        self.read_removal(entry, detail, evidence, before);
         losses.extend(evidence.gate.as_ref().and_then(|change| self.read_gate(entry, change, before)));
         losses.extend(
             evidence.schedule.as_ref().and_then(|change| self.read_schedule(entry, change, evidence.weakens())),
@@ -158,14 +158,14 @@ impl Protection {
             losses.push((evidence.uncovered.iter().map(LostPolicy::from_uncovered).collect(), Loss::Final));
         }
         // All bindings of an archived policy or a deleted project are one loss.
-        if matches!(happening, Happening::PolicyArchived | Happening::ProjectDeleted) && !losses.is_empty() {
+        if matches!(detail, EventDetail::PolicyArchived | EventDetail::ProjectDeleted) && !losses.is_empty() {
             losses = vec![(losses.into_iter().flat_map(|(policies, _)| policies).collect(), Loss::Final)];
         }
         for (lost_policies, loss) in losses {
             self.affects_policies = true;
             let is_gate = matches!(loss, Loss::Gate(_));
             let unrated = |summary: &Planned| Planned { effect: None, ..summary.clone() }.line();
-            let mut period = WeakerPeriod::new(entry, happening, evidence, request().as_deref());
+            let mut period = WeakerPeriod::new(entry, detail, evidence, request().as_deref());
             // A policy that is edited while it's unbound has no targets, except those that it was taken from.
             if let (Loss::Rules(id, _), None) = (&loss, entry.request)
                 && let Some(lifted) = self.lifted(*id).map(|(_, one)| &one.subject).max_by_key(|one| one.is_production)
@@ -199,7 +199,7 @@ impl Protection {
     pub fn update_policies(
         &mut self,
         entry: &SealedEntry,
-        happening: &Happening,
+        detail: &EventDetail,
         evidence: &Evidence,
         history: &History,
     ) {
@@ -221,7 +221,7 @@ impl Protection {
                 tracked.is_listed = false;
             }
             // Nothing is left to protect, and a project that takes its name is another one.
-            if is_new && matches!(happening, Happening::ProjectDeleted) {
+            if is_new && matches!(detail, EventDetail::ProjectDeleted) {
                 tracked.period.until = Some(entry.at);
             }
         }
@@ -311,27 +311,27 @@ impl Protection {
     }
 
     /// Reads the removal of a resource, an action or a member, which leaves nothing of theirs to restore.
-    fn read_removal(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence, history: &History) {
+    fn read_removal(&mut self, entry: &SealedEntry, detail: &EventDetail, evidence: &Evidence, history: &History) {
         let Target { project, environment, cluster } = entry.target.unwrap_or_default();
-        match happening {
-            Happening::ProjectDeleted => {
+        match detail {
+            EventDetail::ProjectDeleted => {
                 self.remove_targets(entry, history, |one| project.is_some() && one.project == project)
             }
-            Happening::EnvironmentDeleted => {
+            EventDetail::EnvironmentDeleted => {
                 self.remove_targets(entry, history, |one| environment.is_some() && one.environment == environment);
             }
-            Happening::ClusterDeleted => {
+            EventDetail::ClusterDeleted => {
                 self.remove_targets(entry, history, |one| {
                     cluster.is_some() && *one == Target { cluster, ..Target::ORGANIZATION }
                 });
             }
-            Happening::ActionArchived => {
+            EventDetail::ActionArchived => {
                 let Some(action) = entry.subject.strip_prefix("action ").and_then(|key| key.parse().ok()) else {
                     return;
                 };
                 self.schedule_losses().for_each(|(period, loss)| period.until = loss.remove_action(action, entry.at));
             }
-            Happening::MemberErased { .. } => {
+            EventDetail::MemberErased { .. } => {
                 let Some(StateChange::Member { id, .. }) = evidence.changes.first() else { return };
                 self.gate_losses().for_each(|loss| loss.remove_member(*id));
             }
@@ -379,8 +379,8 @@ impl Protection {
         let old = before.current_policy(id).filter(|old| !has_same_rules(&old.template, new))?;
         let roster = before.roster(before.members.keys().copied(), &[old]);
         let compare = |old: &Template| {
-            let directory = Directory::default().with_actions(named_actions([old, new]));
-            let facts = Facts { roster: roster.clone(), directory, ..Facts::default() };
+            let resources = Resources::default().with_actions(named_actions([old, new]));
+            let facts = Facts { roster: roster.clone(), resources, ..Facts::default() };
             compare_within(old, new, &[], &facts, entry.at, &SearchBudget::new(MAX_COMPARISON_STEPS))
         };
         // The server gives no verdict on a policy that is enforced nowhere.

@@ -3,7 +3,7 @@
 use super::selection::{Selection, Subject};
 use crate::Timestamp;
 use crate::audit::SealedEntry;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::BreakGlassSessionId;
 use crate::organization::action::Action;
 use crate::reporting::evidence::Evidence;
@@ -23,9 +23,9 @@ pub(super) struct RecordedSession {
 }
 
 impl RecordedSession {
-    pub fn read(entry: &SealedEntry, happening: &Happening, evidence: &Evidence) -> Option<Self> {
+    pub fn read(entry: &SealedEntry, detail: &EventDetail, evidence: &Evidence) -> Option<Self> {
         let recorded = evidence.recorded_later.as_ref()?;
-        let Happening::BreakGlassStarted { actions, scope, .. } = happening else { return None };
+        let EventDetail::BreakGlassStarted { actions, scope, .. } = detail else { return None };
         Some(Self {
             id: entry.session?,
             event: entry.sequence,

@@ -3,7 +3,7 @@
 
 use crate::audit::SealedEntry;
 use crate::delivery::pipelines::ReleaseSource;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::{EnvironmentId, MemberId, RequestId};
 use crate::policy::Approval;
 use crate::reporting::evidence::Evidence;
@@ -51,18 +51,18 @@ impl Release {
 }
 
 impl Rejections {
-    pub fn read(&mut self, id: RequestId, entry: &SealedEntry, happening: &Happening, evidence: &Evidence) {
-        match happening {
-            Happening::RequestOpened { .. } => {
+    pub fn read(&mut self, id: RequestId, entry: &SealedEntry, detail: &EventDetail, evidence: &Evidence) {
+        match detail {
+            EventDetail::RequestOpened { .. } => {
                 self.unfinished.extend(Release::from_opening(entry, evidence).map(|release| (id, release)));
             }
-            Happening::RequestReviewed { verdict: Verdict::Reject, .. } => {
+            EventDetail::RequestReviewed { verdict: Verdict::Reject, .. } => {
                 if let Some(Release { number, requester, environment, source }) = self.unfinished.remove(&id) {
                     let rejection = Rejection { number, requester, rejected_by: entry.actor, source };
                     self.remembered.entry(environment).or_default().push(rejection);
                 }
             }
-            Happening::RequestSucceeded { .. } => {
+            EventDetail::RequestSucceeded { .. } => {
                 if let Some(release) = self.unfinished.remove(&id)
                     && let Some(remembered) = self.remembered.get_mut(&release.environment)
                 {
@@ -73,7 +73,9 @@ impl Rejections {
                     *remembered = std::mem::take(remembered).into_iter().filter_map(remains).collect();
                 }
             }
-            Happening::RequestFailed { .. } | Happening::RequestCancelled { .. } | Happening::RequestExpired { .. } => {
+            EventDetail::RequestFailed { .. }
+            | EventDetail::RequestCancelled { .. }
+            | EventDetail::RequestExpired { .. } => {
                 self.unfinished.remove(&id);
             }
             _ => {}

@@ -8,7 +8,7 @@ use super::rows::RequestDetails;
 use super::selection::{Selection, Subject, Subjects};
 use crate::Timestamp;
 use crate::audit::SealedEntry;
-use crate::event::{EventKind, Happening, PolicyRef};
+use crate::event::{EventDetail, EventKind, PolicyRef};
 use crate::gate::CLUSTER_ACTIONS;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::organization::action::{Action, Executor};
@@ -99,7 +99,7 @@ impl Requests {
     pub fn read(
         &mut self,
         entry: &SealedEntry,
-        happening: &Happening,
+        detail: &EventDetail,
         evidence: Evidence,
         history: &History,
         selection: &Selection,
@@ -111,10 +111,10 @@ impl Requests {
             let subject = self.subjects.share(Subject::new(entry, evidence.request.as_ref()));
             self.all.push(TrackedRequest::new(id, entry, subject, &evidence, history));
         }
-        self.rejections.read(id, entry, happening, &evidence);
+        self.rejections.read(id, entry, detail, &evidence);
         let request = &mut self.all[position];
         let needs_evidence = matches!(
-            happening.kind(),
+            detail.kind(),
             EventKind::RequestOpened
                 | EventKind::RequestApproved
                 | EventKind::RequestClaimed
@@ -122,21 +122,21 @@ impl Requests {
         );
         let lacks_facts = history.is_stale || (history.is_upgrading() && evidence.is_empty());
         request.is_checkable &= !(needs_evidence && lacks_facts);
-        let mut problems = Vec::from_iter(request.check_order(happening, is_new).map(str::to_owned));
-        match (happening, request.open.as_deref_mut()) {
-            (Happening::RequestOpened { policies, triggered_by, .. }, _) if is_new => {
-                request.details = RequestDetails::new(happening, &evidence);
+        let mut problems = Vec::from_iter(request.check_order(detail, is_new).map(str::to_owned));
+        match (detail, request.open.as_deref_mut()) {
+            (EventDetail::RequestOpened { policies, triggered_by, .. }, _) if is_new => {
+                request.details = RequestDetails::new(detail, &evidence);
                 let starter = triggered_by.as_ref().and_then(|starter| starter.id);
                 problems.extend(request.start(entry, starter, policies, &evidence, history));
             }
-            (Happening::RequestApproved { .. } | Happening::RequestClaimed { .. }, Some(open)) => {
+            (EventDetail::RequestApproved { .. } | EventDetail::RequestClaimed { .. }, Some(open)) => {
                 let QuorumCheck { basis, approvers, has_other_approver, problems: found } =
                     if request.is_checkable { open.check(entry, &evidence, history) } else { open.describe(entry) };
                 let policies = open.policies.iter().chain(open.let_through.iter().flat_map(|(_, further)| further));
                 let requirements = policies.clone().filter_map(|one| history.requirements.get(&(one.id, one.version)));
                 request.requirements = Some(self.policies.share(requirements.cloned().collect()));
                 request.policies = Some(self.policies.share(policies.map(describe_policy).collect()));
-                if happening.kind() == EventKind::RequestApproved && !request.subject.is_outside_production {
+                if detail.kind() == EventKind::RequestApproved && !request.subject.is_outside_production {
                     request.arranged = open.find_arranged(entry, &evidence, &approvers, history);
                 }
                 request.has_other_approver = has_other_approver;
@@ -148,20 +148,20 @@ impl Requests {
                 problems.extend(found);
             }
             // After the claim, this names the policies that began to apply since the opening.
-            (Happening::BreakGlassBypassed { policies, .. }, None) => {
+            (EventDetail::BreakGlassBypassed { policies, .. }, None) => {
                 let earlier = request.policies.as_deref().into_iter().flatten().cloned();
                 request.policies =
                     Some(self.policies.share(earlier.chain(policies.iter().map(describe_policy)).collect()));
             }
             (_, Some(open)) => {
                 problems.extend(
-                    open.follow(entry, happening, &evidence, history).into_iter().filter(|_| request.is_checkable),
+                    open.follow(entry, detail, &evidence, history).into_iter().filter(|_| request.is_checkable),
                 );
             }
             (_, None) => {}
         }
-        request.advance(entry, happening);
-        request.note_change(entry, happening);
+        request.advance(entry, detail);
+        request.note_change(entry, detail);
         request.has_problem_in_period |= !problems.is_empty() && selection.contains(entry.at);
         // A long log then needs memory only for the texts of the period.
         if request.ran_at.is_some() && !request.is_in_period(selection) {
@@ -292,37 +292,37 @@ impl TrackedRequest {
     }
 
     /// Returns the problem if the request's state doesn't allow this event. That needs no evidence.
-    fn check_order(&self, happening: &Happening, is_new: bool) -> Option<&'static str> {
-        match happening {
-            Happening::RequestOpened { .. } => (!is_new).then_some(t!(report.opened_twice)),
+    fn check_order(&self, detail: &EventDetail, is_new: bool) -> Option<&'static str> {
+        match detail {
+            EventDetail::RequestOpened { .. } => (!is_new).then_some(t!(report.opened_twice)),
             _ if is_new => Some(t!(report.never_opened)),
-            Happening::RequestApproved { .. } if self.open.is_none() => Some(t!(report.approved_after_end)),
-            Happening::RequestClaimed { .. } if self.ran_at.is_some() => Some(t!(report.claimed_twice)),
-            Happening::RequestClaimed { .. } if self.state != StateName::Approved => {
+            EventDetail::RequestApproved { .. } if self.open.is_none() => Some(t!(report.approved_after_end)),
+            EventDetail::RequestClaimed { .. } if self.ran_at.is_some() => Some(t!(report.claimed_twice)),
+            EventDetail::RequestClaimed { .. } if self.state != StateName::Approved => {
                 Some(t!(report.claimed_unapproved))
             }
-            Happening::RequestSucceeded { .. } | Happening::RequestFailed { .. } if self.ran_at.is_none() => {
+            EventDetail::RequestSucceeded { .. } | EventDetail::RequestFailed { .. } if self.ran_at.is_none() => {
                 Some(t!(report.never_claimed))
             }
-            Happening::RequestSucceeded { .. } | Happening::RequestFailed { .. }
+            EventDetail::RequestSucceeded { .. } | EventDetail::RequestFailed { .. }
                 if self.state != StateName::Executing =>
             {
                 Some(t!(report.ended_twice))
             }
-            Happening::BreakGlassBypassed { .. } => None,
-            _ if self.ran_at.is_some() && CHANGE_KINDS.contains(&happening.kind()) => {
+            EventDetail::BreakGlassBypassed { .. } => None,
+            _ if self.ran_at.is_some() && CHANGE_KINDS.contains(&detail.kind()) => {
                 let is_own_action =
                     self.subject.action.is_some_and(|action| action.executor() == Executor::Countersign);
                 (!is_own_action || self.state != StateName::Executing).then_some(t!(report.foreign_change))
             }
             // The other kinds record what Countersign changed when it ran the request.
-            _ => (self.ran_at.is_none() && !happening.kind().key().starts_with("request."))
+            _ => (self.ran_at.is_none() && !detail.kind().key().starts_with("request."))
                 .then_some(t!(report.never_claimed)),
         }
     }
 
-    fn note_change(&mut self, entry: &SealedEntry, happening: &Happening) {
-        let is_about_request = |prefix| happening.kind().key().starts_with(prefix);
+    fn note_change(&mut self, entry: &SealedEntry, detail: &EventDetail) {
+        let is_about_request = |prefix| detail.kind().key().starts_with(prefix);
         if self.subject.action != Some(Action::EnvironmentPolicyUpdate)
             || self.ran_at.is_none()
             || ["request.", "break_glass."].into_iter().any(is_about_request)
@@ -333,28 +333,30 @@ impl TrackedRequest {
             self.further_changes += 1;
             return;
         }
-        let mut sentence = happening.sentence();
+        let mut sentence = detail.sentence();
         // A schedule's event goes on to list its fields, which would fill the row.
-        if matches!(happening, Happening::ScheduleCreated { .. } | Happening::ScheduleChanged { .. }) {
+        if matches!(detail, EventDetail::ScheduleCreated { .. } | EventDetail::ScheduleChanged { .. }) {
             sentence.truncate(sentence.find(". ").unwrap_or(sentence.len()));
         }
         self.changes.push(format!("{}: {sentence}", entry.subject));
     }
 
-    fn advance(&mut self, entry: &SealedEntry, happening: &Happening) {
-        self.state = match happening {
-            Happening::RequestReopened { .. } => StateName::Pending,
-            Happening::RequestReviewed { verdict: Verdict::Reject, .. } => StateName::Rejected,
-            _ => happening.kind().resulting_state().unwrap_or(self.state),
+    fn advance(&mut self, entry: &SealedEntry, detail: &EventDetail) {
+        self.state = match detail {
+            EventDetail::RequestReopened { .. } => StateName::Pending,
+            EventDetail::RequestReviewed { verdict: Verdict::Reject, .. } => StateName::Rejected,
+            _ => detail.kind().resulting_state().unwrap_or(self.state),
         };
-        match happening {
-            Happening::RequestApproved { .. } => self.approved_at = Some(entry.at),
-            Happening::RequestClaimed { .. } => _ = self.ran_at.get_or_insert(entry.at),
-            Happening::RequestReopened { .. } if self.ran_at.is_none() => (self.approved_at, self.basis) = (None, None),
+        match detail {
+            EventDetail::RequestApproved { .. } => self.approved_at = Some(entry.at),
+            EventDetail::RequestClaimed { .. } => _ = self.ran_at.get_or_insert(entry.at),
+            EventDetail::RequestReopened { .. } if self.ran_at.is_none() => {
+                (self.approved_at, self.basis) = (None, None)
+            }
             _ => {}
         }
-        if happening.kind() == EventKind::RequestFailed {
-            self.has_failed = !(happening.ends_access() && names_access(&self.subject.target));
+        if detail.kind() == EventKind::RequestFailed {
+            self.has_failed = !(detail.ends_access() && names_access(&self.subject.target));
         }
         if let Some(issued) = &mut self.details.credentials
             && issued.review.is_for_person()
@@ -373,12 +375,15 @@ impl OpenRequest {
     fn follow(
         &mut self,
         entry: &SealedEntry,
-        happening: &Happening,
+        detail: &EventDetail,
         evidence: &Evidence,
         history: &History,
     ) -> Vec<String> {
-        match (happening, entry.actor) {
-            (Happening::RequestReviewed { verdict: Verdict::Approve, on_behalf_of, confirmed, via, .. }, Some(by)) => {
+        match (detail, entry.actor) {
+            (
+                EventDetail::RequestReviewed { verdict: Verdict::Approve, on_behalf_of, confirmed, via, .. },
+                Some(by),
+            ) => {
                 let approval = Approval { by, of: on_behalf_of.as_ref().map_or(by, |member| member.id) };
                 self.withdraw(by);
                 self.approvals.push(GivenApproval {
@@ -398,14 +403,14 @@ impl OpenRequest {
                     )];
                 }
             }
-            (Happening::BreakGlassBypassed { policies, .. }, Some(by))
+            (EventDetail::BreakGlassBypassed { policies, .. }, Some(by))
                 if evidence.let_through_for.is_some() && entry.token.is_none() =>
             {
                 let is_further = |policy: &&PolicyRef| self.policies.iter().all(|own| own.id != policy.id);
                 self.let_through = Some((by, policies.iter().filter(is_further).cloned().collect()));
             }
-            (Happening::ReviewRetracted, Some(by)) => self.withdraw(by),
-            (Happening::RequestReevaluated { policies, dropped, unconfirmed }, _) => {
+            (EventDetail::ReviewRetracted, Some(by)) => self.withdraw(by),
+            (EventDetail::RequestReevaluated { policies, dropped, unconfirmed }, _) => {
                 unconfirmed.iter().for_each(|member| self.withdraw(member.id));
                 // The event also lists policies in test mode.
                 let is_enforced = |policy: &&PolicyRef| match &evidence.quorums {

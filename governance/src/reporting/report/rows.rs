@@ -6,7 +6,7 @@ use super::requests::TrackedRequest;
 use super::selection::Subject;
 use crate::Timestamp;
 use crate::delivery::credentials::IssuedCredentials;
-use crate::event::Happening;
+use crate::event::EventDetail;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::organization::action::Action;
 use crate::payloads::payload::Digest;
@@ -103,8 +103,8 @@ impl RequestDetails {
         self.credentials.as_deref().filter(|issued| issued.review.is_for_person())
     }
 
-    pub fn new(opening: &Happening, evidence: &Evidence) -> Self {
-        let Happening::RequestOpened { reason, options, observed, .. } = opening else { return Self::default() };
+    pub fn new(opening: &EventDetail, evidence: &Evidence) -> Self {
+        let EventDetail::RequestOpened { reason, options, observed, .. } = opening else { return Self::default() };
         let reason = match reason.char_indices().nth(MAX_REASON_CHARS) {
             Some((end, _)) => format!("{}…", &reason[..end]),
             None => reason.clone(),

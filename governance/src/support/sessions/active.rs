@@ -10,7 +10,7 @@ use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::organization::action::Action;
 use crate::organization::actor::Actor;
 use crate::organization::people::{Permission, Roster};
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 
 /// An organization's break-glass sessions whose end isn't recorded yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl Sessions {
         by: &Actor,
         action: Action,
         targets: &[Target],
-        directory: &Directory,
+        resources: &Resources,
         roster: &Roster,
         now: Timestamp,
     ) -> Option<&Session> {
@@ -72,7 +72,7 @@ impl Sessions {
             session.holder == *id
                 && covers_token(session)
                 && is_holder_authorized(session, roster)
-                && session.grant.covers(action, targets, directory)
+                && session.grant.covers(action, targets, resources)
         })
     }
 }

@@ -14,7 +14,7 @@ pub use stated::StatedPeriod;
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
 use crate::organization::action::Action;
-use crate::organization::resources::{Directory, Place, Target};
+use crate::organization::resources::{Place, Resources, Target};
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -34,15 +34,15 @@ pub struct Grant {
 
 impl Grant {
     /// Returns whether the grant covers the action at all of these targets.
-    pub fn covers(&self, action: Action, targets: &[Target], directory: &Directory) -> bool {
+    pub fn covers(&self, action: Action, targets: &[Target], resources: &Resources) -> bool {
         let is_in_scope =
-            |target: &Target| Place::for_target(target, directory).any(|place| self.scope.contains(&place));
+            |target: &Target| Place::for_target(target, resources).any(|place| self.scope.contains(&place));
         self.actions.contains(&action) && !targets.is_empty() && targets.iter().all(is_in_scope)
     }
 
     /// Lists the covered resources, such as "api / production, eu-1".
-    pub fn describe_scope(&self, directory: &Directory) -> String {
-        self.scope.iter().map(|place| place.name(directory)).collect::<Vec<_>>().join(", ")
+    pub fn describe_scope(&self, resources: &Resources) -> String {
+        self.scope.iter().map(|place| place.name(resources)).collect::<Vec<_>>().join(", ")
     }
 }
 

@@ -11,7 +11,7 @@ use crate::break_glass::{
 use crate::facts::Facts;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, TokenId};
 use crate::organization::action::Action;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::payloads::payload::Payload;
 use crate::policy::{Place, Scope};
 use crate::request::{BypassRecord, Request};
@@ -39,7 +39,7 @@ impl SessionView {
     /// Builds the view that `viewer` sees at `now`. `base_url` has no trailing slash.
     pub fn new(parts: SessionParts<'_>, facts: &Facts, viewer: MemberId, base_url: &str, now: Timestamp) -> Self {
         let SessionParts { session, review, tokens, bypassed, skipped, recorded_later } = parts;
-        let Facts { settings, roster, directory, .. } = facts;
+        let Facts { settings, roster, resources, .. } = facts;
         let at = facts.sessions.effective_now(now);
         let owed = OwedReview::for_session(session, &settings.break_glass, at);
         let has_ended = owed.is_some();
@@ -55,8 +55,8 @@ impl SessionView {
             },
             reason: session.reason.clone(),
             actions: session.grant.actions.iter().copied().collect(),
-            scope: session.grant.scope.iter().map(|place| PlaceView::from_place(place, directory)).collect(),
-            scope_says: session.grant.describe_scope(directory),
+            scope: session.grant.scope.iter().map(|place| PlaceView::from_place(place, resources)).collect(),
+            scope_description: session.grant.describe_scope(resources),
             tokens,
             request: session.request,
             started_at: session.started_at,
@@ -114,7 +114,7 @@ impl BypassedView {
             step,
             at: bypassed.at,
             policies: bypassed.policies.clone(),
-            freezes: bypassed.freezes.clone(),
+            freezes: bypassed.skipped.clone(),
         };
         request.bypassed.iter().zip(steps).map(view).collect()
     }
@@ -164,14 +164,14 @@ impl ReviewView {
 
 impl PlaceView {
     /// Builds the view with the place's current name.
-    pub fn from_place(place: &Place, directory: &Directory) -> Self {
+    pub fn from_place(place: &Place, resources: &Resources) -> Self {
         let id = match *place {
             Place::Organization => None,
             Place::Project(ProjectId(id)) | Place::Cluster(ClusterId(id)) | Place::Environment(EnvironmentId(id)) => {
                 Some(id)
             }
         };
-        Self { level: place.scope(), id, name: place.name(directory) }
+        Self { level: place.scope(), id, name: place.name(resources) }
     }
 
     /// Returns the name with its kind, such as "environment api / production" or "the organization".
@@ -192,10 +192,10 @@ impl PlaceView {
 
 impl SessionPayload {
     /// Builds the payload for a new session, with the current names of the resources in its scope.
-    pub fn from_new_session(new_session: &NewSession, tokens: Vec<Ref>, directory: &Directory) -> Self {
+    pub fn from_new_session(new_session: &NewSession, tokens: Vec<Ref>, resources: &Resources) -> Self {
         Self {
             actions: new_session.grant.actions.iter().copied().collect(),
-            scope: new_session.grant.scope.iter().map(|place| PlaceView::from_place(place, directory)).collect(),
+            scope: new_session.grant.scope.iter().map(|place| PlaceView::from_place(place, resources)).collect(),
             minutes: new_session.length.num_minutes(),
             tokens,
             purpose: None,

@@ -1,7 +1,7 @@
 //! The scope of a break-glass session, as written in request bodies and files.
 
 use crate::authoring::policy_file::BindingEntry;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::Place;
 use crate::support::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
@@ -31,7 +31,7 @@ impl ScopeBody {
     /// Resolves the names to resources. Reports all unknown names at once, each with its list and index
     /// (`scope.environments[0]`). In error messages, `container` says where the names were looked up, such as "this
     /// document" or "this organization".
-    pub fn places(&self, directory: &Directory, container: &str) -> Result<BTreeSet<Place>, FieldErrors> {
+    pub fn places(&self, resources: &Resources, container: &str) -> Result<BTreeSet<Place>, FieldErrors> {
         let mut errors = FieldErrors::default();
         let mut places: BTreeSet<Place> = self.organization.then_some(Place::Organization).into_iter().collect();
         let project = |text: &String| BindingEntry { project: Some(text.clone()), ..BindingEntry::default() };
@@ -41,7 +41,7 @@ impl ScopeBody {
             .chain(self.environments.iter().map(environment).enumerate().map(|named| ("environments", named)))
             .chain(self.clusters.iter().map(cluster).enumerate().map(|named| ("clusters", named)));
         for (list, (number, entry)) in named {
-            match entry.place(directory, container) {
+            match entry.place(resources, container) {
                 Ok(place) => {
                     places.insert(place);
                 }

@@ -38,7 +38,8 @@ pub struct SessionView {
     pub actions: Vec<Action>,
     pub scope: Vec<PlaceView>,
     /// A description of the scope, with current names.
-    pub scope_says: String,
+    #[serde(rename = "scopeSays")]
+    pub scope_description: String,
     /// The holder's API tokens that the session also covers.
     pub tokens: Vec<Ref>,
     /// The request that started this session.

@@ -4,7 +4,7 @@ use super::{ClusterGateBody, is_within_limit, quote};
 use crate::facts::Facts;
 use crate::ids::{ClusterId, MemberId};
 use crate::organization::people::Roster;
-use crate::organization::resources::{GateMode, GateSettings};
+use crate::organization::resources::{ClusterGateMode, ClusterGateSettings};
 use crate::support::fields::FieldErrors;
 use crate::support::names;
 use serde::Deserialize;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = ClusterGateUpdate))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ClusterGateInput {
-    pub mode: Option<GateMode>,
+    pub mode: Option<ClusterGateMode>,
     /// The environment of each namespace, as `project/name` or by id.
     pub namespaces: Option<BTreeMap<String, String>>,
     /// The member or service account for each Kubernetes user, by email address, name or id. In a user, `*` matches any
@@ -62,7 +62,7 @@ impl From<ClusterGateBody> for ClusterGateInput {
 
 impl ClusterGateInput {
     /// Returns the settings of the cluster's gate after this change, or every invalid field.
-    pub fn apply_to(self, cluster: ClusterId, facts: &Facts) -> Result<GateSettings, FieldErrors> {
+    pub fn apply_to(self, cluster: ClusterId, facts: &Facts) -> Result<ClusterGateSettings, FieldErrors> {
         let body = ClusterGateBody {
             mode: self.mode,
             namespaces: self.namespaces,

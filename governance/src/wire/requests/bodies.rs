@@ -3,7 +3,7 @@
 use crate::facts::Facts;
 use crate::ids::{ClaimId, RequestId};
 use crate::organization::action::Action;
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::payloads::payload::{BoundInputs, Digest, ExactJson, Payload};
 use crate::request::{EmptyNames, Verdict};
 use crate::support::fields::{FieldErrors, optional_text};
@@ -117,38 +117,38 @@ impl TargetBody {
     }
 
     /// Resolves the names to a target, with an error for each part that doesn't exist. Empty strings count as absent.
-    pub fn resolve(&self, directory: &Directory) -> Result<Target, FieldErrors> {
+    pub fn resolve(&self, resources: &Resources) -> Result<Target, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
         let mut errors = FieldErrors::default();
         let mut target = Target::default();
         if let Some(text) = given(&self.project) {
-            target.project = directory.find_project(&text).map(|project| project.id);
+            target.project = resources.find_project(&text).map(|project| project.id);
             if target.project.is_none() {
-                errors.add("target.project", directory.project_lookup_error(&text));
+                errors.add("target.project", resources.project_lookup_error(&text));
             }
         }
         if let Some(text) = given(&self.environment) {
-            match directory.find_environment_or_path(target.project, &text) {
+            match resources.find_environment_or_path(target.project, &text) {
                 Some(environment) => {
                     target.environment = Some(environment.id);
                     target.project = Some(environment.project);
                 }
                 None if target.project.is_none() && errors.is_empty() && text.contains('/') => {
-                    errors.add("target.environment", directory.environment_path_lookup_error(&text));
+                    errors.add("target.environment", resources.environment_path_lookup_error(&text));
                 }
                 None if target.project.is_none() && errors.is_empty() => {
                     errors.add("target.project", t!(requests.project_required));
                 }
                 // The project is unknown, so its environments can't be looked up.
                 None if target.project.is_none() => {}
-                None => errors.add("target.environment", directory.environment_lookup_error(target.project, &text)),
+                None => errors.add("target.environment", resources.environment_lookup_error(target.project, &text)),
             }
         }
         if let Some(text) = given(&self.cluster) {
-            target.cluster = directory.find_cluster(&text).map(|cluster| cluster.id);
+            target.cluster = resources.find_cluster(&text).map(|cluster| cluster.id);
             if target.cluster.is_none() {
-                errors.add("target.cluster", directory.cluster_lookup_error(&text));
+                errors.add("target.cluster", resources.cluster_lookup_error(&text));
             }
         }
         errors.or(target)

@@ -10,7 +10,7 @@ use crate::evaluation::{ApproverPool, ApproverSuggestion};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::organization::people::{Roster, summarize_names};
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility, eligible};
 use crate::policy::{Approval, Policy, PolicyMatch, Scope};
 use crate::refusal::Violation;
@@ -133,7 +133,7 @@ impl RequestView {
             risk: request.definition.risk,
             target: TargetView {
                 name: request.target_name.clone(),
-                ..TargetView::from_target(&request.target, &facts.directory)
+                ..TargetView::from_target(&request.target, &facts.resources)
             },
             requester: Ref::new(request.requester.0, roster.member_name(request.requester)),
             opened_by: request.opened_for_requester_by().map(|id| Ref::new(id.0, roster.member_name(id))),
@@ -284,7 +284,7 @@ impl PayloadView {}
 impl FinishView {
     pub fn new(finish: &ApproverSuggestion, roster: &Roster) -> Self {
         Self {
-            says: finish.describe(),
+            description: finish.describe(),
             members: finish.members.iter().map(|id| Ref::new(id.0, roster.member_name(*id))).collect(),
             proven: finish.proven,
         }
@@ -312,7 +312,7 @@ impl PolicyProgress {
             bindings: matched
                 .bindings
                 .iter()
-                .map(|binding| BindingRef { level: binding.place.scope(), name: binding.place.name(&facts.directory) })
+                .map(|binding| BindingRef { level: binding.place.scope(), name: binding.place.name(&facts.resources) })
                 .collect(),
             satisfied: verdict.satisfied,
             stage: policy.template.stage,
@@ -326,7 +326,10 @@ impl PolicyProgress {
             needed,
             quorum: quorum.sentence(roster),
             conditions: policy.template.conditions.sentence(facts.settings.timezone),
-            applies_because: request.assessment.check(policy.template.conditions.changes).map(|finding| finding.says),
+            applies_because: request
+                .assessment
+                .check(policy.template.conditions.changes)
+                .map(|finding| finding.description),
             finding: verdict.finding,
             uncounted: uncounted_approvals(policy, request, &pool),
             eligible: Vec::new(),
@@ -439,14 +442,14 @@ fn uncounted_approvals(policy: &Policy, request: &Request, pool: &ApproverPool) 
 
 impl TargetView {
     /// Builds the view with the resources' current names.
-    pub fn from_target(target: &Target, directory: &Directory) -> Self {
-        let TargetBody { project, environment, cluster } = target_body(target, directory);
+    pub fn from_target(target: &Target, resources: &Resources) -> Self {
+        let TargetBody { project, environment, cluster } = target_body(target, resources);
         Self {
             project,
             environment,
             cluster,
-            name: directory.name(target),
-            resource: existing_resource(target, directory),
+            name: resources.name(target),
+            resource: existing_resource(target, resources),
         }
     }
 
@@ -460,11 +463,11 @@ impl TargetView {
 }
 
 /// Returns the target's most specific resource, if it still exists.
-fn existing_resource(target: &Target, directory: &Directory) -> Option<ResourceRef> {
+fn existing_resource(target: &Target, resources: &Resources) -> Option<ResourceRef> {
     let (kind, id) = match *target {
-        Target { environment: Some(id), .. } => (Scope::Environment, directory.environment(id)?.id.0),
-        Target { cluster: Some(id), .. } => (Scope::Cluster, directory.cluster(id)?.id.0),
-        Target { project, .. } => (Scope::Project, directory.project(project?)?.id.0),
+        Target { environment: Some(id), .. } => (Scope::Environment, resources.environment(id)?.id.0),
+        Target { cluster: Some(id), .. } => (Scope::Cluster, resources.cluster(id)?.id.0),
+        Target { project, .. } => (Scope::Project, resources.project(project?)?.id.0),
     };
     Some(ResourceRef { kind, id })
 }
@@ -475,11 +478,11 @@ pub fn request_url(base_url: &str, id: crate::ids::RequestId) -> String {
 }
 
 /// Converts a target to a request body that names resources by slug.
-pub fn target_body(target: &Target, directory: &Directory) -> TargetBody {
+pub fn target_body(target: &Target, resources: &Resources) -> TargetBody {
     TargetBody {
-        project: target.project.map(|id| directory.project(id).map_or(id.to_string(), |project| project.slug.clone())),
-        environment: target.environment.map(|id| directory.environment(id).map_or(id.to_string(), |e| e.name.clone())),
-        cluster: target.cluster.map(|id| directory.cluster(id).map_or(id.to_string(), |cluster| cluster.slug.clone())),
+        project: target.project.map(|id| resources.project(id).map_or(id.to_string(), |project| project.slug.clone())),
+        environment: target.environment.map(|id| resources.environment(id).map_or(id.to_string(), |e| e.name.clone())),
+        cluster: target.cluster.map(|id| resources.cluster(id).map_or(id.to_string(), |cluster| cluster.slug.clone())),
     }
 }
 

@@ -78,6 +78,6 @@ impl PolicyProgress {
     /// Returns the lines that say who approved at the time. An open request has none.
     pub fn history(&self) -> impl Iterator<Item = &str> {
         let lines = self.finding.because.iter().filter(|finding| finding.rule == Rule::Quorum);
-        lines.map(|finding| finding.says.as_str())
+        lines.map(|finding| finding.description.as_str())
     }
 }

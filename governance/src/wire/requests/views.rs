@@ -338,7 +338,8 @@ pub struct UncountedApproval {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FinishView {
     /// A description with alternatives, such as "Ana, one of SRE, and one tech-lead".
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// One possible group of members.
     pub members: Vec<Ref>,
     /// Whether the group is proven to be the smallest. `false` if there were too many combinations to check.

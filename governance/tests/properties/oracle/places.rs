@@ -13,7 +13,7 @@ pub fn places(target: &Target, facts: &Facts) -> Vec<Place> {
     if let Some(named) = target.cluster {
         places.push(Place::Cluster(named));
     } else if let Some(environment) = target.environment {
-        let hosting = facts.directory.environments().find(|e| e.id == environment).and_then(|e| e.cluster);
+        let hosting = facts.resources.environments().find(|e| e.id == environment).and_then(|e| e.cluster);
         places.extend(hosting.map(Place::Cluster));
     }
     places
@@ -22,16 +22,16 @@ pub fn places(target: &Target, facts: &Facts) -> Vec<Place> {
 /// Returns the environment name that conditions are compared with.
 fn environment_name(target: &Target, facts: &Facts) -> Option<String> {
     if let Some(id) = target.environment {
-        return facts.directory.environments().find(|e| e.id == id).map(|e| e.name.clone());
+        return facts.resources.environments().find(|e| e.id == id).map(|e| e.name.clone());
     }
     let cluster = target.cluster?;
-    facts.directory.clusters().find(|c| c.id == cluster)?.environment.clone()
+    facts.resources.clusters().find(|c| c.id == cluster)?.environment.clone()
 }
 
 /// Returns whether the target has every required label. An environment's label overrides its cluster's.
 fn has_required_labels(conditions: &Conditions, target: &Target, facts: &Facts) -> bool {
     let value_at = |place: Place, label_key: &str| {
-        let mut labels = facts.directory.labels(place).iter();
+        let mut labels = facts.resources.labels(place).iter();
         labels.find(|(key, _)| key.eq_ignore_ascii_case(label_key)).map(|(_, value)| value.as_str())
     };
     let cluster = places(target, facts).into_iter().find(|place| matches!(place, Place::Cluster(_)));
@@ -45,7 +45,7 @@ fn has_required_labels(conditions: &Conditions, target: &Target, facts: &Facts) 
 /// Returns the matching policies, each with the strictest mode among its bindings.
 pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) -> BTreeMap<TemplateId, Mode> {
     let environment = environment_name(target, facts);
-    let names = [environment.as_deref(), target.environment.and_then(|id| facts.directory.counts_as(id))];
+    let names = [environment.as_deref(), target.environment.and_then(|id| facts.resources.counts_as(id))];
     let mut found: BTreeMap<TemplateId, Mode> = BTreeMap::new();
     for place in places(target, facts) {
         for binding in facts.policies.bindings.iter().filter(|binding| binding.place == place) {
@@ -93,7 +93,7 @@ pub fn gate(facts: &Facts, action: Action, target: &Target, reason: &str, at: Ti
     }
     let freezable = matches!(action.key(), "release.deploy" | "promotion.execute" | "rollback.execute")
         || CLUSTER_ACTIONS.contains(&action.key());
-    let frozen = facts.directory.environments().any(|e| Some(e.id) == target.environment && e.freeze.is_some());
+    let frozen = facts.resources.environments().any(|e| Some(e.id) == target.environment && e.freeze.is_some());
     violations += usize::from(freezable && frozen);
     let gate = match (violations, enforced().count()) {
         (0, 0) => Gate::Allowed,

@@ -17,7 +17,7 @@ use governance::policy::{Conditions, Quorum};
 use governance::request::RequestInput;
 use governance::timing::zone::Tz;
 use governance::{
-    Action, Binding, Directory, Facts, Mode, OrgRole, Permission, Place, PolicySet, Roster, Settings, Target, Team,
+    Action, Binding, Facts, Mode, OrgRole, Permission, Place, PolicySet, Resources, Roster, Settings, Target, Team,
     Timestamp,
 };
 use proptest::collection::vec;
@@ -87,7 +87,7 @@ impl World {
             options: Default::default(),
             assessment: None,
             admission: None,
-            lineage: Default::default(),
+            verified_run: Default::default(),
             awaited_session: None,
         }
     }
@@ -132,7 +132,7 @@ pub fn any_roster() -> BoxedStrategy<Roster> {
         .boxed()
 }
 
-fn directory(frozen_mask: u8) -> Directory {
+fn resources(frozen_mask: u8) -> Resources {
     let freeze = |bit: u8, at| (frozen_mask & bit != 0).then(|| Freeze { at, by: MEMBERS[0], reason: String::new() });
     let at = Timestamp::UNIX_EPOCH;
     let environment = |i: usize, project, name: &str, cluster| Environment {
@@ -160,7 +160,7 @@ fn directory(frozen_mask: u8) -> Directory {
         labels: Default::default(),
         gate: None,
     };
-    Directory::new(
+    Resources::new(
         [project(0), project(1)],
         [
             environment(0, PROJECTS[0], "production", Some(CLUSTERS[0])),
@@ -198,7 +198,7 @@ fn any_action_and_target() -> impl Strategy<Value = (Action, Target)> {
     ];
     let actions = [Action::ReleaseDeploy, Action::RollbackExecute, Action::ManifestApply, Action::ClusterScale];
     (prop::sample::select(actions.to_vec()), prop::sample::select(targets.to_vec())).prop_map(|(action, target)| {
-        let suits = directory(0).check(action, &target).is_ok();
+        let suits = resources(0).check(action, &target).is_ok();
         (
             if suits {
                 action
@@ -229,7 +229,7 @@ pub fn any_world() -> BoxedStrategy<World> {
                 facts: Facts {
                     settings,
                     roster,
-                    directory: directory(frozen),
+                    resources: resources(frozen),
                     policies,
                     sessions: Sessions::default(),
                 },
@@ -278,11 +278,11 @@ pub fn with_changed_member(roster: &Roster, id: MemberId, change: impl FnOnce(&m
     Roster::new(members, roster.teams().cloned(), roster.roles().cloned())
 }
 
-pub fn with_freeze_toggled(directory: &Directory, id: EnvironmentId, at: Timestamp) -> Directory {
-    let mut environment = directory.environment(id).unwrap().clone();
+pub fn with_freeze_toggled(resources: &Resources, id: EnvironmentId, at: Timestamp) -> Resources {
+    let mut environment = resources.environment(id).unwrap().clone();
     environment.freeze = match environment.freeze {
         Some(_) => None,
         None => Some(Freeze { at, by: MEMBERS[0], reason: String::new() }),
     };
-    directory.clone().with_environment(environment)
+    resources.clone().with_environment(environment)
 }

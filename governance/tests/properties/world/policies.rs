@@ -33,7 +33,7 @@ pub fn any_conditions() -> BoxedStrategy<Conditions> {
         .boxed()
 }
 
-/// Builds label conditions from bit masks. Some differ in case from the labels in the directory.
+/// Builds label conditions from bit masks. Some differ in case from the labels of the resources.
 fn required_labels(tiers: u8, teams: u8) -> RequiredLabels {
     let labels = [("tier", pick(tiers, &["Critical", "standard"])), ("Team", pick(teams, &["payments"]))];
     let labels: BTreeMap<_, _> = labels.into_iter().filter(|(_, values)| !values.is_empty()).collect();

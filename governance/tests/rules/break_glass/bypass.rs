@@ -4,7 +4,7 @@ use super::{SESSION, deploy_session, facts_with_session, install_session, one_se
 use crate::rules::fixtures::{bind, custom_policy, event_kinds, freeze, org_facts, policy_needing, state, timestamp};
 use chrono::TimeDelta;
 use governance::break_glass::Sessions;
-use governance::event::{Actor, EventKind, Happening, PolicyRef};
+use governance::event::{Actor, EventDetail, EventKind, PolicyRef};
 use governance::policy::Policy;
 use governance::request::{Basis, BypassRecord, Outcome, RequestInput, State};
 use governance::samples::{BO, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, noon, policy, request_input};
@@ -29,7 +29,7 @@ fn bypassed_request_is_approved_without_reviews() {
     let request = &outcome.request;
     assert_eq!((request.gate, request.session), (Gate::Bypassed, Some(SESSION)));
     let gate = PolicyRef::from(&request.matched[0].policy);
-    let expected = BypassRecord { at: noon(), policies: vec![gate], freezes: Vec::new() };
+    let expected = BypassRecord { at: noon(), policies: vec![gate], skipped: Vec::new() };
     assert_eq!(
         (request.matched.len(), request.bypassed.as_slice()),
         (1, &[expected][..]),
@@ -59,8 +59,8 @@ fn bypass_event_records_session_policies_freezes_and_time_left() {
     let outcome = open_at(&facts, timestamp("2026-01-07T12:20:05Z"));
     let event = &outcome.events()[1];
     assert_eq!(
-        event.happening,
-        Happening::BreakGlassBypassed {
+        event.detail,
+        EventDetail::BreakGlassBypassed {
             session: SESSION,
             justification: "Checkout is down".into(),
             action: Action::ReleaseDeploy,
@@ -72,13 +72,13 @@ fn bypass_event_records_session_policies_freezes_and_time_left() {
     );
     assert_eq!((event.actor, event.session), (Actor::member(EL), Some(SESSION)));
     assert_eq!(event.request, Some(outcome.request.id));
-    assert_eq!(BypassRecord::from_event(&event.happening, event.at).as_slice(), outcome.request.bypassed);
-    assert_eq!(outcome.request.bypassed[0].freezes, ["production is frozen: Quarter end"]);
+    assert_eq!(BypassRecord::from_event(&event.detail, event.at).as_slice(), outcome.request.bypassed);
+    assert_eq!(outcome.request.bypassed[0].skipped, ["production is frozen: Quarter end"]);
     assert_eq!(event.target, Some(Target { cluster: Some(EU_1), ..TO_PRODUCTION }));
     assert_eq!(event.at, timestamp("2026-01-07T12:20:05Z"));
     assert!(outcome.events().iter().all(|event| event.prominent()), "all of the request stands out");
-    assert_eq!(event.happening.sentence(), "skipped Gate (version 1), Second (version 7), the freeze of production");
-    assert_eq!(event.happening.text(), Some("Checkout is down"));
+    assert_eq!(event.detail.sentence(), "skipped Gate (version 1), Second (version 7), the freeze of production");
+    assert_eq!(event.detail.text(), Some("Checkout is down"));
 }
 
 #[test]
@@ -86,22 +86,22 @@ fn time_left_is_measured_from_the_newest_event_if_the_clock_is_behind() {
     let mut facts = facts_with_session();
     facts.sessions = Sessions::new([deploy_session()], Some(session_end() - TimeDelta::minutes(5)));
     let outcome = open_at(&facts, noon());
-    let Happening::BreakGlassBypassed { seconds_left, .. } = &outcome.events()[1].happening else { panic!() };
+    let EventDetail::BreakGlassBypassed { seconds_left, .. } = &outcome.events()[1].detail else { panic!() };
     assert_eq!(*seconds_left, 300);
 }
 
 #[test]
 fn opening_event_sentence_names_the_bypassed_policies() {
     assert_eq!(
-        open_at(&facts_with_session(), noon()).events()[0].happening.sentence(),
+        open_at(&facts_with_session(), noon()).events()[0].detail.sentence(),
         "opened the request under break-glass, skipping Gate"
     );
     let mut facts = org_facts([]);
     freeze(&mut facts, PRODUCTION, "Quarter end");
     install_session(&mut facts, deploy_session());
     let outcome = open_at(&facts, noon());
-    assert_eq!(outcome.events()[0].happening.sentence(), "opened the request under break-glass");
-    assert_eq!(outcome.events()[1].happening.sentence(), "skipped the freeze of production");
+    assert_eq!(outcome.events()[0].detail.sentence(), "opened the request under break-glass");
+    assert_eq!(outcome.events()[1].detail.sentence(), "skipped the freeze of production");
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn expiry_event_says_whether_the_session_or_the_approval_ttl_ended() {
     let mut facts = facts_with_session();
     let expiry_sentence = |facts: &Facts, when: Timestamp| {
         let outcome = open_at(facts, noon()).request.expire(facts, when).unwrap();
-        outcome.events()[0].happening.sentence()
+        outcome.events()[0].detail.sentence()
     };
     assert_eq!(expiry_sentence(&facts, session_end()), "marked the approval as expired: its break-glass session ended");
     facts.settings.approval_ttl = TimeDelta::minutes(10);

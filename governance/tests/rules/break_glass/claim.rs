@@ -7,7 +7,7 @@ use crate::rules::fixtures::{
 };
 use chrono::TimeDelta;
 use governance::break_glass::Sessions;
-use governance::event::{Actor, EventKind, Happening};
+use governance::event::{Actor, EventDetail, EventKind};
 use governance::ids::ClaimId;
 use governance::payloads::payload::{self, Digest};
 use governance::request::{ClaimDecision, State};
@@ -62,8 +62,7 @@ fn claim_bypasses_and_records_policies_and_freezes_added_since_opening() {
     assert_eq!(decision.answer, Ok(CLAIM));
     assert_eq!(event_kinds(&decision.outcome), [EventKind::RequestClaimed, EventKind::BreakGlassBypassed]);
     let event = &decision.outcome.events()[1];
-    let Happening::BreakGlassBypassed { session, policies, freezes, seconds_left, justification, .. } =
-        &event.happening
+    let EventDetail::BreakGlassBypassed { session, policies, freezes, seconds_left, justification, .. } = &event.detail
     else {
         panic!()
     };
@@ -73,7 +72,7 @@ fn claim_bypasses_and_records_policies_and_freezes_added_since_opening() {
     assert!(event.prominent());
     let request = &decision.outcome.request;
     let [_, at_claim] = request.bypassed.as_slice() else { panic!() };
-    assert_eq!((&at_claim.policies, &at_claim.freezes, at_claim.at), (policies, freezes, event.at));
+    assert_eq!((&at_claim.policies, &at_claim.skipped, at_claim.at), (policies, freezes, event.at));
     let view = BypassView::for_request(request, &facts, noon()).unwrap();
     let steps: Vec<_> = view.bypassed.iter().map(|bypassed| (bypassed.step, bypassed.policies.len())).collect();
     assert_eq!(steps, [(BypassStep::Opening, 1), (BypassStep::Claim, 1)]);
@@ -85,7 +84,7 @@ fn freeze_at_the_instant_of_opening_is_recorded_at_the_claim() {
     let mut facts = facts_with_session();
     let request = bypassed_request(&facts);
     freeze(&mut facts, PRODUCTION, "Incident");
-    assert_eq!(facts.directory.environment(PRODUCTION).unwrap().freeze.as_ref().unwrap().at, request.opened_at);
+    assert_eq!(facts.resources.environment(PRODUCTION).unwrap().freeze.as_ref().unwrap().at, request.opened_at);
     let decision = claim_at(request, &facts, noon() + one_second());
     assert_eq!(event_kinds(&decision.outcome), [EventKind::RequestClaimed, EventKind::BreakGlassBypassed]);
 }
@@ -144,10 +143,10 @@ fn assert_session_over(decision: &ClaimDecision) {
     assert_eq!(event_kinds(&decision.outcome), [EventKind::ClaimRefused, EventKind::RequestExpired]);
     let [refused, expired] = decision.outcome.events() else { panic!() };
     assert_eq!((refused.actor, expired.actor), (Actor::member(EL), Actor::System));
-    assert_eq!(expired.happening, Happening::RequestExpired { approved: true, session_over: true });
+    assert_eq!(expired.detail, EventDetail::RequestExpired { approved: true, session_over: true });
     assert!(matches!(decision.outcome.request.state, State::Expired { approved: true, .. }));
     assert_eq!(
-        refused.happening.sentence(),
+        refused.detail.sentence(),
         "couldn't run the request: its break-glass session has ended. Open a new request"
     );
 }
@@ -281,7 +280,7 @@ fn session_end_expires_only_the_requests_it_approved() {
     let lost = bypassed_request(&facts).expire_with_session(noon() + one_second()).unwrap();
     assert_eq!(lost.request.state, State::Expired { at: noon() + one_second(), approved: true, refused: false });
     assert_eq!(event_kinds(&lost), [EventKind::RequestExpired]);
-    assert_eq!(lost.events()[0].happening, Happening::RequestExpired { approved: true, session_over: true });
+    assert_eq!(lost.events()[0].detail, EventDetail::RequestExpired { approved: true, session_over: true });
     assert_eq!(lost.events()[0].session, Some(SESSION));
     let free = crate::rules::fixtures::open_request(&org_facts([]));
     assert_eq!(free.expire_with_session(noon()), None, "allowed, for there is no policy");

@@ -106,7 +106,7 @@ fn session_with_no_actions_or_no_scope_covers_nothing() {
         assert_eq!(deploy_at(&facts, noon()), Gate::Pending);
     }
     assert!(
-        !deploy_session().grant.covers(Action::ReleaseDeploy, &[], &facts_with_session().directory),
+        !deploy_session().grant.covers(Action::ReleaseDeploy, &[], &facts_with_session().resources),
         "no target at all"
     );
 }
@@ -188,7 +188,7 @@ fn clock_rollback_does_not_revive_a_session_whose_end_is_recorded() {
         assert_eq!(facts.sessions.for_holder(EL, when), None);
         let targets = [TO_PRODUCTION];
         let covering =
-            facts.sessions.covering(&by, Action::ReleaseDeploy, &targets, &facts.directory, &facts.roster, when);
+            facts.sessions.covering(&by, Action::ReleaseDeploy, &targets, &facts.resources, &facts.roster, when);
         assert_eq!(covering, None);
     }
 }
@@ -220,7 +220,7 @@ fn freeze_is_bypassed_with_or_without_a_policy() {
         let bypassed = decision(&facts, Action::ReleaseDeploy, &TO_PRODUCTION, noon());
         assert_eq!((bypassed.gate, bypassed.violations), (Gate::Bypassed, Vec::new()));
         let bypass = bypassed.bypass.unwrap();
-        assert_eq!((bypass.session.id, violation_codes(&bypass.freezes)), (super::SESSION, vec!["environment-frozen"]));
+        assert_eq!((bypass.session.id, violation_codes(&bypass.skipped)), (super::SESSION, vec!["environment-frozen"]));
     }
 }
 

@@ -8,9 +8,9 @@ use governance::Refusal;
 use governance::break_glass::{
     Grant, Limits, NewSession, OwedReview, ReviewUrgency, Session, SessionHistory, SessionTransition, Sessions,
 };
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
-use governance::samples::{BO, EL, EU_1, PRODUCTION, directory, noon};
+use governance::samples::{BO, EL, EU_1, PRODUCTION, noon, resources};
 use governance::timing::zone::Tz;
 use governance::{Action, Place};
 use std::collections::BTreeSet;
@@ -81,7 +81,7 @@ fn start_session(this_month: u32) -> SessionTransition {
         request,
         "Checkout is down",
         (&past, &Limits::default()),
-        &directory(),
+        &resources(),
         noon(),
     )
 }
@@ -97,8 +97,8 @@ fn session_starts_on_activation_and_its_event_records_the_grant() {
     assert_eq!(step.session.length(), TimeDelta::hours(1));
     let [event] = step.events() else { panic!() };
     assert_eq!(
-        event.happening,
-        Happening::BreakGlassStarted {
+        event.detail,
+        EventDetail::BreakGlassStarted {
             reason: "Checkout is down".into(),
             actions: BTreeSet::from([Action::ReleaseDeploy]),
             scope: "eu-1, api / production".into(),
@@ -114,10 +114,10 @@ fn session_starts_on_activation_and_its_event_records_the_grant() {
 
 #[test]
 fn each_session_over_the_monthly_limit_raises_a_warning() {
-    let warning = |before| start_session(before).events().iter().map(|event| event.happening.clone()).nth(1);
+    let warning = |before| start_session(before).events().iter().map(|event| event.detail.clone()).nth(1);
     assert_eq!(warning(2), None);
     for before in [3, 4] {
-        assert_eq!(warning(before), Some(Happening::BreakGlassFrequent { count: before + 1, limit: 3 }));
+        assert_eq!(warning(before), Some(EventDetail::BreakGlassFrequent { count: before + 1, limit: 3 }));
     }
     assert_eq!(start_session(3).events()[1].actor, Actor::System);
 }

@@ -3,16 +3,16 @@
 use super::{deploy_session, session_end};
 use chrono::NaiveDate;
 use governance::break_glass::Grant;
-use governance::event::{Happening, MemberRef, PolicyRef};
+use governance::event::{EventDetail, MemberRef, PolicyRef};
 use governance::ids::{BreakGlassSessionId, TemplateId};
 use governance::request::Basis;
-use governance::samples::{ANA, API, EU_1, PRODUCTION, directory};
+use governance::samples::{ANA, API, EU_1, PRODUCTION, resources};
 use governance::{Action, Place, Refusal};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-fn started_event(actions: &[Action], scope: &str) -> Happening {
-    Happening::BreakGlassStarted {
+fn started_event(actions: &[Action], scope: &str) -> EventDetail {
+    EventDetail::BreakGlassStarted {
         reason: "Checkout is down".into(),
         actions: actions.iter().copied().collect(),
         scope: scope.into(),
@@ -22,9 +22,9 @@ fn started_event(actions: &[Action], scope: &str) -> Happening {
     }
 }
 
-fn bypassed_event(policies: &[(&str, u32)], freezes: &[&str]) -> Happening {
+fn bypassed_event(policies: &[(&str, u32)], freezes: &[&str]) -> EventDetail {
     let id = TemplateId(Uuid::nil());
-    Happening::BreakGlassBypassed {
+    EventDetail::BreakGlassBypassed {
         session: BreakGlassSessionId(Uuid::nil()),
         justification: "Checkout is down".into(),
         action: Action::ReleaseDeploy,
@@ -49,15 +49,15 @@ fn due_date() -> NaiveDate {
 #[test]
 fn follow_up_done_event_deserializes_without_an_owner() {
     let done = serde_json::json!({ "kind": "break_glass.follow_up_done", "detail": { "what": "Add disks" } });
-    let read: Happening = serde_json::from_value(done).unwrap();
-    assert_eq!(read, Happening::FollowUpDone { what: "Add disks".into(), owner: None, due: None });
+    let read: EventDetail = serde_json::from_value(done).unwrap();
+    assert_eq!(read, EventDetail::FollowUpDone { what: "Add disks".into(), owner: None, due: None });
 }
 
 #[test]
 fn every_break_glass_event_renders_as_a_sentence() {
-    let reviewed = |justified| Happening::BreakGlassReviewed { account: "ok".into(), justified, follow_ups: vec![] };
-    let done = |owner, due| Happening::FollowUpDone { what: "Write a runbook".into(), owner, due };
-    for (happening, sentence) in [
+    let reviewed = |justified| EventDetail::BreakGlassReviewed { account: "ok".into(), justified, follow_ups: vec![] };
+    let done = |owner, due| EventDetail::FollowUpDone { what: "Write a runbook".into(), owner, due };
+    for (detail, sentence) in [
         (
             started_event(&[Action::ReleaseDeploy, Action::ClusterSync], "api / production"),
             "started break-glass for release.deploy, cluster.sync at api / production",
@@ -72,35 +72,38 @@ fn every_break_glass_event_renders_as_a_sentence() {
             "skipped Gate (version 3), Second (version 1), the freeze of production",
         ),
         (
-            Happening::BreakGlassRevoked { because: "Fixed".into(), seconds: 5400 },
+            EventDetail::BreakGlassRevoked { because: "Fixed".into(), seconds: 5400 },
             "ended the session after 1 hour 30 minutes",
         ),
         (
-            Happening::BreakGlassRevoked { because: String::new(), seconds: 252 },
+            EventDetail::BreakGlassRevoked { because: String::new(), seconds: 252 },
             "ended the session after 4 minutes 12 seconds",
         ),
-        (Happening::BreakGlassExpired { seconds: 3600 }, "ended the expired session after 1 hour"),
+        (EventDetail::BreakGlassExpired { seconds: 3600 }, "ended the expired session after 1 hour"),
         (
-            Happening::BreakGlassFrequent { count: 4, limit: 3 },
+            EventDetail::BreakGlassFrequent { count: 4, limit: 3 },
             "warned the owners: session 4 of the same person this month, more than the usual 3",
         ),
-        (Happening::BreakGlassReviewDue { due: session_end() }, "reminded the reviewers to review this session"),
-        (Happening::BreakGlassReviewOverdue { due: session_end() }, "marked the review of this session as overdue"),
+        (EventDetail::BreakGlassReviewDue { due: session_end() }, "reminded the reviewers to review this session"),
+        (EventDetail::BreakGlassReviewOverdue { due: session_end() }, "marked the review of this session as overdue"),
         (reviewed(true), "reviewed the session: it was justified"),
         (reviewed(false), "reviewed the session: it was not justified"),
         (
-            Happening::FollowUpAsked { what: "Write a runbook".into(), owner: ana(), due: due_date() },
+            EventDetail::FollowUpAsked { what: "Write a runbook".into(), owner: ana(), due: due_date() },
             "asked Ana for a follow-up by 14 January 2026",
         ),
         (
-            Happening::FollowUpOverdue { what: "Write a runbook".into(), owner: ana(), due: due_date() },
+            EventDetail::FollowUpOverdue { what: "Write a runbook".into(), owner: ana(), due: due_date() },
             "marked a follow-up of Ana as overdue since 14 January 2026",
         ),
         (done(Some(ana()), Some(due_date())), "marked the follow-up of Ana, due by 14 January 2026, as done"),
         (done(None, None), "marked a follow-up as done"),
-        (Happening::RequestApproved { basis: Basis::BreakGlass }, "marked the request as approved through break-glass"),
+        (
+            EventDetail::RequestApproved { basis: Basis::BreakGlass },
+            "marked the request as approved through break-glass",
+        ),
     ] {
-        assert_eq!(happening.sentence(), sentence);
+        assert_eq!(detail.sentence(), sentence);
     }
 }
 
@@ -108,18 +111,18 @@ fn every_break_glass_event_renders_as_a_sentence() {
 fn events_expose_their_free_text_separately() {
     assert_eq!(started_event(&[], "").text(), Some("Checkout is down"));
     assert_eq!(bypassed_event(&[], &[]).text(), Some("Checkout is down"));
-    assert_eq!(Happening::BreakGlassRevoked { because: String::new(), seconds: 0 }.text(), None);
-    let done = Happening::FollowUpDone { what: "Write a runbook".into(), owner: None, due: None };
+    assert_eq!(EventDetail::BreakGlassRevoked { because: String::new(), seconds: 0 }.text(), None);
+    let done = EventDetail::FollowUpDone { what: "Write a runbook".into(), owner: None, due: None };
     assert_eq!(done.text(), Some("Write a runbook"));
 }
 
 #[test]
 fn events_round_trip_through_json() {
-    for happening in
+    for detail in
         [started_event(&[Action::ReleaseDeploy], "eu-1"), bypassed_event(&[("Gate", 3)], &["production is frozen"])]
     {
-        let stored = serde_json::to_value(&happening).unwrap();
-        assert_eq!(serde_json::from_value::<Happening>(stored).unwrap(), happening);
+        let stored = serde_json::to_value(&detail).unwrap();
+        assert_eq!(serde_json::from_value::<EventDetail>(stored).unwrap(), detail);
     }
 }
 
@@ -127,7 +130,7 @@ fn events_round_trip_through_json() {
 fn scope_is_described_with_current_resource_names() {
     let describe = |scope: &[Place]| {
         let scope: BTreeSet<Place> = scope.iter().copied().collect();
-        Grant { scope, ..deploy_session().grant }.describe_scope(&directory())
+        Grant { scope, ..deploy_session().grant }.describe_scope(&resources())
     };
     assert_eq!(describe(&[Place::Organization]), "the organization");
     assert_eq!(

@@ -3,7 +3,7 @@
 use super::{SESSION, deploy_session, one_second, session_end};
 use crate::rules::fixtures::{deactivate, grant, org_facts, timestamp};
 use governance::break_glass::{FollowUp, SessionReviewReport};
-use governance::event::{Actor, Happening, MemberRef};
+use governance::event::{Actor, EventDetail, MemberRef};
 use governance::ids::FollowUpId;
 use governance::samples::{ANA, BO, CY, DI, EL, noon};
 use governance::timing::zone::Tz;
@@ -38,11 +38,11 @@ fn another_member_with_the_permission_can_review_an_ended_session() {
     let [event, follow_up_event] = step.events() else { panic!() };
     let owner = MemberRef { id: ANA, name: "Ana".into() };
     let due = follow_up().due;
-    assert_eq!(follow_up_event.happening, Happening::FollowUpAsked { what: "Write a runbook".into(), owner, due });
+    assert_eq!(follow_up_event.detail, EventDetail::FollowUpAsked { what: "Write a runbook".into(), owner, due });
     assert_eq!((event.concerns, follow_up_event.concerns), (Some(EL), Some(ANA)), "the holder, and who has to do it");
     assert_eq!(
-        event.happening,
-        Happening::BreakGlassReviewed {
+        event.detail,
+        EventDetail::BreakGlassReviewed {
             account: "The database was full".into(),
             justified: false,
             follow_ups: vec!["Write a runbook".into()],
@@ -50,7 +50,7 @@ fn another_member_with_the_permission_can_review_an_ended_session() {
     );
     assert_eq!((event.actor, event.session, event.at), (Actor::member(BO), Some(SESSION), session_end()));
     assert!(event.prominent());
-    assert_eq!(event.happening.text(), Some("The database was full"));
+    assert_eq!(event.detail.text(), Some("The database was full"));
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn follow_up_is_completed_once_by_its_owner_or_a_reviewer() {
     assert_eq!(task.done, Some((session_end(), ANA)));
     let [event] = step.events() else { panic!() };
     let done = "marked the follow-up of Ana, due by 14 January 2026, as done";
-    assert_eq!((event.happening.sentence().as_str(), event.happening.text()), (done, Some("Write a runbook")));
+    assert_eq!((event.detail.sentence().as_str(), event.detail.text()), (done, Some("Write a runbook")));
     assert_eq!((event.actor, event.session), (Actor::member(ANA), Some(SESSION)));
     let again = deploy_session().follow_up_done(&mut task, BO, &facts.roster, session_end());
     assert_eq!(again, Err(Refusal::FollowUpDone));
@@ -133,7 +133,7 @@ fn open_follow_up_is_overdue_after_its_due_date() {
     let [event] = step.events() else { panic!() };
     let owner = MemberRef { id: ANA, name: "Ana".into() };
     let due = follow_up().due;
-    assert_eq!(event.happening, Happening::FollowUpOverdue { what: "Write a runbook".into(), owner, due });
+    assert_eq!(event.detail, EventDetail::FollowUpOverdue { what: "Write a runbook".into(), owner, due });
     assert_eq!((event.actor, event.concerns), (Actor::System, Some(ANA)));
     let done = FollowUp { done: Some((session_end(), ANA)), ..follow_up() };
     assert_eq!(overdue_step(&done, "2026-01-15"), None);
@@ -154,9 +154,9 @@ fn follow_up_due_date_cannot_be_past_in_the_organization_time_zone() {
 #[test]
 fn review_reminder_is_recorded_as_a_system_event() {
     let facts = facts();
-    let due = Happening::BreakGlassReviewDue { due: session_end() };
+    let due = EventDetail::BreakGlassReviewDue { due: session_end() };
     let step = deploy_session().remind(due.clone(), &facts.roster, session_end());
     let [event] = step.events() else { panic!() };
-    assert_eq!((&event.happening, event.actor, event.session), (&due, Actor::System, Some(SESSION)));
+    assert_eq!((&event.detail, event.actor, event.session), (&due, Actor::System, Some(SESSION)));
     assert_eq!(step.session, deploy_session());
 }

@@ -4,7 +4,7 @@ use super::{SESSION, deploy_session, grant_only_to, one_second, session_end};
 use crate::rules::fixtures::{change_member, deactivate, grant, org_facts};
 use chrono::TimeDelta;
 use governance::break_glass::{Session, Sessions};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::samples::{ANA, BO, DI, EL, noon};
 use governance::{Facts, Permission, Refusal};
 
@@ -18,12 +18,12 @@ fn holder_can_end_their_session_without_any_permission() {
     let ended = step.session.end.clone().unwrap();
     assert_eq!((ended.at, ended.revoked), (noon() + TimeDelta::minutes(10), Some((EL, "Fixed".to_owned()))));
     let [event] = step.events() else { panic!() };
-    assert_eq!(event.happening, Happening::BreakGlassRevoked { because: "Fixed".into(), seconds: 600 });
+    assert_eq!(event.detail, EventDetail::BreakGlassRevoked { because: "Fixed".into(), seconds: 600 });
     assert_eq!((event.actor, event.session, event.request), (Actor::member(EL), Some(SESSION), None));
     assert_eq!(event.subject, "break-glass session of El");
     assert!(event.prominent());
-    assert_eq!(event.happening.sentence(), "ended the session after 10 minutes");
-    assert_eq!(event.happening.text(), Some("Fixed"));
+    assert_eq!(event.detail.sentence(), "ended the session after 10 minutes");
+    assert_eq!(event.detail.text(), Some("Fixed"));
 }
 
 #[test]
@@ -61,9 +61,9 @@ fn session_expires_at_its_end_time_even_if_recorded_later() {
     for late in [session_end(), session_end() + TimeDelta::days(3)] {
         let step = deploy_session().expire(&facts, late).unwrap();
         let [event] = step.events() else { panic!() };
-        assert_eq!(event.happening, Happening::BreakGlassExpired { seconds: 3600 });
+        assert_eq!(event.detail, EventDetail::BreakGlassExpired { seconds: 3600 });
         assert_eq!((event.at, event.actor, event.session), (late, Actor::System, Some(SESSION)));
-        assert_eq!(event.happening.sentence(), "ended the expired session after 1 hour");
+        assert_eq!(event.detail.sentence(), "ended the expired session after 1 hour");
         assert_eq!((step.session.end_time(), step.session.end.clone().unwrap().revoked), (session_end(), None));
         assert_eq!(step.session.expire(&facts, late), None, "once");
     }
@@ -85,7 +85,7 @@ fn session_ends_with_a_reason_when_its_holder_loses_access() {
         let end = step.session.end.clone().unwrap();
         assert_eq!((end.at, end.revoked), (noon() + TimeDelta::minutes(10), Some((DI, because.to_owned()))));
         let [event] = step.events() else { panic!() };
-        assert_eq!(event.happening, Happening::BreakGlassRevoked { because: because.into(), seconds: 600 });
+        assert_eq!(event.detail, EventDetail::BreakGlassRevoked { because: because.into(), seconds: 600 });
         assert_eq!((event.actor, event.session), (Actor::member(DI), Some(SESSION)));
         assert!(event.prominent());
         assert_eq!(lost(facts, super::session_end()), None, "over by its time");

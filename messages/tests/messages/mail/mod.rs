@@ -6,7 +6,7 @@ use chrono::TimeDelta;
 use governance::Action;
 use governance::delivery::execution::GiveUpReason;
 use governance::evaluation::GroupedNeed;
-use governance::event::{AttributedEvent, Happening, Notice, NotificationKind, PolicyRef};
+use governance::event::{AttributedEvent, EventDetail, Notice, NotificationKind, PolicyRef};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId, TemplateId};
 use governance::request::StateName;
 use governance::samples::{ANA, BO, noon};
@@ -82,8 +82,8 @@ fn approved_notification(number: u64) -> NotificationEmail {
 }
 
 /// Returns the notification that tells the requester about the outcome of request 42.
-fn outcome_notification(happening: &Happening, actor: &str, state: StateName) -> NotificationEmail {
-    let deed = Some(AttributedEvent { actor, happening });
+fn outcome_notification(detail: &EventDetail, actor: &str, state: StateName) -> NotificationEmail {
+    let deed = Some(AttributedEvent { actor, detail });
     let notice =
         Notice { kind: NotificationKind::Decided, own: true, pending: false, deed, handled: None, superseded_by: None };
     NotificationEmail {
@@ -108,7 +108,7 @@ fn session_brief() -> SessionBrief {
 }
 
 fn break_glass_alert(reason: &str) -> MemberEmail {
-    let happening = Happening::BreakGlassStarted {
+    let detail = EventDetail::BreakGlassStarted {
         reason: reason.into(),
         actions: [Action::ReleaseDeploy].into(),
         scope: "api / production".into(),
@@ -122,13 +122,13 @@ fn break_glass_alert(reason: &str) -> MemberEmail {
         at: noon(),
         actor: Some(Ref::new(ANA.0, "Ana")),
         token: None,
-        kind: Some(happening.kind()),
+        kind: Some(detail.kind()),
         subject: "break-glass session of Ana".into(),
         request: None,
         session: Some(SessionRef { id: BreakGlassSessionId(Uuid::from_u128(0xc1)), holder: Ref::new(ANA.0, "Ana") }),
         resource: None,
-        sentence: happening.sentence(),
-        text: happening.text().map(str::to_owned),
+        sentence: detail.sentence(),
+        text: detail.text().map(str::to_owned),
         prominent: true,
         detail: Value::Null,
         hash: String::new(),
@@ -235,7 +235,7 @@ fn missing_approvals_are_listed_per_policy() {
 fn reasons_and_results_are_verbatim_and_comments_lose_their_markdown() {
     let detail = "Fixed __init__ of A <a@example.com>:\n    > 10 % of C:\\temp\\_old".to_owned();
     let mut news = outcome_notification(
-        &Happening::RequestFailed { detail, executor: None, given_up: None },
+        &EventDetail::RequestFailed { detail, executor: None, given_up: None },
         "El",
         StateName::Failed,
     );
@@ -248,14 +248,14 @@ fn reasons_and_results_are_verbatim_and_comments_lose_their_markdown() {
         "{html}"
     );
     let comment = "**Not** on a _Friday_:\n\n```\nfor pod:\n    ready\n```".to_owned();
-    let news = outcome_notification(&Happening::RequestCancelled { comment }, "Bo", StateName::Cancelled);
+    let news = outcome_notification(&EventDetail::RequestCancelled { comment }, "Bo", StateName::Cancelled);
     let text = render(&MemberEmail::Notification(news)).text;
     assert!(text.contains("\n> Not on a Friday:\n> \n> for pod:\n>     ready\n"), "{text}");
 }
 
 #[test]
 fn emails_about_one_request_share_a_subject_and_start_with_the_event() {
-    let rejected = outcome_notification(&Happening::RequestRejected, "Bo", StateName::Rejected);
+    let rejected = outcome_notification(&EventDetail::RequestRejected, "Bo", StateName::Rejected);
     let superseded = NotificationEmail { superseded_by: Some(60), ..waiting_notification(42) };
     for (news, happened) in [
         (waiting_notification(42), "#42 needs your approval"),
@@ -308,7 +308,7 @@ fn comment_is_quoted() {
 
 #[test]
 fn rejection_email_includes_the_comment() {
-    let mut news = outcome_notification(&Happening::RequestRejected, "Bo", StateName::Rejected);
+    let mut news = outcome_notification(&EventDetail::RequestRejected, "Bo", StateName::Rejected);
     news.request.rejection_comment = "Not on a <b>Friday</b>\u{202e}".into();
     insta::assert_snapshot!(snapshot_text(&MemberEmail::Notification(news.clone())));
     let html = render(&MemberEmail::Notification(news.clone())).html;
@@ -321,13 +321,13 @@ fn rejection_email_includes_the_comment() {
 fn execution_result_names_the_executor_and_quotes_its_report() {
     let executor = || Some("project api".to_owned());
     let failed =
-        |given_up| Happening::RequestFailed { detail: "exit 1: no space".into(), executor: executor(), given_up };
+        |given_up| EventDetail::RequestFailed { detail: "exit 1: no space".into(), executor: executor(), given_up };
     insta::assert_snapshot!(snapshot_text(&MemberEmail::Notification(outcome_notification(
         &failed(None),
         "Countersign",
         StateName::Failed
     ))));
-    let succeeded = Happening::RequestSucceeded { detail: "3 pods".into(), executor: executor() };
+    let succeeded = EventDetail::RequestSucceeded { detail: "3 pods".into(), executor: executor() };
     let text =
         render(&MemberEmail::Notification(outcome_notification(&succeeded, "Countersign", StateName::Succeeded))).text;
     let expected = "Your request succeeded on the executor of project api.\n\n> 3 pods\n";
@@ -368,8 +368,8 @@ fn break_glass_alert_stands_out_from_regular_emails() {
 #[test]
 fn alerts_of_one_session_share_a_thread_and_have_distinct_subjects() {
     let MemberEmail::Alert(started) = break_glass_alert("Checkout is down") else { panic!("expected an alert") };
-    let happening = Happening::BreakGlassReviewOverdue { due: noon() };
-    let (kind, sentence) = (Some(happening.kind()), happening.sentence());
+    let detail = EventDetail::BreakGlassReviewOverdue { due: noon() };
+    let (kind, sentence) = (Some(detail.kind()), detail.sentence());
     let event = EventView { actor: None, kind, sentence, ..started.event.clone() };
     let overdue = render(&MemberEmail::Alert(AlertEmail { event, ..started.clone() }));
     let started = render(&MemberEmail::Alert(started));
@@ -388,7 +388,7 @@ fn bypass_alert_includes_the_request_reason_and_the_session_reason() {
             panic!("expected an alert")
         };
         let named = |name: &&str| PolicyRef { id: TemplateId(Uuid::nil()), name: (*name).into(), version: 2 };
-        let happening = Happening::BreakGlassBypassed {
+        let detail = EventDetail::BreakGlassBypassed {
             session: event.session.as_ref().unwrap().id,
             justification: "Checkout is down".into(),
             action: Action::ReleaseDeploy,
@@ -397,15 +397,15 @@ fn bypass_alert_includes_the_request_reason_and_the_session_reason() {
             freezes: freezes.iter().map(|freeze| (*freeze).into()).collect(),
             seconds_left: 60,
         };
-        let detail = serde_json::to_value(&happening).unwrap()["detail"].take();
+        let stored = serde_json::to_value(&detail).unwrap()["detail"].take();
         let brief = RequestBrief { bypassed: true, ..request_brief(63, StateName::Approved) };
         let event = EventView {
-            kind: Some(happening.kind()),
+            kind: Some(detail.kind()),
             subject: "#63 release.deploy to api / production".into(),
             request: Some(RequestRef { id: brief.id, number: brief.number }),
-            sentence: happening.sentence(),
-            text: happening.text().map(str::to_owned),
-            detail,
+            sentence: detail.sentence(),
+            text: detail.text().map(str::to_owned),
+            detail: stored,
             ..event
         };
         MemberEmail::Alert(AlertEmail { event, session, bypassed: Some(Box::new(brief)) })
@@ -478,7 +478,7 @@ proptest! {
             one.push_str(&text);
         }
         news.text = Some(text.clone());
-        let mut rejected = outcome_notification(&Happening::RequestRejected, &text, StateName::Rejected);
+        let mut rejected = outcome_notification(&EventDetail::RequestRejected, &text, StateName::Rejected);
         (rejected.request.rejection_comment, rejected.request.approved_by) = (text.clone(), vec![text.clone()]);
         let all = [news.clone(), rejected.clone()].map(MemberEmail::Notification);
         for content in all.into_iter().chain([MemberEmail::Digest(vec![news, rejected]), break_glass_alert(&text)]) {

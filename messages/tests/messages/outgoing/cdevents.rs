@@ -2,7 +2,7 @@
 //! allow no keys besides those listed here.
 
 use super::cloud_events::{organization, request_event};
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::gate::Gate;
 use governance::request::{Basis, Verdict};
 use governance::samples::{ANA, PRODUCTION};
@@ -26,14 +26,14 @@ fn sorted_keys(object: &Value) -> Vec<&str> {
 }
 
 /// Returns the webhook body for an event that Ana caused on a request.
-fn webhook_body(happening: &Happening) -> Value {
-    let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..request_event(happening) };
+fn webhook_body(detail: &EventDetail) -> Value {
+    let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..request_event(detail) };
     cloud_event(&event, &organization(), "https://cs.example.com", CdEventsVersion::V06)
 }
 
 #[test]
 fn approval_events_have_exactly_the_keys_of_the_schemas() {
-    let opened = Happening::RequestOpened {
+    let opened = EventDetail::RequestOpened {
         gate: Gate::Pending,
         policies: Vec::new(),
         observed: Vec::new(),
@@ -43,41 +43,41 @@ fn approval_events_have_exactly_the_keys_of_the_schemas() {
         options: Default::default(),
         observed_schedules: Vec::new(),
     };
-    let reviewed = |verdict| Happening::RequestReviewed {
+    let reviewed = |verdict| EventDetail::RequestReviewed {
         verdict,
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
         via: None,
     };
-    for (happening, word, content, decision, status) in [
+    for (detail, word, content, decision, status) in [
         (opened, "created", CREATED_KEYS, None, None),
         (reviewed(Verdict::Approve), "updated", UPDATED_KEYS, Some("approved"), None),
         (reviewed(Verdict::Reject), "updated", UPDATED_KEYS, Some("rejected"), None),
         (
-            Happening::RequestApproved { basis: Basis::Quorum },
+            EventDetail::RequestApproved { basis: Basis::Quorum },
             "closed",
             CLOSED_KEYS,
             Some("approved"),
             Some("approved"),
         ),
-        (Happening::RequestRejected, "closed", CLOSED_KEYS, Some("rejected"), Some("rejected")),
+        (EventDetail::RequestRejected, "closed", CLOSED_KEYS, Some("rejected"), Some("rejected")),
         (
-            Happening::RequestCancelled { comment: String::new() },
+            EventDetail::RequestCancelled { comment: String::new() },
             "closed",
             CLOSED_KEYS,
             Some("deferred"),
             Some("cancelled"),
         ),
         (
-            Happening::RequestExpired { approved: false, session_over: false },
+            EventDetail::RequestExpired { approved: false, session_over: false },
             "closed",
             CLOSED_KEYS,
             Some("deferred"),
             Some("expired"),
         ),
     ] {
-        let body = webhook_body(&happening);
+        let body = webhook_body(&detail);
         let data = &body["data"];
         assert_eq!((sorted_keys(data), sorted_keys(&data["context"])), (DATA_KEYS.to_vec(), CONTEXT_KEYS.to_vec()));
         assert_eq!(sorted_keys(&data["subject"]), SUBJECT_KEYS);
@@ -111,7 +111,7 @@ fn draft_version_treats_only_reviews_and_escalations_as_updates() {
     assert_eq!(updates(CdEventsVersion::V06), [EventKind::RequestReviewed, EventKind::RequestEscalated]);
     assert_eq!(updates(CdEventsVersion::V04).len(), 9);
     let commented =
-        webhook_body(&Happening::RequestCommented { comment: "Why now?".to_owned(), changes_requested: false });
+        webhook_body(&EventDetail::RequestCommented { comment: "Why now?".to_owned(), changes_requested: false });
     assert_eq!(
         (&commented["type"], &commented["data"]["text"]),
         (&json!("dev.countersign.request.commented"), &json!("Why now?"))

@@ -1,7 +1,7 @@
 //! Tests of webhook bodies: CloudEvents 1.0, with CDEvents types for approvals.
 
 use governance::Scope;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::gate::Gate;
 use governance::ids::{BreakGlassSessionId, DeliveryId, OrganizationId, RequestId};
 use governance::request::{Basis, Verdict};
@@ -24,32 +24,32 @@ pub(super) fn organization() -> OrganizationRef {
 }
 
 /// Builds the event view in the same way as the store.
-fn event(happening: &Happening, subject: &str) -> EventView {
-    let mut stored = serde_json::to_value(happening).unwrap();
+fn event(detail: &EventDetail, subject: &str) -> EventView {
+    let mut stored = serde_json::to_value(detail).unwrap();
     EventView {
         id: Uuid::from_u128(0xe1),
         sequence: 7,
         at: noon(),
         actor: None,
         token: None,
-        kind: Some(happening.kind()),
+        kind: Some(detail.kind()),
         subject: subject.to_owned(),
         request: None,
         session: None,
         resource: None,
-        sentence: happening.sentence(),
-        text: happening.text().map(str::to_owned),
+        sentence: detail.sentence(),
+        text: detail.text().map(str::to_owned),
         prominent: false,
         detail: stored.get_mut("detail").map(Value::take).unwrap_or_default(),
         hash: String::new(),
     }
 }
 
-pub(super) fn request_event(happening: &Happening) -> EventView {
+pub(super) fn request_event(detail: &EventDetail) -> EventView {
     EventView {
         request: Some(RequestRef { id: RequestId(Uuid::from_u128(0xb1)), number: 42 }),
         resource: Some(ResourceRef { kind: Scope::Environment, id: PRODUCTION.0 }),
-        ..event(happening, "#42 release.deploy to api / production")
+        ..event(detail, "#42 release.deploy to api / production")
     }
 }
 
@@ -67,7 +67,7 @@ fn parse_json(text: &str) -> Value {
 
 #[test]
 fn pending_request_is_sent_as_approval_created() {
-    let opened = Happening::RequestOpened {
+    let opened = EventDetail::RequestOpened {
         gate: Gate::Pending,
         policies: Vec::new(),
         observed: Vec::new(),
@@ -138,7 +138,7 @@ fn pending_request_is_sent_as_approval_created() {
 
 #[test]
 fn decided_request_is_sent_as_approval_closed() {
-    let approved = request_event(&Happening::RequestApproved { basis: Basis::Quorum });
+    let approved = request_event(&EventDetail::RequestApproved { basis: Basis::Quorum });
     let expected = parse_json(
         r##"{
           "specversion": "1.0",
@@ -192,7 +192,7 @@ fn decided_request_is_sent_as_approval_closed() {
 
 #[test]
 fn other_events_use_a_countersign_type() {
-    let revoked = Happening::BreakGlassRevoked { because: "done".to_owned(), seconds: 600 };
+    let revoked = EventDetail::BreakGlassRevoked { because: "done".to_owned(), seconds: 600 };
     let holder = Ref::new(ANA.0, "Ana");
     let session = SessionRef { id: BreakGlassSessionId(Uuid::from_u128(0xc1)), holder: holder.clone() };
     let revoked = EventView {
@@ -237,7 +237,7 @@ fn other_events_use_a_countersign_type() {
 
 #[test]
 fn event_without_a_page_has_a_text_subject_and_no_url() {
-    let body = webhook_body(&event(&Happening::TeamCreated, "team SRE"));
+    let body = webhook_body(&event(&EventDetail::TeamCreated, "team SRE"));
     assert_eq!((&body["subject"], &body["type"]), (&json!("team SRE"), &json!("dev.countersign.team.created")));
     assert_eq!((body["data"].get("url"), &body["data"]["detail"]), (None, &Value::Null));
 }
@@ -245,13 +245,13 @@ fn event_without_a_page_has_a_text_subject_and_no_url() {
 #[test]
 fn custom_action_changes_have_their_own_event_types() {
     let change = "changed the risk from high to critical".to_owned();
-    for (happening, kind, sentence) in [
-        (Happening::ActionCreated, "created", "defined the action"),
-        (Happening::ActionChanged { change: change.clone() }, "changed", &*change),
-        (Happening::ActionArchived, "archived", "archived the action"),
-        (Happening::ActionRestored, "restored", "restored the action"),
+    for (detail, kind, sentence) in [
+        (EventDetail::ActionCreated, "created", "defined the action"),
+        (EventDetail::ActionChanged { change: change.clone() }, "changed", &*change),
+        (EventDetail::ActionArchived, "archived", "archived the action"),
+        (EventDetail::ActionRestored, "restored", "restored the action"),
     ] {
-        let body = webhook_body(&event(&happening, "action terraform.apply"));
+        let body = webhook_body(&event(&detail, "action terraform.apply"));
         assert_eq!(body["type"], format!("dev.countersign.action.{kind}"));
         assert_eq!((&body["subject"], &body["data"]["sentence"]), (&json!("action terraform.apply"), &json!(sentence)));
     }
@@ -288,19 +288,19 @@ fn request_events_map_to_cdevents_approval_types() {
 
 #[test]
 fn approval_event_includes_the_resolution_and_the_actor() {
-    let content = |happening: &Happening| {
-        let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..request_event(happening) };
+    let content = |detail: &EventDetail| {
+        let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..request_event(detail) };
         webhook_body(&event)["data"]["subject"]["content"].clone()
     };
-    for (happening, resolution) in [
-        (Happening::RequestRejected, "rejected"),
-        (Happening::RequestCancelled { comment: String::new() }, "cancelled"),
-        (Happening::RequestExpired { approved: false, session_over: false }, "expired"),
+    for (detail, resolution) in [
+        (EventDetail::RequestRejected, "rejected"),
+        (EventDetail::RequestCancelled { comment: String::new() }, "cancelled"),
+        (EventDetail::RequestExpired { approved: false, session_over: false }, "expired"),
     ] {
-        let content = content(&happening);
+        let content = content(&detail);
         assert_eq!((&content["resolution"], &content["updatedBy"]), (&json!(resolution), &json!("Ana")));
     }
-    let approved = Happening::RequestReviewed {
+    let approved = EventDetail::RequestReviewed {
         verdict: Verdict::Approve,
         comment: String::new(),
         on_behalf_of: None,
@@ -316,8 +316,8 @@ fn event_types_are_distinct_and_bodies_have_the_required_attributes() {
     let types: BTreeSet<String> = EventKind::ALL.iter().map(|kind| event_type(Some(*kind))).collect();
     assert_eq!(types.len(), EventKind::ALL.len() - 14 + 3, "fourteen kinds share the three types of an approval");
     assert!(!types.contains(TEST_TYPE));
-    for happening in [Happening::RequestRejected, Happening::TeamDeleted] {
-        let body = webhook_body(&event(&happening, "something"));
+    for detail in [EventDetail::RequestRejected, EventDetail::TeamDeleted] {
+        let body = webhook_body(&event(&detail, "something"));
         for attribute in ["id", "source", "specversion", "type", "subject", "time", "datacontenttype"] {
             assert!(body[attribute].as_str().is_some_and(|text| !text.is_empty()), "{attribute}");
         }

@@ -4,7 +4,7 @@ use super::cloud_events::organization;
 use chrono::TimeDelta;
 use governance::ids::{ClaimId, ExecutionId};
 use governance::organization::action::Actions;
-use governance::samples::{directory, facts, noon, request_input, roster};
+use governance::samples::{facts, noon, request_input, resources, roster};
 use governance::wire::executors::ExecutorChange;
 use governance::{Payload, Request};
 use messages::outgoing::{DeliveryOutcome, ExecutionHandover, ExecutorSettings, TransportError, execution_event};
@@ -26,7 +26,7 @@ fn execution_body_has_everything_an_executor_needs() {
         callback_until: noon() + TimeDelta::minutes(20),
         limit_minutes: 20,
     };
-    let body = execution_event(&handover, &organization(), &directory(), &roster(), "https://countersign.example");
+    let body = execution_event(&handover, &organization(), &resources(), &roster(), "https://countersign.example");
     let body = body.unwrap();
     assert!(body.contains(&format!("\"json\":{sent}")), "{body}");
     let body: serde_json::Value = serde_json::from_str(&body).unwrap();

@@ -2,7 +2,7 @@
 
 use governance::delivery::execution::GiveUpReason;
 use governance::evaluation::GroupedNeed;
-use governance::event::{Happening, MemberRef};
+use governance::event::{EventDetail, MemberRef};
 use governance::gate::Gate;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::request::{Basis, StateName, Verdict};
@@ -59,28 +59,28 @@ pub fn request_brief(reason: &str, state: StateName) -> RequestBrief {
     }
 }
 
-pub fn event(happening: &Happening, actor: Option<(Uuid, &str)>) -> EventView {
+pub fn event(detail: &EventDetail, actor: Option<(Uuid, &str)>) -> EventView {
     EventView {
         id: Uuid::from_u128(0xe1),
         sequence: 7,
         at: noon(),
         actor: actor.map(|(id, name)| Ref::new(id, name)),
         token: None,
-        kind: Some(happening.kind()),
+        kind: Some(detail.kind()),
         subject: "#42 release.deploy to api / production".into(),
         request: Some(RequestRef { id: RequestId(Uuid::from_u128(0xb1)), number: 42 }),
         session: None,
         resource: None,
-        sentence: happening.sentence(),
-        text: happening.text().map(str::to_owned),
+        sentence: detail.sentence(),
+        text: detail.text().map(str::to_owned),
         prominent: false,
-        detail: serde_json::to_value(happening).unwrap()["detail"].take(),
+        detail: serde_json::to_value(detail).unwrap()["detail"].take(),
         hash: String::new(),
     }
 }
 
 fn opened_event(reason: &str) -> EventView {
-    let happening = Happening::RequestOpened {
+    let detail = EventDetail::RequestOpened {
         gate: Gate::Pending,
         policies: Vec::new(),
         observed: Vec::new(),
@@ -90,11 +90,11 @@ fn opened_event(reason: &str) -> EventView {
         options: Default::default(),
         observed_schedules: Vec::new(),
     };
-    EventView { sentence: "requested approval".into(), ..event(&happening, Some((EL.0, "El"))) }
+    EventView { sentence: "requested approval".into(), ..event(&detail, Some((EL.0, "El"))) }
 }
 
 fn session_started_event(reason: &str) -> EventView {
-    let happening = Happening::BreakGlassStarted {
+    let detail = EventDetail::BreakGlassStarted {
         reason: reason.into(),
         actions: [Action::ReleaseDeploy].into(),
         scope: "api / production".into(),
@@ -108,7 +108,7 @@ fn session_started_event(reason: &str) -> EventView {
         request: None,
         session: Some(session),
         subject: "break-glass session of Ana".into(),
-        ..event(&happening, Some((ANA.0, "Ana")))
+        ..event(&detail, Some((ANA.0, "Ana")))
     }
 }
 
@@ -145,7 +145,7 @@ fn pending_request_shows_requester_action_target_and_missing_approvals() {
 
 #[test]
 fn outcome_is_a_separate_message_that_names_the_request() {
-    let approved = event(&Happening::RequestApproved { basis: Basis::Quorum }, None);
+    let approved = event(&EventDetail::RequestApproved { basis: Basis::Quorum }, None);
     insta::assert_snapshot!(snapshot_text(&approved, Some(&request_brief("Fix checkout", StateName::Approved))));
 }
 
@@ -162,20 +162,20 @@ fn rejection_message_includes_the_comment() {
         rejection_comment: rejection,
         ..request_brief("Fix checkout", StateName::Rejected)
     };
-    insta::assert_snapshot!(snapshot_text(&event(&Happening::RequestRejected, Some((EL.0, "Bo"))), Some(&brief)));
+    insta::assert_snapshot!(snapshot_text(&event(&EventDetail::RequestRejected, Some((EL.0, "Bo"))), Some(&brief)));
     let silent = RequestBrief { rejection_comment: String::new(), ..brief };
     let expected = "#42 was rejected: Deploy api / production: Bo closed the request as rejected <";
-    let fallback = fallback_text(&event(&Happening::RequestRejected, Some((EL.0, "Bo"))), &silent);
+    let fallback = fallback_text(&event(&EventDetail::RequestRejected, Some((EL.0, "Bo"))), &silent);
     assert!(fallback.starts_with(expected), "{fallback}");
 }
 
 #[test]
 fn executor_report_is_attributed_to_the_executor() {
     let executor = || Some("project api".to_owned());
-    let succeeded = event(&Happening::RequestSucceeded { detail: "3 pods".into(), executor: executor() }, None);
+    let succeeded = event(&EventDetail::RequestSucceeded { detail: "3 pods".into(), executor: executor() }, None);
     insta::assert_snapshot!(snapshot_text(&succeeded, Some(&request_brief("Fix checkout", StateName::Succeeded))));
     let given_up = Some(GiveUpReason::Unreported { minutes: 60 });
-    let failed = Happening::RequestFailed { detail: String::new(), executor: executor(), given_up };
+    let failed = EventDetail::RequestFailed { detail: String::new(), executor: executor(), given_up };
     let fallback = fallback_text(&event(&failed, None), &request_brief("Fix checkout", StateName::Failed));
     let expected = "Countersign gave up waiting for the executor of project api after 1 hour: it reported no result";
     assert!(fallback.contains(expected), "{fallback}");
@@ -187,14 +187,14 @@ fn fallback_text_has_a_summary_and_the_link() {
     let fallback = fallback_text(&opened_event("Fix checkout"), &request_brief("Fix checkout", StateName::Pending));
     let title = "#42 needs approval: Deploy api / production";
     assert_eq!(fallback, format!("{title}: requested by El (high risk): Fix checkout <{url}|Open request>"));
-    let approved = event(&Happening::RequestApproved { basis: Basis::Quorum }, None);
+    let approved = event(&EventDetail::RequestApproved { basis: Basis::Quorum }, None);
     let fallback = fallback_text(&approved, &request_brief("Fix checkout", StateName::Approved));
     assert!(fallback.ends_with(&format!("api / production: approved by Ana, Bo <{url}|Open request>")), "{fallback}");
 }
 
 #[test]
 fn session_event_title_identifies_the_session() {
-    let overdue = Happening::BreakGlassReviewOverdue { due: noon() };
+    let overdue = EventDetail::BreakGlassReviewOverdue { due: noon() };
     let event = EventView { session: session_started_event("").session, request: None, ..event(&overdue, None) };
     let mut message = slack_message(&event, None);
     let sentence = "Countersign marked the review of this session as overdue";
@@ -299,14 +299,14 @@ fn missing_approvals_are_listed_per_policy() {
 #[test]
 fn review_names_the_reviewer_and_a_rejection_comment_appears_once() {
     let review = |verdict: Verdict, comment: &str| {
-        let happening = Happening::RequestReviewed {
+        let detail = EventDetail::RequestReviewed {
             verdict,
             comment: comment.into(),
             on_behalf_of: None,
             confirmed: None,
             via: None,
         };
-        event(&happening, Some((EL.0, "Olivia Hart")))
+        event(&detail, Some((EL.0, "Olivia Hart")))
     };
     let rejected =
         RequestBrief { rejection_comment: "Not now".into(), ..request_brief("Fix checkout", StateName::Rejected) };
@@ -314,7 +314,7 @@ fn review_names_the_reviewer_and_a_rejection_comment_appears_once() {
     let title = "Olivia Hart rejected #42: Deploy api / production";
     assert_eq!(message["blocks"][0]["text"]["text"], title);
     assert!(!message.to_string().contains("Not now"), "{message}");
-    let fallback = fallback_text(&event(&Happening::RequestRejected, Some((EL.0, "Olivia Hart"))), &rejected);
+    let fallback = fallback_text(&event(&EventDetail::RequestRejected, Some((EL.0, "Olivia Hart"))), &rejected);
     assert!(fallback.contains(": Not now <"), "{fallback}");
     let fallback = fallback_text(&review(Verdict::Approve, "Fine"), &request_brief("Fix checkout", StateName::Pending));
     assert!(fallback.starts_with("Olivia Hart approved #42: Deploy api / production: Fine <"), "{fallback}");
@@ -328,7 +328,7 @@ fn review_title_mentions_delegation_and_step_up() {
         (None, Some(Factor::Code), "El approved, confirmed with a code: #42 Deploy api / production"),
         (ana(), Some(Factor::Code), "El approved for Ana, confirmed with a code: #42 Deploy api / production"),
     ] {
-        let happening = Happening::RequestReviewed {
+        let detail = EventDetail::RequestReviewed {
             verdict: Verdict::Approve,
             comment: String::new(),
             on_behalf_of,
@@ -336,7 +336,7 @@ fn review_title_mentions_delegation_and_step_up() {
             via: None,
         };
         let message = slack_message(
-            &event(&happening, Some((EL.0, "El"))),
+            &event(&detail, Some((EL.0, "El"))),
             Some(&request_brief("Fix checkout", StateName::Pending)),
         );
         assert_eq!(message["blocks"][0]["text"]["text"], title);
@@ -353,14 +353,14 @@ fn reasons_and_results_are_verbatim_and_comments_lose_their_markdown() {
     };
     let plain = |text: &str| ("plain_text".to_owned(), text.to_owned());
     let result = "Deleted C:\\temp\\_old\n  > 10 % of *.log & <b>";
-    let succeeded = event(&Happening::RequestSucceeded { detail: result.into(), executor: None }, None);
+    let succeeded = event(&EventDetail::RequestSucceeded { detail: result.into(), executor: None }, None);
     let told = texts(&succeeded, "Scale to 2*3*4 nodes");
     assert!(told.contains(&plain(result)) && told.contains(&plain("Scale to 2*3*4 nodes")), "{told:?}");
     let told = texts(&succeeded, "See https://x.example/my_repo & <a@example.com>");
     let quoted = "*Reason*\n> See https://x.example/my_repo &amp; &lt;a@example.com&gt;";
     assert!(told.contains(&("mrkdwn".to_owned(), quoted.to_owned())), "links can be followed: {told:?}");
     let commented =
-        event(&Happening::RequestCommented { comment: "**Not** now".into(), changes_requested: false }, None);
+        event(&EventDetail::RequestCommented { comment: "**Not** now".into(), changes_requested: false }, None);
     assert!(texts(&commented, "x").contains(&("mrkdwn".to_owned(), "> Not now".to_owned())));
 }
 

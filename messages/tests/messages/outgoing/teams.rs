@@ -1,7 +1,7 @@
 //! Tests of the cards for Microsoft Teams.
 
 use super::slack::{event, organization, request_brief};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::payloads::danger::Assessment;
 use governance::request::RequestInput;
 use governance::request::{Basis, StateName};
@@ -14,7 +14,7 @@ use messages::outgoing::teams::event_message;
 use serde_json::Value;
 
 fn card(request: &RequestBrief, comment: &str) -> Value {
-    let commented = Happening::RequestCommented { comment: comment.into(), changes_requested: false };
+    let commented = EventDetail::RequestCommented { comment: comment.into(), changes_requested: false };
     let message = event_message(
         &event(&commented, None),
         Some(request),
@@ -80,7 +80,7 @@ fn wide_card_of_an_approved_request_says_what_it_is_and_when_it_runs() {
     );
     let timing = TimingBrief::new(&opened.unwrap().request, &facts, samples::noon());
     let (approved, brief) =
-        (event(&Happening::RequestApproved { basis: Basis::NoPolicy }, None), request_brief("", StateName::Approved));
+        (event(&EventDetail::RequestApproved { basis: Basis::NoPolicy }, None), request_brief("", StateName::Approved));
     let message =
         EventMessage::new(&approved, Some(&brief), None, &organization(), Tz::UTC, "").with_timing(timing).for_teams();
     let card = &message["attachments"][0]["content"];

@@ -1,7 +1,7 @@
 //! Tests of webhook input validation, and of the audit events for webhook changes.
 
 use governance::FieldErrors;
-use governance::event::{Actor, Alert, Event, EventKind, Happening};
+use governance::event::{Actor, Alert, Event, EventDetail, EventKind};
 use governance::samples::{DI, noon};
 use messages::outgoing::{AllowedNetwork, CdEventsVersion, WebhookSettings};
 use messages::webhooks::{DeliveryState, RotateBody, WebhookBody};
@@ -91,21 +91,24 @@ fn delivery_state_has_the_same_key_in_json_and_text() {
     assert_eq!("lost".parse::<DeliveryState>(), Err(()));
 }
 
-fn webhook_events() -> [Happening; 6] {
+fn webhook_events() -> [EventDetail; 6] {
     [
-        Happening::WebhookCreated { host: "ci.example.com".into(), events: vec!["request.*".into(), "team.*".into()] },
-        Happening::WebhookChanged { change: "sends to hooks.example.com".into() },
-        Happening::WebhookSecretRotated { previous_hours: 24 },
-        Happening::WebhookSecretRotated { previous_hours: 0 },
-        Happening::WebhookDisabled { says: "the receiver answered 410: it wants no more events".into() },
-        Happening::WebhookDeleted,
+        EventDetail::WebhookCreated {
+            host: "ci.example.com".into(),
+            events: vec!["request.*".into(), "team.*".into()],
+        },
+        EventDetail::WebhookChanged { change: "sends to hooks.example.com".into() },
+        EventDetail::WebhookSecretRotated { previous_hours: 24 },
+        EventDetail::WebhookSecretRotated { previous_hours: 0 },
+        EventDetail::WebhookDisabled { description: "the receiver answered 410: it wants no more events".into() },
+        EventDetail::WebhookDeleted,
     ]
 }
 
 #[test]
 fn each_webhook_event_has_a_sentence() {
     assert_eq!(
-        webhook_events().map(|happening| happening.sentence()),
+        webhook_events().map(|detail| detail.sentence()),
         [
             "created the webhook that sends request.*, team.* to ci.example.com",
             "sends to hooks.example.com",
@@ -119,18 +122,18 @@ fn each_webhook_event_has_a_sentence() {
 
 #[test]
 fn webhook_events_round_trip_through_json() {
-    for happening in webhook_events() {
-        let stored = serde_json::to_value(&happening).unwrap();
+    for detail in webhook_events() {
+        let stored = serde_json::to_value(&detail).unwrap();
         assert!(stored["kind"].as_str().unwrap().starts_with("webhook."), "{stored}");
-        assert_eq!(serde_json::from_value::<Happening>(stored).unwrap(), happening);
+        assert_eq!(serde_json::from_value::<EventDetail>(stored).unwrap(), detail);
     }
     let rotated = json!({ "kind": "webhook.secret_rotated", "detail": { "previousHours": 24 } });
-    assert_eq!(serde_json::to_value(Happening::WebhookSecretRotated { previous_hours: 24 }).unwrap(), rotated);
+    assert_eq!(serde_json::to_value(EventDetail::WebhookSecretRotated { previous_hours: 24 }).unwrap(), rotated);
 }
 
 #[test]
 fn webhook_disabled_event_is_prominent_but_sends_no_alert() {
-    let prominent = |happening: Happening| {
+    let prominent = |detail: EventDetail| {
         let event = Event {
             at: noon(),
             actor: Actor::member(DI),
@@ -139,11 +142,11 @@ fn webhook_disabled_event_is_prominent_but_sends_no_alert() {
             target: None,
             subject: "webhook CI".into(),
             concerns: None,
-            happening,
+            detail,
         };
         event.prominent()
     };
-    assert!(prominent(Happening::WebhookDisabled { says: "it is gone".into() }));
-    assert!(!prominent(Happening::WebhookDeleted));
+    assert!(prominent(EventDetail::WebhookDisabled { description: "it is gone".into() }));
+    assert!(!prominent(EventDetail::WebhookDeleted));
     assert_eq!(Alert::for_kind(EventKind::WebhookDisabled), None);
 }

@@ -5,7 +5,7 @@ mod shared_parts;
 use std::sync::LazyLock;
 
 use axum::Json;
-use governance::wire::policies::{Gated, PolicyView};
+use governance::wire::policies::{ChangeOutcome, PolicyView};
 use governance::wire::requests::{RequestContext, RequestView};
 use serde_json::Value;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
@@ -89,7 +89,7 @@ pub fn document() -> OpenApi {
     shared_parts::add_shared_parts(&mut document);
     add_flattened::<RequestView, RequestContext>(&mut document);
     add_flattened::<PolicyView, PolicyWarnings>(&mut document);
-    add_flattened::<Gated, PolicyWarnings>(&mut document);
+    add_flattened::<ChangeOutcome, PolicyWarnings>(&mut document);
     document
 }
 

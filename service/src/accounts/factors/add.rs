@@ -5,7 +5,7 @@ use super::{FactorActor, Proof, codes, lock_for_change, record_and_notify, requi
 use crate::store::identity::factors::{self, StoredFactor};
 use crate::store::identity::logins;
 use crate::{Error, System, input};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::LoginId;
 use governance::{Confirmation, Factor, FieldErrors};
 use serde_json::Value;
@@ -124,8 +124,8 @@ async fn insert_factor(system: &System, proof: Option<Proof>, new: StoredFactor)
     if !recovery_codes.is_empty() {
         factors::replace_recovery_codes(&tx, new.login, &codes::fingerprints(&recovery_codes)).await?;
     }
-    let happening = Happening::FactorAdded { factor: new.factor, name: new.name.clone() };
-    record_and_notify(&tx, system, new.login, FactorActor::Owner, &happening).await?;
+    let detail = EventDetail::FactorAdded { factor: new.factor, name: new.name.clone() };
+    record_and_notify(&tx, system, new.login, FactorActor::Owner, &detail).await?;
     tx.commit().await?;
     let confirmation = Confirmation { by: new.factor, at: new.created_at };
     Ok(AddedFactor { confirmation, can_confirm: new.verifies_user != Some(false), recovery_codes })

@@ -6,7 +6,7 @@ use crate::store::Tx;
 use crate::store::identity::{factors, logins};
 use crate::{Error, System, input};
 use governance::FieldErrors;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::LoginId;
 use uuid::Uuid;
 
@@ -39,8 +39,8 @@ async fn delete_and_record(
     actor: FactorActor,
 ) -> Result<(), Error> {
     factors::delete(tx, stored.id).await?;
-    let happening = Happening::FactorRemoved { factor: stored.factor, name: stored.name.clone() };
-    record_and_notify(tx, system, stored.login, actor, &happening).await
+    let detail = EventDetail::FactorRemoved { factor: stored.factor, name: stored.name.clone() };
+    record_and_notify(tx, system, stored.login, actor, &detail).await
 }
 
 /// Removes all second factors of a user who lost them, and returns their number. Only for the server administrator.
@@ -83,7 +83,7 @@ pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option
     require_recent_proof(proof, true, system.now())?;
     let recovery_codes = codes::new_recovery_codes();
     factors::replace_recovery_codes(&tx, login, &codes::fingerprints(&recovery_codes)).await?;
-    record_and_notify(&tx, system, login, FactorActor::Owner, &Happening::RecoveryCodesRenewed).await?;
+    record_and_notify(&tx, system, login, FactorActor::Owner, &EventDetail::RecoveryCodesRenewed).await?;
     tx.commit().await?;
     Ok(recovery_codes)
 }

@@ -9,7 +9,7 @@ use crate::store::Tx;
 use crate::store::identity::factors::{self, StoredFactor};
 use crate::store::identity::logins;
 use crate::{Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::LoginId;
 use governance::{Confirmation, Factor};
 use serde_json::Value;
@@ -117,7 +117,7 @@ pub async fn verify_second_step(
         return Err(Error::field("code", t!(second_factor.recovery_code_wrong)));
     }
     let left = factors::recovery_codes_left(&tx, login).await?;
-    record_and_notify(&tx, system, login, FactorActor::Owner, &Happening::RecoveryCodeUsed { left }).await?;
+    record_and_notify(&tx, system, login, FactorActor::Owner, &EventDetail::RecoveryCodeUsed { left }).await?;
     tx.commit().await?;
     Ok(None)
 }

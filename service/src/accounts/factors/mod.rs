@@ -32,7 +32,7 @@ use crate::store::identity::{factors, logins};
 use crate::store::organization::{members, organizations};
 use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::LoginId;
 use governance::wire::accounts::Membership;
 use governance::{Confirmation, Factor, Refusal, Timestamp};
@@ -189,7 +189,7 @@ async fn record_and_notify(
     system: &System,
     login: LoginId,
     actor: FactorActor,
-    happening: &Happening,
+    detail: &EventDetail,
 ) -> Result<(), Error> {
     for membership in memberships_in_lock_order(tx, login).await? {
         let actor = match actor {
@@ -197,12 +197,11 @@ async fn record_and_notify(
             FactorActor::Administrator => Actor::System,
         };
         let about = (membership.member, membership.name.as_str());
-        events::record_about_member(tx, system, membership.organization.id, actor, about, happening.clone()).await?;
+        events::record_about_member(tx, system, membership.organization.id, actor, about, detail.clone()).await?;
     }
     if actor == FactorActor::Owner {
         let owner = logins::find(tx, login).await?.ok_or(Error::Unauthenticated)?;
-        let about =
-            AccountMailKind::SecondFactor { title: happening.kind().title().to_owned(), did: happening.sentence() };
+        let about = AccountMailKind::SecondFactor { title: detail.kind().title().to_owned(), did: detail.sentence() };
         account_mails::enqueue(tx, Some(login), &owner.email, &about, system.now()).await?;
     }
     Ok(())

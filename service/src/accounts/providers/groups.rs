@@ -11,7 +11,7 @@ use crate::store::identity::scim::{self, Lookup};
 use crate::store::identity::{logins, providers};
 use crate::store::organization::members;
 use crate::{Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{MemberId, OrganizationId};
 use governance::organization::people::{Member, Roster};
 use governance::organization::scim::KnownGroups;
@@ -142,12 +142,12 @@ impl MemberSync<'_> {
 
     /// Records an audit event for a change that the provider made to the named member.
     pub(super) async fn log_change(self, name: &str, change: String) -> Result<(), Error> {
-        self.log(name, Happening::MemberSynced { provider: self.provider.name.clone(), change }).await
+        self.log(name, EventDetail::MemberSynced { provider: self.provider.name.clone(), change }).await
     }
 
     /// Records an audit event about the named member, with the system as the actor.
-    pub(super) async fn log(self, name: &str, happening: Happening) -> Result<(), Error> {
-        events::record_as(self.tx, self.system, self.organization, Actor::System, t!(subjects.member, name), happening)
+    pub(super) async fn log(self, name: &str, detail: EventDetail) -> Result<(), Error> {
+        events::record_as(self.tx, self.system, self.organization, Actor::System, t!(subjects.member, name), detail)
             .await
     }
 
@@ -156,7 +156,7 @@ impl MemberSync<'_> {
         let Self { tx, system, organization, .. } = self;
         let id = add_member(tx, system, organization, login, &name, [], []).await?;
         let subject = t!(subjects.member, name);
-        events::record_as(tx, system, organization, Actor::member(id), subject, Happening::MemberJoined).await?;
+        events::record_as(tx, system, organization, Actor::member(id), subject, EventDetail::MemberJoined).await?;
         Ok(Member {
             id,
             name,

@@ -9,7 +9,7 @@ use crate::store::identity::logins;
 use crate::store::organization::{facts, members};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 
 const LOGIN_LINK_TTL: TimeDelta = TimeDelta::minutes(30);
 
@@ -28,8 +28,8 @@ pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     for (organization, member, name) in logins::memberships(&tx, login.id).await? {
         if is_owner(&facts::roster(&tx, organization).await?, member) {
             owns_any = true;
-            let (about, happening) = ((member, name.as_str()), Happening::LoginLinkCreated);
-            events::record_about_member(&tx, system, organization, Actor::System, about, happening).await?;
+            let (about, detail) = ((member, name.as_str()), EventDetail::LoginLinkCreated);
+            events::record_about_member(&tx, system, organization, Actor::System, about, detail).await?;
         }
     }
     if !owns_any {

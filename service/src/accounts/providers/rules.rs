@@ -13,7 +13,7 @@ use crate::store::identity::providers;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, input};
 use governance::authoring::impact::{Impact, MemberImpact, reduces_access};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{MemberId, OrgRoleId};
 use governance::organization::people::{Member, Roster};
 use governance::organization::single_sign_on::{GroupRule, Joiners, JoiningRule, SignOnRules};
@@ -96,8 +96,8 @@ pub async fn edit(
     providers::set_rules(&tx, organization, &after).await?;
     let changes = describe_changes(system, &before, &after, &roster);
     if !changes.is_empty() {
-        let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::record(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), happening).await?;
+        let detail = EventDetail::OrganizationChanged { change: changes.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), detail).await?;
     }
     for (id, (updated, provider)) in &moved {
         let member = roster.member(*id).ok_or(Error::NotFound(t!(errors.member)))?;

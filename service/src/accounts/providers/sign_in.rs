@@ -20,7 +20,7 @@ use crate::store::identity::scim::connections;
 use crate::store::identity::{account_links, logins, providers, sessions};
 use crate::store::organization::{facts, members, organizations};
 use crate::{Error, System, input};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{LoginId, OrganizationId};
 use governance::organization::people::Member;
 use governance::organization::single_sign_on::ProviderIdentity;
@@ -161,8 +161,8 @@ pub(super) async fn update_memberships(
     };
     for membership in memberships.iter().filter(|_| matches!(change, LinkChange::Linked { .. })) {
         let (actor, subject) = (Actor::member(membership.member), t!(subjects.member, name = membership.name));
-        let happening = Happening::ProviderLinked { provider: provider.name.clone() };
-        events::record_as(tx, system, membership.organization.id, actor, subject, happening).await?;
+        let detail = EventDetail::ProviderLinked { provider: provider.name.clone() };
+        events::record_as(tx, system, membership.organization.id, actor, subject, detail).await?;
     }
     Ok(Ok(first))
 }

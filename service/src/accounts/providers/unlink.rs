@@ -3,7 +3,7 @@
 use crate::store::audit::events;
 use crate::store::identity::{logins, providers};
 use crate::{Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 
 /// Unlinks all provider accounts from the login with this email address. The next single sign-on login links an account
 /// again. Alerts the user, and records an event in each of their organizations.
@@ -19,8 +19,8 @@ pub async fn unlink(system: &System, email: &str) -> Result<(), Error> {
         return Err(not_linked_error());
     }
     for (organization, member, name) in logins::memberships(&tx, login.id).await? {
-        let (about, happening) = ((member, name.as_str()), Happening::ProviderUnlinked);
-        events::record_about_member(&tx, system, organization, Actor::System, about, happening).await?;
+        let (about, detail) = ((member, name.as_str()), EventDetail::ProviderUnlinked);
+        events::record_about_member(&tx, system, organization, Actor::System, about, detail).await?;
     }
     tx.commit().await
 }

@@ -14,7 +14,7 @@ use crate::store::identity::logins::Login;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, secret};
 use governance::Permission;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{LoginId, MemberId, OrganizationId};
 use governance::organization::people::Roster;
 use governance::wire::accounts::PasswordLink;
@@ -114,8 +114,8 @@ async fn record_link_created(
     (member, name): (MemberId, String),
 ) -> Result<(), Error> {
     tx.evidence().create_password_link(member);
-    let happening = Happening::PasswordLinkCreated { name: name.clone(), by_administrator: actor == Actor::System };
-    events::record_about_member(tx, system, organization, actor, (member, &name), happening).await
+    let detail = EventDetail::PasswordLinkCreated { name: name.clone(), by_administrator: actor == Actor::System };
+    events::record_about_member(tx, system, organization, actor, (member, &name), detail).await
 }
 
 async fn insert_link(

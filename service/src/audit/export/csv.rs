@@ -60,7 +60,7 @@ impl CsvExportWriter {
             event
                 .resource
                 .as_ref()
-                .map(|resource| to_place(resource).name(&self.context.directory))
+                .map(|resource| to_place(resource).name(&self.context.resources))
                 .unwrap_or_default(),
             event.request.as_ref().map(|request| request.number.to_string()).unwrap_or_default(),
             event.session.as_ref().map(|session| session.id.to_string()).unwrap_or_default(),

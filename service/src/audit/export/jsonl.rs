@@ -104,7 +104,7 @@ impl ExportVerification {
         let signed = audit::latest_checkpoint_by_key(tx, organization, key.public().id(), count).await?;
         let Some(head) = signed.ok().flatten() else { return Err(ChainVerificationError::Fault(broken).into()) };
         let last = audit::last_sequence(tx, organization).await?;
-        let beyond = t!(audit.signed_only_up_to, last, signed = head.sequence, fault = broken.says);
+        let beyond = t!(audit.signed_only_up_to, last, signed = head.sequence, fault = broken.description);
         Ok(SignedExportEnd { key, head, trailing_fault: Some(beyond) })
     }
 }
@@ -151,9 +151,9 @@ impl ExportWriter for JsonlExportWriter {
                     }
                     // An unreadable row is always the last of its batch. The next query loads the rows after it.
                     Err(Fault { sequence, .. }) if sequence > through => through,
-                    Err(Fault { sequence, says, .. }) => {
+                    Err(Fault { sequence, description, .. }) => {
                         let position = sequence.max(last + 1);
-                        self.writer.unreadable(position, &says);
+                        self.writer.unreadable(position, &description);
                         position
                     }
                 };

@@ -15,7 +15,7 @@ use crate::store::organization::{facts, organizations};
 use crate::store::{Store, Tx};
 use crate::{Caller, Error, OrInternal, System};
 use governance::Permission;
-use governance::event::Happening;
+use governance::event::EventDetail;
 use jsonl::ExportVerification;
 use std::str::FromStr;
 
@@ -146,7 +146,7 @@ pub(super) async fn begin_as(
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::AuditRead).await?;
     let through = organizations::event_sequence(&tx, caller.organization).await?;
-    let exported = Happening::AuditExported {
+    let exported = EventDetail::AuditExported {
         format: title.to_owned(),
         filter: description.clone(),
         through: u64::try_from(through).or_internal()?,

@@ -30,13 +30,13 @@ pub(super) struct Plan<'a> {
 
 impl<'a> Plan<'a> {
     pub fn new(list: ProjectList, system: &'a System, facts: &'a Facts) -> Result<Self, FieldErrors> {
-        let directory = &facts.directory;
+        let resources = &facts.resources;
         let mut projects = BTreeMap::new();
-        for project in directory.projects() {
-            projects.extend(directory.names(Place::Project(project.id)).map(|name| (names::key(name), project)));
+        for project in resources.projects() {
+            projects.extend(resources.names(Place::Project(project.id)).map(|name| (names::key(name), project)));
         }
         let mut environments = BTreeMap::<ProjectId, Vec<&Environment>>::new();
-        for environment in directory.environments() {
+        for environment in resources.environments() {
             environments.entry(environment.project).or_default().push(environment);
         }
 
@@ -98,7 +98,7 @@ impl<'a> Plan<'a> {
         }
         self.result.differences.extend(differences(row, project, existing, self.facts));
         let exists =
-            |name: &str| existing.iter().any(|one| self.facts.directory.is_named(Place::Environment(one.id), name));
+            |name: &str| existing.iter().any(|one| self.facts.resources.is_named(Place::Environment(one.id), name));
         let missing = Vec::from_iter(row.environments.iter().filter(|name| !exists(name)).cloned());
         if !missing.is_empty() {
             let imported = self.add_environments(errors, project, &missing);
@@ -147,7 +147,7 @@ impl<'a> Plan<'a> {
 
 /// An empty cell says nothing, so it differs from nothing.
 fn differences(row: &Row, existing: &Project, environments: &[&Environment], facts: &Facts) -> Vec<String> {
-    let Facts { roster, directory, .. } = facts;
+    let Facts { roster, resources, .. } = facts;
     let project = &existing.slug;
     let access = roster.access(existing.id.into());
     let mut found = Vec::new();
@@ -166,10 +166,10 @@ fn differences(row: &Row, existing: &Project, environments: &[&Environment], fac
         found.push(t!(project_lists.no_grant, project, listed = row.service_account));
     }
     for Environment { id, name, .. } in environments {
-        let is_listed = row.environments.iter().any(|listed| directory.is_named(Place::Environment(*id), listed));
+        let is_listed = row.environments.iter().any(|listed| resources.is_named(Place::Environment(*id), listed));
         if !is_listed && !row.environments.is_empty() {
             found.push(t!(project_lists.other_environment, project, name));
-        } else if is_listed && preset_counts_as(name).is_some() && directory.counts_as(*id).is_none() {
+        } else if is_listed && preset_counts_as(name).is_some() && resources.counts_as(*id).is_none() {
             found.push(t!(project_lists.not_production, project, name));
         }
     }

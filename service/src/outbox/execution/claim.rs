@@ -117,7 +117,7 @@ impl ClaimedRequest<'_> {
             callback_until: system.now() + execution.progress().limit,
             limit_minutes: execution.limit_minutes,
         };
-        let Facts { directory, roster, .. } = self.facts;
-        execution_event(&handover, organization, directory, roster, system.base_url()).or_internal()
+        let Facts { resources, roster, .. } = self.facts;
+        execution_event(&handover, organization, resources, roster, system.base_url()).or_internal()
     }
 }

@@ -20,7 +20,7 @@ pub(in crate::requests) async fn load_warnings(
     let fix = find_outdating_request(tx, current, now).await?;
     let outdated = fix.map(|(id, number)| match current.loaded.request.outage_record == Some(id) {
         true => t!(requests.outdated_by_outage, number),
-        false if current.loaded.request.lineage.plan.is_some() => t!(requests.outdated_by_plan, number),
+        false if current.loaded.request.verified_run.plan.is_some() => t!(requests.outdated_by_plan, number),
         false => t!(requests.outdated_by_break_glass, number),
     });
     let start = outdated.or_else(|| request.late_start_warning(facts, now));

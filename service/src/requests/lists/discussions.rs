@@ -3,7 +3,7 @@
 use crate::store::Tx;
 use crate::store::audit::log;
 use crate::{Caller, Error, System};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::ReviewView;
@@ -52,7 +52,7 @@ pub(crate) async fn load_discussions(
     for (request, author, comment) in log::comments(tx, organization, ids).await? {
         let discussion = all.entry(request).or_default();
         discussion.comments += 1;
-        let requests_changes = matches!(comment, Happening::RequestCommented { changes_requested: true, .. });
+        let requests_changes = matches!(comment, EventDetail::RequestCommented { changes_requested: true, .. });
         discussion.changes_requested_by.extend(requests_changes.then_some(author));
     }
     Ok(all)

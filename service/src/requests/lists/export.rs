@@ -152,7 +152,7 @@ fn to_csv_row(
         join(reviews(Verdict::Reject).map(reviewer)),
         join(enforced.map(|matched| versioned(&matched.policy.template.name, matched.policy.version))),
         join(skipped.map(|policy| versioned(&policy.name, policy.version))),
-        join(request.bypassed.iter().flat_map(|bypass| bypass.freezes.iter().cloned())),
+        join(request.bypassed.iter().flat_map(|bypass| bypass.skipped.iter().cloned())),
         request.session.map(|session| session.to_string()).unwrap_or_default(),
         request.digest.to_string(),
         request.id.to_string(),

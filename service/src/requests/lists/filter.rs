@@ -5,7 +5,7 @@ use crate::store::requests::search::{Order, RequestCriteria, RequestStateFilter,
 use chrono::TimeDelta;
 use governance::ids::{EnvironmentId, TemplateId};
 use governance::organization::action::{ActionType, Actions};
-use governance::organization::resources::{Directory, Environment};
+use governance::organization::resources::{Environment, Resources};
 use governance::reporting::evidence::{ApprovalBasis, environment_name_id};
 use governance::reporting::insights::{Age, OpenedBetween};
 use governance::request::{STALE_AFTER, StateName};
@@ -141,7 +141,7 @@ impl RequestQuery {
         facts: &Facts,
         now: Timestamp,
     ) -> Option<RequestCriteria> {
-        let Facts { roster, directory, .. } = facts;
+        let Facts { roster, resources, .. } = facts;
         let mut criteria = RequestCriteria {
             states: self.status.map(StatusFilter::states).unwrap_or_default(),
             kind: self.kind,
@@ -156,11 +156,11 @@ impl RequestQuery {
             None => None,
         };
         let project = match &self.project {
-            Some(text) => Some(directory.find_project(text)?.id),
+            Some(text) => Some(resources.find_project(text)?.id),
             None => None,
         };
         if let Some(text) = &self.environment {
-            let named = matching_environments(text, directory)
+            let named = matching_environments(text, resources)
                 .filter(|environment| project.is_none_or(|project| project == environment.project));
             let mut ids: Vec<_> = named.map(|environment| environment.id.0).collect();
             // The name also finds clusters that counted as it, and environments that had it.
@@ -173,7 +173,7 @@ impl RequestQuery {
             criteria.resource_groups.push(vec![project.0]);
         }
         if let Some(text) = &self.cluster {
-            criteria.resource_groups.push(vec![directory.find_cluster(text)?.id.0]);
+            criteria.resource_groups.push(vec![resources.find_cluster(text)?.id.0]);
         }
         if let Some(text) = &self.policy {
             criteria.policy = Some(match text.parse::<TemplateId>() {
@@ -182,7 +182,7 @@ impl RequestQuery {
             });
         }
         if let Some(text) = self.text.as_ref().filter(|text| !text.trim().is_empty()) {
-            criteria.text = Some(text_criteria(text, roster, directory.actions())?);
+            criteria.text = Some(text_criteria(text, roster, resources.actions())?);
         }
         Some(criteria)
     }
@@ -190,13 +190,13 @@ impl RequestQuery {
 
 pub(crate) fn matching_environments<'a>(
     text: &'a str,
-    directory: &'a Directory,
+    resources: &'a Resources,
 ) -> impl Iterator<Item = &'a Environment> {
-    let id = directory.find_environment_path(text).map(|environment| environment.id);
-    directory.environments().filter(move |environment| {
+    let id = resources.find_environment_path(text).map(|environment| environment.id);
+    resources.environments().filter(move |environment| {
         Some(environment.id) == id
-            || directory.is_named(Place::Environment(environment.id), text)
-            || directory.has_environment_name(&Target::for_environment(environment), text)
+            || resources.is_named(Place::Environment(environment.id), text)
+            || resources.has_environment_name(&Target::for_environment(environment), text)
     })
 }
 

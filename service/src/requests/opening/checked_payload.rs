@@ -11,7 +11,7 @@ use governance::organization::action::Actions;
 use governance::payloads::payload::Payload;
 use governance::request::ACCESS_MEDIA_TYPE;
 use governance::wire::requests::{OpenBody, PayloadBody};
-use governance::{Directory, FieldErrors, Permission};
+use governance::{FieldErrors, Permission, Resources};
 
 /// The result of validating a payload, and the schema that was used.
 pub(in crate::requests) struct CheckedPayload {
@@ -35,11 +35,11 @@ impl CheckedPayload {
         }
         let tx = system.store.read().await?;
         tx.authorize(caller, Permission::RequestsOpen).await?;
-        let directory = facts::directory(&tx, caller.organization).await?;
+        let resources = facts::resources(&tx, caller.organization).await?;
         // A repeated call returns the request that its key opened, even if the schema has changed since.
         let opened = find_created(&tx, caller, key).await?.is_some();
         drop(tx);
-        let schema = schema_for(body, &directory).filter(|_| !opened);
+        let schema = schema_for(body, &resources).filter(|_| !opened);
         Self::with_schema(system, body, schema.map(str::to_owned)).await
     }
 
@@ -56,11 +56,11 @@ impl CheckedPayload {
 }
 
 /// Returns the payload schema of the action that the body names, if it has one.
-pub(in crate::requests) fn schema_for<'a>(body: &OpenBody, directory: &'a Directory) -> Option<&'a str> {
+pub(in crate::requests) fn schema_for<'a>(body: &OpenBody, resources: &'a Resources) -> Option<&'a str> {
     // Access has a payload of its own kind.
     if body.payload.as_ref().is_some_and(|payload| payload.media_type.as_deref() == Some(ACCESS_MEDIA_TYPE)) {
         return None;
     }
-    let actions = directory.actions();
+    let actions = resources.actions();
     actions.custom_for(actions.find(&body.action).ok()?)?.payload_schema.as_deref()
 }

@@ -34,9 +34,9 @@ pub async fn record_empty_plan(
     let mut view = EmptyPlanView::default();
     let origin = job.as_ref().and_then(|job| job.origin.clone());
     let Some(origin) = origin.filter(|origin| origin.rank().is_some()) else { return Ok(view) };
-    let mut lineage = origin.lineage(leg.map(str::to_owned));
-    lineage.is_empty_plan = true;
-    view.request = plans::find_record(&tx, organization, action, target, &lineage).await?;
+    let mut verified_run = origin.verified_run(leg.map(str::to_owned));
+    verified_run.is_empty_plan = true;
+    view.request = plans::find_record(&tx, organization, action, target, &verified_run).await?;
     if view.request.is_some() {
         return Ok(view);
     }
@@ -44,7 +44,7 @@ pub async fn record_empty_plan(
     let now = system.now();
     let mut input = record_input(&tx, system, caller, job.as_ref(), action, target, &facts).await?;
     input.reason = reason;
-    input.lineage = lineage;
+    input.verified_run = verified_run;
     let outcome = Request::open_empty_plan(input, &facts, now)?.with_origin(Some(origin));
     let plan = requests::insert(&tx, organization, &outcome, None, None, &facts).await?;
     view.request = Some(RequestRef { id: plan.request.id, number: plan.request.number });
@@ -74,13 +74,13 @@ pub(super) async fn record_input(
 }
 
 pub(super) fn resolve(body: &EmptyPlanBody, facts: &Facts) -> Result<(Action, Target), Error> {
-    let found = facts.directory.actions().find(&body.action);
+    let found = facts.resources.actions().find(&body.action);
     let action = found.map_err(|unknown| Error::field("action", unknown.to_string()))?;
     if action.executor() == Executor::Countersign {
         return Err(Error::field("action", t!(requests.action_has_no_plan)));
     }
-    let target = body.target.resolve(&facts.directory)?;
-    facts.directory.check(action, &target)?;
+    let target = body.target.resolve(&facts.resources)?;
+    facts.resources.check(action, &target)?;
     body.target.check_empty_names(action, &target, facts)?;
     Ok((action, target))
 }

@@ -8,19 +8,24 @@ use crate::{Caller, Error, System};
 use governance::gate::supplied_permission;
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::organization::resources::Target;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::check_text;
 use governance::{Action, Facts, Permission, Place};
 
 /// Freezes an environment. Fails with [`Error::Conflict`] if it's already frozen.
 #[operation]
-pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
+pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<ChangeOutcome, Error> {
     request_freeze_change(system, caller, id, Action::EnvironmentFreeze, reason).await
 }
 
 /// Unfreezes an environment. Fails with [`Error::Conflict`] if it isn't frozen.
 #[operation]
-pub async fn unfreeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
+pub async fn unfreeze(
+    system: &System,
+    caller: &Caller,
+    id: EnvironmentId,
+    reason: &str,
+) -> Result<ChangeOutcome, Error> {
     request_freeze_change(system, caller, id, Action::EnvironmentUnfreeze, reason).await
 }
 
@@ -30,9 +35,9 @@ async fn request_freeze_change(
     id: EnvironmentId,
     action: Action,
     reason: &str,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     open_resource_request(system, caller, action, Some(id), reason, |facts| {
-        let environment = facts.directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
+        let environment = facts.resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
         if environment.freeze.is_some() == (action == Action::EnvironmentFreeze) {
             let message = if environment.freeze.is_some() {
                 t!(directory.already_frozen, environment = environment.name)
@@ -49,9 +54,14 @@ async fn request_freeze_change(
 /// Deletes a project with its environments and all their bindings. Fails with [`Error::Conflict`] if one of its
 /// environments is frozen.
 #[operation]
-pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
+pub async fn delete_project(
+    system: &System,
+    caller: &Caller,
+    id: ProjectId,
+    reason: &str,
+) -> Result<ChangeOutcome, Error> {
     open_resource_request(system, caller, Action::ProjectDelete, None, reason, |facts| {
-        let project = facts.directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
+        let project = facts.resources.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
         if let Some(frozen) = frozen_environment(facts, project.id) {
             return Err(Error::Conflict(t!(directory.frozen, environment = frozen)));
         }
@@ -83,7 +93,7 @@ pub(crate) async fn authorize_end_of_bindings(
     facts: &Facts,
 ) -> Result<(), Error> {
     let is_in_project = |place: &Place| target.project.is_some_and(|id| belongs_to(place, id, facts));
-    let of_schedules = facts.directory.schedules().iter().flat_map(|bound| &bound.bindings).map(|bound| &bound.place);
+    let of_schedules = facts.resources.schedules().iter().flat_map(|bound| &bound.bindings).map(|bound| &bound.place);
     let mut places = facts.policies.bindings.iter().map(|binding| &binding.place).chain(of_schedules);
     if action == Action::ProjectDelete && places.any(is_in_project) {
         tx.authorize(caller, Permission::PoliciesManage).await?;
@@ -93,7 +103,7 @@ pub(crate) async fn authorize_end_of_bindings(
 
 /// Returns the name of the project's first frozen environment, if any.
 pub(in crate::requests) fn frozen_environment(facts: &Facts, project: ProjectId) -> Option<&str> {
-    let mut environments = facts.directory.environments().filter(|environment| environment.project == project);
+    let mut environments = facts.resources.environments().filter(|environment| environment.project == project);
     environments.find(|environment| environment.freeze.is_some()).map(|environment| environment.name.as_str())
 }
 
@@ -102,7 +112,7 @@ pub(in crate::requests) fn belongs_to(place: &Place, project: ProjectId, facts: 
     match place {
         Place::Project(id) => *id == project,
         Place::Environment(id) => {
-            facts.directory.environment(*id).is_some_and(|environment| environment.project == project)
+            facts.resources.environment(*id).is_some_and(|environment| environment.project == project)
         }
         Place::Organization | Place::Cluster(_) => false,
     }
@@ -116,12 +126,12 @@ async fn open_resource_request(
     environment: Option<EnvironmentId>,
     reason: &str,
     find_target: impl FnOnce(&Facts) -> Result<Target, Error>,
-) -> Result<Gated, Error> {
+) -> Result<ChangeOutcome, Error> {
     let reason = check_text("reason", reason)?;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     let targets =
-        Vec::from_iter(environment.and_then(|id| facts.directory.environment(id)).map(Target::for_environment));
+        Vec::from_iter(environment.and_then(|id| facts.resources.environment(id)).map(Target::for_environment));
     let supplied = supplied_permission(&caller.actor(), action, &targets, &facts, system.now());
     authorize_unless_supplied(&tx, caller, Permission::ResourcesManage, supplied).await?;
     let target = find_target(&facts)?;
@@ -129,5 +139,5 @@ async fn open_resource_request(
     let new = NewRequest::new(action, target, reason, None);
     let request = open_in_transaction(&tx, system, caller, new, facts).await?.loaded.request;
     tx.commit().await?;
-    Ok(Gated::from_request(&request))
+    Ok(ChangeOutcome::from_request(&request))
 }

@@ -18,7 +18,7 @@ use governance::payloads::danger::Dangers;
 use governance::payloads::payload::{self, BoundInputs, Payload};
 use governance::request::{Access, Admission, Outcome, Request, RequestInput};
 use governance::timing::options::RequestOptions;
-use governance::timing::superseding::{Lineage, is_plan, plan_digest};
+use governance::timing::superseding::{VerifiedRun, is_plan, plan_digest};
 use governance::{Action, Executor, Facts, Refusal, Roster, Target, Timestamp};
 use std::collections::BTreeSet;
 
@@ -89,7 +89,7 @@ impl NewRequest {
             options: self.options.clone(),
             assessment: None,
             admission: self.admission.clone().map(|(_, admission)| admission),
-            lineage: Lineage::default(),
+            verified_run: VerifiedRun::default(),
             awaited_session: self.awaited_session,
         }
     }
@@ -102,7 +102,7 @@ impl NewRequest {
         now: Timestamp,
     ) -> Result<(Outcome, Option<ChangeSummary>), Refusal> {
         if let Some(Ok(access)) = self.payload.as_ref().and_then(Access::from_payload) {
-            return Ok((access.open(input, facts, now)?, Some(access.summary(&facts.directory))));
+            return Ok((access.open(input, facts, now)?, Some(access.summary(&facts.resources))));
         }
 
         // A payload says nothing about an action that Countersign runs itself.
@@ -112,12 +112,12 @@ impl NewRequest {
     }
 
     /// Returns the job's run, with its plan if it has one.
-    fn lineage(&self, opened: &Outcome, summary: Option<&ChangeSummary>) -> Lineage {
-        let mut lineage = opened.origin().map(|origin| origin.lineage(self.leg.clone())).unwrap_or_default();
-        if lineage.rank.is_some() && is_plan(self.action, summary.map(|summary| summary.format)) {
-            lineage.plan = Some(self.payload.as_ref().map_or(opened.request.digest, plan_digest));
+    fn verified_run(&self, opened: &Outcome, summary: Option<&ChangeSummary>) -> VerifiedRun {
+        let mut verified_run = opened.origin().map(|origin| origin.verified_run(self.leg.clone())).unwrap_or_default();
+        if verified_run.rank.is_some() && is_plan(self.action, summary.map(|summary| summary.format)) {
+            verified_run.plan = Some(self.payload.as_ref().map_or(opened.request.digest, plan_digest));
         }
-        lineage
+        verified_run
     }
 }
 
@@ -148,7 +148,7 @@ pub(crate) async fn open_in_transaction(
     let mut opened = opened.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
 
     // A later run of the pipeline can have asked first.
-    opened.request.lineage = new.lineage(&opened, summary.as_ref());
+    opened.request.verified_run = new.verified_run(&opened, summary.as_ref());
     let arrival = Arrival::find(tx, organization, &opened.request, system.now()).await?;
     arrival.apply_to(&mut opened.request);
 

@@ -160,7 +160,7 @@ async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result
         return repeat(tx, call, RequestId(id)).await.map(Ok);
     }
 
-    let schema = schema_for(body, &facts.directory);
+    let schema = schema_for(body, &facts.resources);
     if schema != payload.schema.as_deref() {
         return Ok(Err(SchemaChanged(schema.map(str::to_owned))));
     }

@@ -46,17 +46,17 @@ async fn try_record(
     }
     let plan = body.payload.clone().and_then(|payload| payload.check().ok());
     let digest = payload::digest(plan.as_ref());
-    let mut lineage = origin.lineage(submission.leg.clone());
-    lineage.plan = Some(plan.as_ref().map_or(digest, plan_digest));
-    lineage.is_refused_plan = true;
+    let mut verified_run = origin.verified_run(submission.leg.clone());
+    verified_run.plan = Some(plan.as_ref().map_or(digest, plan_digest));
+    verified_run.is_refused_plan = true;
 
     let organization = caller.organization;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_and_pin_for_change(&tx, organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     let (action, target) = resolve(&EmptyPlanBody::new(body.action.clone(), body.target.clone()), &facts)?;
-    let supersedes = facts.directory.actions().definition_or_placeholder(action).replaces_older;
-    if !supersedes || plans::find_record(&tx, organization, action, target, &lineage).await?.is_some() {
+    let supersedes = facts.resources.actions().definition_or_placeholder(action).replaces_older;
+    if !supersedes || plans::find_record(&tx, organization, action, target, &verified_run).await?.is_some() {
         return Ok(());
     }
 
@@ -64,7 +64,7 @@ async fn try_record(
     input.reason = check_text("reason", &body.reason).unwrap_or_default();
     input.digest = digest;
     input.assessment = summary.map(ChangeSummary::assessment);
-    input.lineage = lineage;
+    input.verified_run = verified_run;
     let outcome = Request::open_refused_plan(input, &facts, system.now())?.with_origin(Some(origin));
     requests::insert(&tx, organization, &outcome, plan.as_ref(), summary, &facts).await?;
     tx.commit().await

@@ -22,8 +22,8 @@ impl Arrival {
         let mut own = request.contender(now);
         let mut later = superseding::from_later_runs(tx, organization, &own, now).await?;
         let mut own_success = None;
-        if !later.is_empty() || (own.lineage.rank.is_some() && request.resubmission_of.is_some()) {
-            own_success = same_run::find_own_success(tx, organization, request, &own.lineage).await?;
+        if !later.is_empty() || (own.verified_run.rank.is_some() && request.resubmission_of.is_some()) {
+            own_success = same_run::find_own_success(tx, organization, request, &own.verified_run).await?;
         }
         if let Some(number) = own_success {
             later.extend(superseding::started_on_other_branch(tx, organization, &own, number, now).await?);
@@ -42,7 +42,7 @@ impl Arrival {
             request.ran_since = shipped.map(|other| (other.id, other.number));
         }
 
-        request.lineage = self.own.lineage.clone();
+        request.verified_run = self.own.verified_run.clone();
     }
 
     /// Records what the stored request supersedes, or what supersedes it.
@@ -54,14 +54,14 @@ impl Arrival {
         now: Timestamp,
     ) -> Result<LoadedRequest, Error> {
         // The requesters of the plans that this one holds are notified now, and not when their waits end.
-        if self.own.lineage.plan.is_some() {
+        if self.own.verified_run.plan.is_some() {
             waits::wake_in_project(tx, loaded.organization, loaded.request.target.project, now).await?;
         }
 
         let Some(newer) = self.later.iter().find(|other| other.supersedes(&self.own)) else {
             supersede(tx, &loaded, facts, now).await?;
             // A later plan holds this one even if it was given up.
-            return if self.own.lineage.is_late() { with_newer_run(tx, loaded, now).await } else { Ok(loaded) };
+            return if self.own.verified_run.is_late() { with_newer_run(tx, loaded, now).await } else { Ok(loaded) };
         };
         let newer = requests::load_for_update(tx, Reader::system(loaded.organization), newer.id, now).await?;
         // If it were cancelled as it opens, no one could ever let it through.
@@ -81,8 +81,8 @@ pub(super) async fn gives_way_to_rollback(tx: &Tx, earlier: &RequestWithFacts, n
     let LoadedRequest { request, organization, hints, .. } = loaded;
     let Some(origin) = hints.origin()? else { return Ok(false) };
     let is_set_aside = match request.state_at(now) {
-        StateName::Pending => request.lineage.is_late() && request.superseded_by.is_some(),
-        StateName::Approved if request.lineage.is_late() => {
+        StateName::Pending => request.verified_run.is_late() && request.superseded_by.is_some(),
+        StateName::Approved if request.verified_run.is_late() => {
             request.claim_violations(facts, now).iter().any(Violation::is_newer_released)
         }
         StateName::Cancelled => log::find_cancellation(tx, *organization, request.id).await?.is_automatic,
@@ -92,9 +92,9 @@ pub(super) async fn gives_way_to_rollback(tx: &Tx, earlier: &RequestWithFacts, n
         return Ok(false);
     }
 
-    let anew = Request { lineage: origin.lineage(request.lineage.leg.clone()), ..request.clone() };
+    let anew = Request { verified_run: origin.verified_run(request.verified_run.leg.clone()), ..request.clone() };
     let arrival = Arrival::find(tx, *organization, &anew, now).await?;
-    Ok(arrival.own.lineage.rolls_back_to.is_some())
+    Ok(arrival.own.verified_run.rolls_back_to.is_some())
 }
 
 /// Marks older pending requests for the same action and target as superseded by `newer`, and cancels them if the

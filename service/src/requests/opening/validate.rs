@@ -72,14 +72,14 @@ impl Fields<'_> {
 
     fn find_action_and_target(&mut self, payload: Option<&Payload>) -> (Option<Action>, Option<Target>) {
         let body = &self.call.submission.body;
-        let directory = &self.facts.directory;
-        let action = directory.actions().find(&body.action);
-        let mut target = body.target.resolve(directory);
+        let resources = &self.facts.resources;
+        let action = resources.actions().find(&body.action);
+        let mut target = body.target.resolve(resources);
 
         // A request for timed access can name its place in its payload.
         if let Some(access) = payload.and_then(Access::from_payload) {
             if let Ok(access) = &access {
-                target = target.and_then(|target| access.place(target, directory));
+                target = target.and_then(|target| access.place(target, resources));
             }
             self.check_timed_access(access, action.as_ref().ok().copied());
         }
@@ -87,7 +87,7 @@ impl Fields<'_> {
         let action = self.accept(action.map_err(|unknown| FieldErrors::one("action", unknown.to_string())));
         let target = self.accept(target);
         if let Some((action, target)) = action.zip(target) {
-            let suits = directory.check(action, &target);
+            let suits = resources.check(action, &target);
             self.accept(suits.and_then(|()| body.target.check_empty_names(action, &target, self.facts)));
         }
         (action, target)
@@ -157,7 +157,7 @@ pub(super) async fn check_bound_inputs(tx: &Tx, caller: &Caller, new: &NewReques
     let executors = executors::list(tx, caller.organization).await?;
     let is_access = new.payload.as_ref().and_then(Access::from_payload).is_some();
     let has_executor =
-        !is_access && executors::find_for_action(&executors, new.action, &new.target, &facts.directory).is_some();
+        !is_access && executors::find_for_action(&executors, new.action, &new.target, &facts.resources).is_some();
     if has_executor || new.action.executor() == Executor::Countersign {
         return Err(Error::field("bound", t!(requests.bound_needs_caller)));
     }

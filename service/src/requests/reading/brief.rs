@@ -162,5 +162,5 @@ pub(crate) async fn load_session_brief(
 ) -> Result<Option<SessionBrief>, Error> {
     let Some(session) = &event.session else { return Ok(None) };
     let stored = break_glass::read(tx, organization, session.id).await?;
-    Ok(Some(SessionBrief::new(&stored.session, &facts.roster, &facts.directory)))
+    Ok(Some(SessionBrief::new(&stored.session, &facts.roster, &facts.resources)))
 }

@@ -55,8 +55,8 @@ pub(in crate::requests) async fn compare_new(
     let (Some(action), Some(payload), Some(reading)) = (action, &body.payload, reading) else { return Ok(None) };
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    let Some(environment) = body.target.resolve(&directory).ok().and_then(|target| target.environment) else {
+    let resources = facts::resources(&tx, caller.organization).await?;
+    let Some(environment) = body.target.resolve(&resources).ok().and_then(|target| target.environment) else {
         return Ok(None);
     };
     let recent = store::last_successes(&tx, environment, RECENT_SUCCESSES).await?;
@@ -114,7 +114,7 @@ pub(in crate::requests) async fn store_new(
     store::mark_as_siblings(tx, &siblings).await?;
     let newest = store::last_successes(tx, environment, 1).await?.pop().map(|success| success.id);
     let reversed = match early {
-        Some(early) if loaded.request.lineage.rolls_back_to.is_some() => {
+        Some(early) if loaded.request.verified_run.rolls_back_to.is_some() => {
             Some(as_rollback(tx, loaded, early, now).await?)
         }
         _ => None,

@@ -73,7 +73,7 @@ pub(in crate::requests) async fn load_context(
     }
 
     if !absent.runs_elsewhere {
-        let elsewhere = other_requests::runs_elsewhere(tx, reader, request, &facts.directory, now).await?;
+        let elsewhere = other_requests::runs_elsewhere(tx, reader, request, &facts.resources, now).await?;
         context.runs_elsewhere = elsewhere.iter().map(|run| run_view(run, facts, now)).collect();
     }
     let parts = same_run::other_parts(tx, reader, &current.loaded, now).await?;
@@ -127,9 +127,9 @@ pub(in crate::requests) async fn load_stored_context(
         context.commits =
             commits::load_visible(tx, caller.organization, recipient, request, &current.facts, now).await?;
     }
-    context.is_empty_plan = current.loaded.request.lineage.is_empty_plan;
-    context.is_refused_plan = current.loaded.request.lineage.is_refused_plan;
-    context.rolls_back_to = current.loaded.request.lineage.rolls_back_to;
+    context.is_empty_plan = current.loaded.request.verified_run.is_empty_plan;
+    context.is_refused_plan = current.loaded.request.verified_run.is_refused_plan;
+    context.rolls_back_to = current.loaded.request.verified_run.rolls_back_to;
     context.job = load_job_view(tx, &current.loaded, now).await?;
     let roster = &current.facts.roster;
     // "It had the same payload" would confirm a guessed secret.
@@ -152,13 +152,13 @@ pub(in crate::requests) async fn load_stored_context(
         }
         None => Vec::new(),
     };
-    let environment = current.facts.directory.environment_name(&request.target).unwrap_or(&request.target_name);
+    let environment = current.facts.resources.environment_name(&request.target).unwrap_or(&request.target_name);
     context.later_runs = later.iter().map(|run| RunView::later(run, environment, now)).collect();
     Ok(context)
 }
 
 fn run_view(run: &Request, facts: &Facts, now: Timestamp) -> RunView {
-    RunView::new(run, facts.directory.environment_name(&run.target).unwrap_or(&run.target_name), now)
+    RunView::new(run, facts.resources.environment_name(&run.target).unwrap_or(&run.target_name), now)
 }
 
 /// Returns the progress of a pending request, as `viewer` sees it in `view`.

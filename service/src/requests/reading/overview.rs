@@ -16,7 +16,7 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, superseding};
 use crate::{Caller, Error, System};
 use governance::delivery::pipelines::MAX_CLAIM_DELAY;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::payloads::payload::Payload;
 use governance::wire::Ref;
@@ -139,8 +139,8 @@ async fn find_held_by(tx: &Tx, current: &RequestWithFacts, now: Timestamp) -> Re
 
 fn predict_refusals(system: &System, current: &RequestWithFacts, timeline: &[EventView]) -> Vec<Violation> {
     // Only the opening event has the starter as the job named them.
-    let starter = match timeline.first().and_then(EventView::happening) {
-        Some(Happening::RequestOpened { triggered_by, .. }) => triggered_by,
+    let starter = match timeline.first().and_then(EventView::detail) {
+        Some(EventDetail::RequestOpened { triggered_by, .. }) => triggered_by,
         _ => None,
     };
     let request = &current.loaded.request;

@@ -273,15 +273,15 @@ pub async fn preview(
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let action = facts.directory.actions().find(action);
+    let action = facts.resources.actions().find(action);
     let action = action.map_err(|unknown| Error::field("action", unknown.to_string()))?;
-    let target = target.resolve(&facts.directory)?;
-    facts.directory.check(action, &target)?;
+    let target = target.resolve(&facts.resources)?;
+    facts.resources.check(action, &target)?;
     let facts = facts::add_deleted_for(&tx, caller.organization, action, facts).await?;
     let executors = executors::list(&tx, caller.organization).await?;
     drop(tx);
-    let executor = executors::find_for_action(&executors, action, &target, &facts.directory);
-    let executor = executor.map(|executor| executor.to_ref(&facts.directory));
+    let executor = executors::find_for_action(&executors, action, &target, &facts.resources);
+    let executor = executor.map(|executor| executor.to_ref(&facts.resources));
     let (requester, reason, now) = (caller.member, reason.to_owned(), system.now());
     let (actor, options) = (caller.actor(), options.check_for(&caller.actor(), action, &target, &facts, now)?);
     let predicted =
@@ -328,7 +328,7 @@ fn build_preview(
         freezes: decision
             .bypass
             .into_iter()
-            .flat_map(|bypass| bypass.freezes)
+            .flat_map(|bypass| bypass.skipped)
             .map(|freeze| freeze.skipped_text())
             .collect(),
         violations: decision.violations,

@@ -116,6 +116,6 @@ impl ViewContext {
 
 /// Returns the executor that would run the request if it were approved now.
 fn expected_executor(executors: &[Executor], request: &Request, facts: &Facts) -> Option<ExecutorRef> {
-    let executor = store::find_for_request(executors, request, &facts.directory)?;
-    Some(executor.to_ref(&facts.directory))
+    let executor = store::find_for_request(executors, request, &facts.resources)?;
+    Some(executor.to_ref(&facts.resources))
 }

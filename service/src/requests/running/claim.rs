@@ -142,7 +142,7 @@ impl Claimant<'_> {
         // Signing comes before the commit, so that a failure leaves the request approved.
         let tokens = self.sign_tokens(&outcome, &current.facts).await?;
         let opens_gate =
-            self.access.as_ref().is_some_and(|access| access.passes_gate(request.target, &current.facts.directory));
+            self.access.as_ref().is_some_and(|access| access.passes_gate(request.target, &current.facts.resources));
 
         let recorded = current.record(tx, &outcome, system.now()).await?;
         if answer.is_ok() && opens_gate {

@@ -15,7 +15,7 @@ use crate::store::policies::{self, schedules};
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, requests};
 use crate::{Error, System, break_glass};
-use governance::event::{Actor, Event, Happening};
+use governance::event::{Actor, Event, EventDetail};
 use governance::ids::{ClaimId, OrganizationId};
 use governance::organization::resources::{Environment, Target};
 use governance::payloads::payload;
@@ -81,7 +81,7 @@ type ActionResult = Result<String, String>;
 impl ActionRunner<'_> {
     async fn run(&self) -> Result<ActionResult, Error> {
         let (tx, request) = (self.tx, self.request);
-        let environment = request.target.environment.and_then(|id| self.facts.directory.environment(id));
+        let environment = request.target.environment.and_then(|id| self.facts.resources.environment(id));
         match (request.action, environment) {
             (Action::EnvironmentFreeze, Some(Environment { freeze: Some(_), .. })) => {
                 Ok(Err(t!(requests.result_already_frozen).to_owned()))
@@ -94,14 +94,17 @@ impl ActionRunner<'_> {
                 // reports only the freezes that began after its request.
                 let at = self.facts.sessions.effective_now(self.system.now());
                 effects::freeze(tx, environment.id, request.requester, &request.reason, at).await?;
-                let happening = Happening::EnvironmentFrozen { reason: request.reason.clone() };
-                self.record_event(t!(subjects.environment, name = request.target_name), happening).await?;
+                let detail = EventDetail::EnvironmentFrozen { reason: request.reason.clone() };
+                self.record_event(t!(subjects.environment, name = request.target_name), detail).await?;
                 Ok(Ok(t!(requests.result_frozen).to_owned()))
             }
             (Action::EnvironmentUnfreeze, Some(environment)) => {
                 effects::unfreeze(tx, environment.id).await?;
-                self.record_event(t!(subjects.environment, name = request.target_name), Happening::EnvironmentUnfrozen)
-                    .await?;
+                self.record_event(
+                    t!(subjects.environment, name = request.target_name),
+                    EventDetail::EnvironmentUnfrozen,
+                )
+                .await?;
                 Ok(Ok(t!(requests.result_unfrozen).to_owned()))
             }
             (Action::EnvironmentPolicyUpdate, _) => self.change_policies().await,
@@ -114,8 +117,8 @@ impl ActionRunner<'_> {
     }
 
     async fn delete_project(&self) -> Result<ActionResult, Error> {
-        let directory = &self.facts.directory;
-        let Some(project) = self.request.target.project.and_then(|id| directory.project(id)) else {
+        let resources = &self.facts.resources;
+        let Some(project) = self.request.target.project.and_then(|id| resources.project(id)) else {
             return Ok(Err(t!(requests.result_project_gone).to_owned()));
         };
         if let Some(frozen) = frozen_environment(self.facts, project.id) {
@@ -126,19 +129,19 @@ impl ActionRunner<'_> {
         deleted_target::cancel_requests(self.tx, self.organization, place, self.request.opener(), self.system.now())
             .await?;
 
-        let environments = directory.environments().filter(|environment| environment.project == project.id);
+        let environments = resources.environments().filter(|environment| environment.project == project.id);
         let mut resource_ids = vec![project.id.0];
         for environment in environments {
-            resources::keep_inherited_labels(self.tx, environment, directory).await?;
+            resources::keep_inherited_labels(self.tx, environment, resources).await?;
             resource_ids.push(environment.id.0);
         }
         policies::unbind_all(self.tx, resource_ids).await?;
         if effects::delete_project(self.tx, project.id, self.system.now()).await? {
-            self.record_event(t!(subjects.project_executor, project = project.slug), Happening::ExecutorDeleted)
+            self.record_event(t!(subjects.project_executor, project = project.slug), EventDetail::ExecutorDeleted)
                 .await?;
         }
         self.tx.evidence().delete_project(project.id, self.facts, self.system.now());
-        self.record_event(t!(subjects.project, name = project.slug), Happening::ProjectDeleted).await?;
+        self.record_event(t!(subjects.project, name = project.slug), EventDetail::ProjectDeleted).await?;
         Ok(Ok(t!(requests.result_project_deleted).to_owned()))
     }
 
@@ -153,7 +156,7 @@ impl ActionRunner<'_> {
         };
         let facts = self.facts;
         if let Some(other) = set.target_beyond(self.request, facts) {
-            let place = facts.directory.name(&other);
+            let place = facts.resources.name(&other);
             return Ok(Err(t!(requests.result_beyond_approval, target = place)));
         }
         // Until a bound policy names a schedule, editing that needs no approval. The approvers saw an earlier version.
@@ -179,7 +182,7 @@ impl ActionRunner<'_> {
     }
 
     /// Records an event for the action, attributed to the requester and linked to the request.
-    async fn record_event(&self, subject: String, happening: Happening) -> Result<(), Error> {
+    async fn record_event(&self, subject: String, detail: EventDetail) -> Result<(), Error> {
         let actor = self.request.opener();
         let target = Some(Target { cluster: self.request.cluster, ..self.request.target });
         let event = Event {
@@ -190,7 +193,7 @@ impl ActionRunner<'_> {
             target,
             subject,
             concerns: None,
-            happening,
+            detail,
         };
         events::append(self.tx, self.organization, &[event]).await.map(drop)
     }

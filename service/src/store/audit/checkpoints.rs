@@ -112,6 +112,6 @@ fn parse_checkpoint(row: table::Model) -> Result<Checkpoint, Fault> {
     };
     read().ok_or_else(|| {
         let message = t!(audit.checkpoint_unreadable, sequence);
-        Fault { sequence, kind: FaultKind::ForgedCheckpoint, says: message }
+        Fault { sequence, kind: FaultKind::ForgedCheckpoint, description: message }
     })
 }

@@ -9,7 +9,7 @@ use serde::Deserialize;
 /// The JSON in an event's `happening` column.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct StoredHappening {
+struct StoredDetail {
     kind: String,
     #[serde(default)]
     detail: Option<UniqueValue>,
@@ -21,11 +21,11 @@ struct StoredHappening {
 /// differs from the kind in `happening`. Otherwise people could see one kind while the chain proves the other.
 pub fn parse_entry(event: &events::Model) -> Result<SealedEntry, Fault> {
     let sequence = u64::try_from(event.sequence).unwrap_or_default();
-    let edited = |message: String| Fault { sequence, kind: FaultKind::Edited, says: message };
-    let stored: StoredHappening =
+    let edited = |message: String| Fault { sequence, kind: FaultKind::Edited, description: message };
+    let stored: StoredDetail =
         serde_json::from_str(&event.happening).map_err(|error| edited(t!(audit.event_unreadable, sequence, error)))?;
     if stored.kind != event.kind {
-        let StoredHappening { kind, .. } = stored;
+        let StoredDetail { kind, .. } = stored;
         return Err(edited(t!(audit.kind_differs, sequence, stored = event.kind, contained = kind)));
     }
     let seal = parse_seal(event).map_err(|why| edited(t!(audit.proof_unreadable, sequence, why)))?;
@@ -67,7 +67,7 @@ pub fn parse_entry_with_hash(event: &events::Model) -> Result<Row, Fault> {
     let entry = parse_entry(event)?;
     let hash: Hash = event.hash.parse().map_err(|error| {
         let message = t!(audit.hash_invalid, sequence = entry.sequence, error);
-        Fault { sequence: entry.sequence, kind: FaultKind::Edited, says: message }
+        Fault { sequence: entry.sequence, kind: FaultKind::Edited, description: message }
     })?;
     Ok((entry, hash))
 }

@@ -21,7 +21,7 @@ use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
 use governance::delivery::pipelines::VerifiedJob;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{EventId, LoginId, MemberId, OrganizationId};
 use governance::organization::people::{Member, Roster};
 use governance::reporting::erasure::{ERASED_TEXT, Person};
@@ -223,7 +223,7 @@ async fn load_member_changes(tx: &Tx, organization: OrganizationId) -> Result<Ve
         .all(&**tx)
         .await?;
     let change = |(actor, happening): (Option<Uuid>, String)| match json::deserialize(&happening) {
-        Ok(Happening::MemberChanged { change } | Happening::MemberSynced { change, .. }) => Some((actor, change)),
+        Ok(EventDetail::MemberChanged { change } | EventDetail::MemberSynced { change, .. }) => Some((actor, change)),
         _ => None,
     };
     Ok(happenings.into_iter().filter_map(change).collect())

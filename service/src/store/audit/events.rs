@@ -11,9 +11,9 @@ use crate::{Caller, Error, OrInternal, System};
 use chrono::SubsecRound;
 use governance::Timestamp;
 use governance::audit::Hash;
-use governance::event::{Actor, Event, Happening};
+use governance::event::{Actor, Event, EventDetail};
 use governance::ids::{EventId, MemberId, OrganizationId};
-use governance::organization::resources::{Cluster, Directory, Environment, Project, Target};
+use governance::organization::resources::{Cluster, Environment, Project, Resources, Target};
 use governance::policy::Place;
 use governance::reporting::evidence::{self, Evidence};
 use sea_orm::sea_query::{Expr, Query, SubQueryStatement};
@@ -49,12 +49,7 @@ pub async fn append_with_evidence(
     for (((event, evidence), id), sequence) in new.iter().zip(&evidence).zip(&ids).zip(last - count + 1..) {
         // Databases store microseconds, and a hashed time must read back unchanged.
         let at = event.at.trunc_subsecs(6);
-        rights.extend(evidence.given_rights(
-            event.happening.kind(),
-            event.actor.member_id(),
-            sequence.unsigned_abs(),
-            at,
-        ));
+        rights.extend(evidence.given_rights(event.detail.kind(), event.actor.member_id(), sequence.unsigned_abs(), at));
         rows.push(events::Model {
             id: id.0,
             organization_id: organization.0,
@@ -62,14 +57,14 @@ pub async fn append_with_evidence(
             at,
             actor_id: event.actor.member_id().map(|id| id.0),
             token_id: event.actor.token_id().map(|id| id.0),
-            kind: event.happening.kind().key().to_owned(),
+            kind: event.detail.kind().key().to_owned(),
             subject: event.subject.clone(),
             request_id: event.request.map(|id| id.0),
             session_id: event.session.map(|id| id.0),
             project_id: event.target.and_then(|target| target.project).map(|id| id.0),
             environment_id: event.target.and_then(|target| target.environment).map(|id| id.0),
             cluster_id: event.target.and_then(|target| target.cluster).map(|id| id.0),
-            happening: serialize(&event.happening, evidence)?,
+            happening: serialize(&event.detail, evidence)?,
             prominent: is_important(tx, organization, event, evidence).await?,
             hash: String::new(),
             salt: None,
@@ -96,7 +91,7 @@ async fn is_important(
     if event.prominent() || evidence.is_important() {
         return Ok(true);
     }
-    let is_founding = matches!(event.happening, Happening::OrganizationCreated);
+    let is_founding = matches!(event.detail, EventDetail::OrganizationCreated);
     if !is_founding && teams::has_powerful_role(tx, &evidence.given_roles()).await? {
         return Ok(true);
     }
@@ -108,11 +103,11 @@ async fn is_important(
     Ok(policies.iter().any(|policy| evidence.gives_membership_for(&policy.current.template)))
 }
 
-fn serialize(happening: &Happening, evidence: &Evidence) -> Result<String, Error> {
-    if evidence.is_empty() && !evidence::CHANGE_KINDS.contains(&happening.kind()) {
-        return json::serialize(happening);
+fn serialize(detail: &EventDetail, evidence: &Evidence) -> Result<String, Error> {
+    if evidence.is_empty() && !evidence::CHANGE_KINDS.contains(&detail.kind()) {
+        return json::serialize(detail);
     }
-    let mut stored = serde_json::to_value(happening).or_internal()?;
+    let mut stored = serde_json::to_value(detail).or_internal()?;
     stored["detail"][evidence::FIELD] = serde_json::to_value(evidence).or_internal()?;
     json::serialize(&stored)
 }
@@ -128,9 +123,9 @@ pub struct EventSubject {
 }
 
 impl EventSubject {
-    pub fn into_event(self, actor: Actor, happening: Happening, at: Timestamp) -> Event {
+    pub fn into_event(self, actor: Actor, detail: EventDetail, at: Timestamp) -> Event {
         let Self { subject, target } = self;
-        Event { at, actor, request: None, session: None, target, subject, concerns: None, happening }
+        Event { at, actor, request: None, session: None, target, subject, concerns: None, detail }
     }
 
     pub fn for_project(project: &Project) -> Self {
@@ -139,8 +134,8 @@ impl EventSubject {
     }
 
     /// The target includes the cluster that hosts the environment.
-    pub fn for_environment(environment: &Environment, directory: &Directory) -> Self {
-        let project = Place::Project(environment.project).name(directory);
+    pub fn for_environment(environment: &Environment, resources: &Resources) -> Self {
+        let project = Place::Project(environment.project).name(resources);
         let target = Target { cluster: environment.cluster, ..Target::for_environment(environment) };
         Self {
             subject: t!(subjects.environment_of_project, project, environment = environment.name),
@@ -149,10 +144,10 @@ impl EventSubject {
     }
 
     /// `place` is the executor's project or cluster.
-    pub fn for_executor(place: Place, directory: &Directory) -> Self {
+    pub fn for_executor(place: Place, resources: &Resources) -> Self {
         Self {
-            subject: t!(subjects.executor, target = place.describe(directory)),
-            target: Some(place.target(directory)),
+            subject: t!(subjects.executor, target = place.describe(resources)),
+            target: Some(place.target(resources)),
         }
     }
 
@@ -174,9 +169,9 @@ pub async fn record(
     system: &System,
     caller: &Caller,
     about: impl Into<EventSubject>,
-    happening: Happening,
+    detail: EventDetail,
 ) -> Result<(), Error> {
-    record_as(tx, system, caller.organization, caller.actor(), about, happening).await
+    record_as(tx, system, caller.organization, caller.actor(), about, detail).await
 }
 
 /// Like [`record`], for an actor without a [`Caller`], such as the system.
@@ -186,9 +181,9 @@ pub async fn record_as(
     organization: OrganizationId,
     actor: Actor,
     about: impl Into<EventSubject>,
-    happening: Happening,
+    detail: EventDetail,
 ) -> Result<(), Error> {
-    append(tx, organization, &[about.into().into_event(actor, happening, system.now())]).await.map(drop)
+    append(tx, organization, &[about.into().into_event(actor, detail, system.now())]).await.map(drop)
 }
 
 /// Like [`record_as`], for an event about a member. Alerts that member unless they are the actor.
@@ -198,7 +193,7 @@ pub async fn record_about_member(
     organization: OrganizationId,
     actor: Actor,
     (member, name): (MemberId, &str),
-    happening: Happening,
+    detail: EventDetail,
 ) -> Result<(), Error> {
     let event = Event {
         at: system.now(),
@@ -208,7 +203,7 @@ pub async fn record_about_member(
         target: None,
         subject: t!(subjects.member, name),
         concerns: Some(member),
-        happening,
+        detail,
     };
     append(tx, organization, &[event]).await.map(drop)
 }

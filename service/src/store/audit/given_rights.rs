@@ -62,7 +62,7 @@ pub(crate) async fn first_enforced_at(tx: &Tx, organization: OrganizationId) -> 
 /// Returns the evidence of an outcome's events. That of an approval names the arranged approvals that need an alert.
 pub(in crate::store) async fn evidence_for(tx: &Tx, outcome: &Outcome, facts: &Facts) -> Result<Vec<Evidence>, Error> {
     let mut evidence = Evidence::for_outcome(outcome, facts);
-    let approval = outcome.events().iter().position(|event| event.happening.kind() == EventKind::RequestApproved);
+    let approval = outcome.events().iter().position(|event| event.detail.kind() == EventKind::RequestApproved);
     if let Some(position) = approval.filter(|_| outcome.request.session.is_none()) {
         evidence[position].point_out(take_unreported(tx, &outcome.request, facts).await?);
     }

@@ -43,7 +43,7 @@ pub async fn rows_after(
 fn parse_raw_row(raw_row: &QueryResult, expected_sequence: u64) -> Result<Row, Fault> {
     let event = events::Model::from_query_result(raw_row, "").map_err(|error| {
         let message = t!(audit.column_invalid, sequence = expected_sequence, error);
-        Fault { sequence: expected_sequence, kind: FaultKind::Unreadable, says: message }
+        Fault { sequence: expected_sequence, kind: FaultKind::Unreadable, description: message }
     })?;
     parse_entry_with_hash(&event)
 }

@@ -186,7 +186,7 @@ async fn has_stored_hash(tx: &Tx, organization: OrganizationId, sequence: u64, h
 /// Builds the fault for a chain that is consistent in itself, but differs from the one verified earlier.
 fn rewritten_log_fault(first: u64, verified: u64) -> Fault {
     let message = t!(audit.rewritten, verified, first);
-    Fault { sequence: first, kind: FaultKind::CheckpointMismatch, says: message }
+    Fault { sequence: first, kind: FaultKind::CheckpointMismatch, description: message }
 }
 
 /// Like [`verified_head`], but also fails if a fault was found earlier. Pass the result to [`checkpoint_head`].

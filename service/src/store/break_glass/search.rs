@@ -11,7 +11,7 @@ use crate::store::entities::events as log;
 use crate::store::requests::search::likely;
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId};
 use governance::wire::break_glass::SkippedView;
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
@@ -150,9 +150,9 @@ pub async fn load_skipped(
 ) -> Result<BTreeMap<BreakGlassSessionId, SkippedView>, Error> {
     let rows: Vec<(Option<Uuid>, String)> = select_bypass_events(organization, ids).into_tuple().all(&**tx).await?;
     let mut skipped: BTreeMap<BreakGlassSessionId, SkippedView> = BTreeMap::new();
-    for (session, happening) in rows {
-        let happening = json::deserialize::<Happening>(&happening);
-        if let (Some(session), Ok(Happening::BreakGlassBypassed { policies, freezes, .. })) = (session, happening) {
+    for (session, detail) in rows {
+        let detail = json::deserialize::<EventDetail>(&detail);
+        if let (Some(session), Ok(EventDetail::BreakGlassBypassed { policies, freezes, .. })) = (session, detail) {
             skipped.entry(BreakGlassSessionId(session)).or_default().add(policies, freezes);
         }
     }

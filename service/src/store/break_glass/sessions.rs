@@ -11,7 +11,7 @@ use governance::break_glass::{Limits, OwedReview, Session, SessionHistory, Sessi
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
 use governance::reporting::evidence::Evidence;
 use governance::wire::break_glass::StatedPeriod;
-use governance::{Directory, Facts, Timestamp};
+use governance::{Facts, Resources, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 
@@ -84,11 +84,11 @@ pub async fn insert_recorded(
     organization: OrganizationId,
     step: &SessionTransition,
     stated: StatedPeriod,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<(), Error> {
     let (stated_from, stated_until) = (Set(Some(stated.from)), Set(Some(stated.until)));
     rows::ActiveModel { stated_from, stated_until, ..to_row(organization, &step.session)? }.insert(&**tx).await?;
-    let evidence = vec![Evidence::for_recorded_session(stated, &step.session.grant, directory); step.events().len()];
+    let evidence = vec![Evidence::for_recorded_session(stated, &step.session.grant, resources); step.events().len()];
     events::append_with_evidence(tx, organization, step.events(), evidence).await.map(drop)
 }
 

@@ -15,7 +15,7 @@ use super::entities::clusters;
 use crate::{Error, secret};
 use governance::Timestamp;
 use governance::ids::{ClusterId, OrganizationId};
-use governance::organization::resources::GateSettings;
+use governance::organization::resources::ClusterGateSettings;
 use governance::reporting::erasure::Person;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, ExprTrait, IntoActiveModel, QueryFilter, QueryTrait};
@@ -85,7 +85,12 @@ fn to_row(tx: &Tx, gate: GateRow) -> Result<Model, Error> {
 }
 
 /// Stores a gate's settings. A new gate gets its keys.
-pub async fn save(tx: &Tx, organization: OrganizationId, id: ClusterId, settings: &GateSettings) -> Result<(), Error> {
+pub async fn save(
+    tx: &Tx,
+    organization: OrganizationId,
+    id: ClusterId,
+    settings: &ClusterGateSettings,
+) -> Result<(), Error> {
     let update =
         clusters::Entity::update_many().col_expr(clusters::Column::Gate, Expr::value(json::serialize(settings)?));
     update.filter(clusters::Column::Id.eq(id.0)).exec(&**tx).await?;
@@ -140,7 +145,7 @@ pub async fn update(tx: &Tx, row: GateRow) -> Result<(), Error> {
 pub async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     let all = clusters::Entity::find().filter(clusters::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
     for (id, stored) in all.into_iter().filter_map(|row| Some((ClusterId(row.id), row.gate?))) {
-        let mut settings: GateSettings = json::deserialize(&stored)?;
+        let mut settings: ClusterGateSettings = json::deserialize(&stored)?;
         let mapped: Vec<String> =
             settings.users.extract_if(.., |_, member| *member == person.member).map(|(name, _)| name).collect();
         if !mapped.is_empty() {

@@ -10,7 +10,7 @@ use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
 use governance::organization::grants::ResourceAccess;
 use governance::organization::labels::Labels;
 use governance::organization::resources::Freeze;
-use governance::organization::resources::{Cluster, Directory, Environment, Project};
+use governance::organization::resources::{Cluster, Environment, Project, Resources};
 use governance::support::names;
 use governance::{Place, Timestamp};
 use sea_orm::sea_query::Expr;
@@ -58,9 +58,9 @@ pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
 pub(crate) async fn keep_inherited_labels(
     tx: &Tx,
     environment: &Environment,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<(), Error> {
-    let labels = directory.all_labels(Place::Environment(environment.id));
+    let labels = resources.all_labels(Place::Environment(environment.id));
     update_environment(tx, &Environment { labels, ..environment.clone() }).await
 }
 

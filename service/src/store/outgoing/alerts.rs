@@ -37,11 +37,11 @@ pub(in crate::store) async fn raise(
     let first_loss = all.iter().find(|one| one.evidence.loses_protection_in_production()).map(|one| one.id);
     let mut appended = Vec::new();
     for one in all {
-        let Event { concerns, happening, .. } = one.event;
-        let has_audience = Alert::for_kind(happening.kind()).is_some() || first_loss == Some(one.id);
+        let Event { concerns, detail, .. } = one.event;
+        let has_audience = Alert::for_kind(detail.kind()).is_some() || first_loss == Some(one.id);
         let can_alert = has_audience
             || concerns.is_some()
-            || !happening.parties().is_empty()
+            || !detail.parties().is_empty()
             || one.evidence.has_arranged_approval()
             || one.evidence.has_refused_token();
         if can_alert && !continues_burst(tx, organization, one.event).await? {
@@ -54,7 +54,7 @@ pub(in crate::store) async fn raise(
     let roster = facts::roster(tx, organization).await?;
     let (mut mailed, mut rows) = (Vec::new(), Vec::new());
     for AppendedEvent { event, evidence, id, sequence } in appended {
-        let mut members = alert_recipients(event.happening.kind(), &roster);
+        let mut members = alert_recipients(event.detail.kind(), &roster);
         if first_loss == Some(id) {
             members.extend(Alert::Security.recipients(&roster));
         }
@@ -65,7 +65,7 @@ pub(in crate::store) async fn raise(
                 Alert::Security.recipients(&roster).into_iter().filter(|id| request.is_readable_by(*id, &roster)),
             );
         }
-        if let (EventKind::BreakGlassReviewDue, Some(session)) = (event.happening.kind(), event.session) {
+        if let (EventKind::BreakGlassReviewDue, Some(session)) = (event.detail.kind(), event.session) {
             let mut involved =
                 break_glass::bypassed_requesters(tx, [session]).await?.remove(&session).unwrap_or_default();
             involved.push(break_glass::read(tx, organization, session).await?.session.holder);
@@ -97,7 +97,7 @@ pub(in crate::store) async fn raise(
 /// the same target. One command can change hundreds of objects, and each is a request.
 async fn continues_burst(tx: &Tx, organization: OrganizationId, event: &Event) -> Result<bool, Error> {
     // A bypass that concerns a requester was made by hand.
-    let is_bypass = event.happening.kind() == EventKind::BreakGlassBypassed && event.concerns.is_none();
+    let is_bypass = event.detail.kind() == EventKind::BreakGlassBypassed && event.concerns.is_none();
     let (true, Some(id)) = (is_bypass, event.request) else { return Ok(false) };
     let from_gate = requests::Column::Admission.is_not_null();
     let Some(request) = requests::Entity::find_by_id(id.0).filter(from_gate.clone()).one(&**tx).await? else {

@@ -11,7 +11,7 @@ use governance::delivery::execution::{self, ExecutorRoute};
 use governance::ids::{ClusterId, ExecutorId, OrganizationId, ProjectId};
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
-use governance::{Action, Directory, Place, Target, Timestamp};
+use governance::{Action, Place, Resources, Target, Timestamp};
 use messages::outgoing::Endpoint;
 use rows::Column as C;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
@@ -41,8 +41,8 @@ impl Executor {
     }
 
     /// Returns a reference that identifies the executor to members who can't see its settings.
-    pub fn to_ref(&self, directory: &Directory) -> ExecutorRef {
-        ExecutorRef { id: Some(self.id), of: self.place.describe(directory), host: self.host() }
+    pub fn to_ref(&self, resources: &Resources) -> ExecutorRef {
+        ExecutorRef { id: Some(self.id), of: self.place.describe(resources), host: self.host() }
     }
 
     /// Returns the URL's host. The rest of the URL can contain a secret.
@@ -56,9 +56,9 @@ impl Executor {
 pub fn find_for_request<'a>(
     executors: &'a [Executor],
     request: &Request,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Option<&'a Executor> {
-    find_for_action(executors, request.action, &request.target, directory).filter(|_| request.admission.is_none())
+    find_for_action(executors, request.action, &request.target, resources).filter(|_| request.admission.is_none())
 }
 
 /// Finds the executor that is responsible for an action on a target.
@@ -66,10 +66,10 @@ pub fn find_for_action<'a>(
     executors: &'a [Executor],
     action: Action,
     target: &Target,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Option<&'a Executor> {
     let routes: Vec<ExecutorRoute> = executors.iter().map(Executor::route).collect();
-    let found = execution::find_executor(&routes, action, target, directory)?;
+    let found = execution::find_executor(&routes, action, target, resources)?;
     executors.iter().find(|executor| executor.id == found.id)
 }
 

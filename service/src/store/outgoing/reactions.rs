@@ -55,7 +55,7 @@ pub(in crate::store) async fn on_request_outcome(
     acting: &OutcomeActors,
     facts: &Facts,
 ) -> Result<bool, Error> {
-    if outcome.request.lineage.is_record() {
+    if outcome.request.verified_run.is_record() {
         return Ok(false);
     }
     let previous = before.map(|loaded| &loaded.request);

@@ -40,13 +40,13 @@ pub(crate) async fn load_history(
         let succeeded = succeeded.order_by_desc(C::Number);
         history.on_target = load_runs(tx, succeeded, 1).await?.first().map(EnvironmentRun::summary);
     }
-    let Facts { roster, directory, .. } = &facts::load(tx, organization).await?;
+    let Facts { roster, resources, .. } = &facts::load(tx, organization).await?;
     let is_private = |environment| {
         let scope =
-            current_access_scope(request.action, &[Place::Environment(environment).target(directory)], directory);
+            current_access_scope(request.action, &[Place::Environment(environment).target(resources)], resources);
         roster.private_resources(&scope).next().is_some()
     };
-    for (environment, soak) in request.upstream_environments(directory) {
+    for (environment, soak) in request.upstream_environments(resources) {
         history.add_runs(environment, &artifact, soak, &runs_around(tx, environment, &artifact, &related).await?);
         if !history.runs.contains_key(&environment) && !is_private(environment) {
             let other = last_artifact(tx, organization, environment, &related).await?;

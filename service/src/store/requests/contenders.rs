@@ -10,7 +10,7 @@ use governance::Timestamp;
 use governance::delivery::pipelines::Origin;
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::State;
-use governance::timing::superseding::{Contender, Lineage, RunRank};
+use governance::timing::superseding::{Contender, RunRank, VerifiedRun};
 use sea_orm::sea_query::{Expr, JoinType, Query};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryResult, QuerySelect,
@@ -42,7 +42,7 @@ const IS_LATE: &str = "rival.late_behind IS NOT NULL AND rival.state NOT IN ('ex
 
 const AWAITS_BREAK_GLASS: &str = "rival.awaited_session_id IS NOT NULL AND rival.session_id IS NULL";
 
-/// The key of [`Lineage::counts_as`].
+/// The key of [`VerifiedRun::counts_as`].
 pub(in crate::store) const COUNTS_AS: &str =
     "CASE WHEN requests.rolls_back_to IS NULL THEN requests.action ELSE 'rollback.execute' END";
 
@@ -111,7 +111,7 @@ pub(super) fn from_row(row: &QueryResult, now: Timestamp) -> Result<Contender, E
     let session: Option<Uuid> = row.try_get_by("session_id")?;
     let mut contender = Contender::new(id, number, action, row.try_get_by("aim")?, state.name_at(now));
     contender.awaits_break_glass = awaited_session.is_some() && session.is_none();
-    contender.lineage = RunColumns::from_query_result(row, "")?.parse()?;
+    contender.verified_run = RunColumns::from_query_result(row, "")?.parse()?;
     Ok(contender)
 }
 
@@ -131,8 +131,8 @@ struct RunColumns {
 }
 
 impl RunColumns {
-    fn parse(self) -> Result<Lineage, Error> {
-        Ok(Lineage {
+    fn parse(self) -> Result<VerifiedRun, Error> {
+        Ok(VerifiedRun {
             run: self.run,
             leg: self.leg,
             rank: self.branch.zip(self.run_id).map(|(branch, run_id)| RunRank { branch, run_id }),
@@ -146,7 +146,7 @@ impl RunColumns {
     }
 }
 
-pub(super) fn parse_lineage(row: &Model) -> Result<Lineage, Error> {
+pub(super) fn parse_verified_run(row: &Model) -> Result<VerifiedRun, Error> {
     let columns = RunColumns {
         run: row.run.clone(),
         leg: row.leg.clone(),

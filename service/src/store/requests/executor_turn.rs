@@ -54,8 +54,8 @@ pub(in crate::store) async fn position(
 
 /// The holder's own request never waits, even if it's an ordinary one because the session had nothing to skip.
 fn is_opened_in_session(request: &Request, facts: &Facts, now: Timestamp) -> bool {
-    let Facts { sessions, directory, roster, .. } = facts;
-    let session = sessions.covering(&request.opener(), request.action, &[request.target], directory, roster, now);
+    let Facts { sessions, resources, roster, .. } = facts;
+    let session = sessions.covering(&request.opener(), request.action, &[request.target], resources, roster, now);
     session.is_some_and(|session| session.started_at <= request.opened_at)
 }
 

@@ -51,7 +51,7 @@ use super::outgoing::notifications::OutcomeActors;
 use super::outgoing::reactions;
 use super::{Reader, Tx};
 use crate::{Error, OrInternal};
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TokenId,
 };
@@ -89,7 +89,7 @@ pub struct LoadedRequest {
 impl LoadedRequest {
     /// Returns `rollback.execute` for a rollback by a re-run, and otherwise the request's action.
     pub(crate) const fn counts_as(&self) -> Action {
-        self.request.lineage.counts_as(self.request.action)
+        self.request.verified_run.counts_as(self.request.action)
     }
 }
 
@@ -229,9 +229,9 @@ async fn load_bypasses(
         .into_tuple()
         .all(&**tx)
         .await?;
-    for (request, at, happening) in rows {
-        let happening: Happening = json::deserialize(&happening)?;
-        if let Some((request, found)) = request.zip(BypassRecord::from_event(&happening, at)) {
+    for (request, at, detail) in rows {
+        let detail: EventDetail = json::deserialize(&detail)?;
+        if let Some((request, found)) = request.zip(BypassRecord::from_event(&detail, at)) {
             bypassed.entry(request).or_default().push(found);
         }
     }
@@ -266,7 +266,7 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
     let (action, definition) = actions::parse_with_definition(&row.action, row.action_definition.as_deref())?;
     let state: State = json::deserialize(&row.state_detail)?;
     let overtaken_by = reference(row.overtaken_by_id, row.overtaken_by_number);
-    let lineage = contenders::parse_lineage(&row)?;
+    let verified_run = contenders::parse_verified_run(&row)?;
     Ok(Request {
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
@@ -307,7 +307,7 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         options: row.options.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         wait: row.wait_state.as_deref().map(json::deserialize).transpose()?,
         history: None,
-        lineage,
+        verified_run,
         queue_position: QueuePosition::default(),
         awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
         outage_record: row.outage_record_id.map(RequestId),
@@ -333,8 +333,8 @@ pub async fn insert(
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
-    let lineage = &request.lineage;
-    let basis = if lineage.is_record() { None } else { request_history::basis(request, facts) };
+    let verified_run = &request.verified_run;
+    let basis = if verified_run.is_record() { None } else { request_history::basis(request, facts) };
     let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
         id: Set(request.id.0),
@@ -384,16 +384,16 @@ pub async fn insert(
         overtaken_by_number: Set(overtaken_by.map(|(_, number)| number.cast_signed())),
         awaited_session_id: Set(request.awaited_session.map(|id| id.0)),
         outage_record_id: Set(None),
-        leg: Set(lineage.leg.clone()),
+        leg: Set(verified_run.leg.clone()),
         polled_at: Set(None),
-        run: Set(lineage.run.clone()),
-        branch: Set(lineage.rank.as_ref().map(|rank| rank.branch.clone())),
-        run_id: Set(lineage.rank.as_ref().map(|rank| rank.run_id)),
-        late_behind: Set(lineage.late_behind.map(u64::cast_signed)),
-        rolls_back_to: Set(lineage.rolls_back_to.map(u64::cast_signed)),
-        is_empty_plan: Set(lineage.is_empty_plan),
-        plan_digest: Set(lineage.plan.map(|digest| digest.to_string())),
-        is_refused_plan: Set(lineage.is_refused_plan),
+        run: Set(verified_run.run.clone()),
+        branch: Set(verified_run.rank.as_ref().map(|rank| rank.branch.clone())),
+        run_id: Set(verified_run.rank.as_ref().map(|rank| rank.run_id)),
+        late_behind: Set(verified_run.late_behind.map(u64::cast_signed)),
+        rolls_back_to: Set(verified_run.rolls_back_to.map(u64::cast_signed)),
+        is_empty_plan: Set(verified_run.is_empty_plan),
+        plan_digest: Set(verified_run.plan.map(|digest| digest.to_string())),
+        is_refused_plan: Set(verified_run.is_refused_plan),
         confirmed_newer: Set(None),
         is_remembered_rejection: Set(false),
         is_rejection_of_branch: Set(false),
@@ -423,7 +423,7 @@ pub async fn insert(
         let row = request_origins::ActiveModel { request_id: Set(request.id.0), origin: Set(origin) };
         tx.write_later(request_origins::Entity::insert(row)).await?;
     }
-    lookup_tables::insert(tx, organization, request, &facts.directory).await?;
+    lookup_tables::insert(tx, organization, request, &facts.resources).await?;
     let events =
         events::append_with_evidence(tx, organization, outcome.events(), Evidence::for_outcome(outcome, facts)).await?;
     let actors = OutcomeActors::default().with_outcome(outcome);
@@ -434,7 +434,7 @@ pub async fn insert(
         is_release,
         origin,
         has_execution: execution,
-        has_later_run: lineage.is_late(),
+        has_later_run: verified_run.is_late(),
         ..RelatedRowHints::default()
     };
     let history = artifacts::load_history(tx, organization, request).await?;
@@ -490,7 +490,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     record_reviews(tx, &loaded.request, request).await?;
     reminders::record(tx, &loaded.request, request).await?;
     rejections::record(tx, loaded, request, now).await?;
-    let lineage = plans::record_confirmation(tx, loaded, request, now).await?;
+    let verified_run = plans::record_confirmation(tx, loaded, request, now).await?;
     lookup_tables::update(tx, loaded.organization, &loaded.request, request).await?;
     if let State::Executing { at, by, claim } = &request.state
         && loaded.request.state.claim() != Some(*claim)
@@ -528,7 +528,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     let has_waited = loaded.hints.has_waited || waited_until.is_some();
     let hints = RelatedRowHints { has_execution: execution, has_waited, basis: None, ..loaded.hints.clone() };
     Ok(LoadedRequest {
-        request: Request { wait, lineage, ..request.clone() },
+        request: Request { wait, verified_run, ..request.clone() },
         organization,
         hints,
         version: loaded.version + 1,

@@ -5,12 +5,12 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::events::{Column as C, Entity};
 use governance::Timestamp;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::RequestId;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
 /// Returns the nudges with their times, oldest first.
-pub(crate) async fn list(tx: &Tx, request: RequestId) -> Result<Vec<(Timestamp, Happening)>, Error> {
+pub(crate) async fn list(tx: &Tx, request: RequestId) -> Result<Vec<(Timestamp, EventDetail)>, Error> {
     let rows: Vec<(Timestamp, String)> = Entity::find()
         .select_only()
         .columns([C::At, C::Happening])
@@ -20,5 +20,5 @@ pub(crate) async fn list(tx: &Tx, request: RequestId) -> Result<Vec<(Timestamp, 
         .into_tuple()
         .all(&**tx)
         .await?;
-    rows.into_iter().map(|(at, happening)| Ok((at, json::deserialize(&happening)?))).collect()
+    rows.into_iter().map(|(at, detail)| Ok((at, json::deserialize(&detail)?))).collect()
 }

@@ -14,7 +14,7 @@ use governance::ids::OrganizationId;
 use governance::payloads::payload;
 use governance::reporting::evidence::ApprovalBasis;
 use governance::request::{RELEASE_ACTIONS, Request};
-use governance::{Action, Directory, StateName, Timestamp};
+use governance::{Action, Resources, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
 use std::collections::BTreeSet;
@@ -98,7 +98,7 @@ pub(crate) async fn runs_elsewhere(
     tx: &Tx,
     reader: Reader,
     request: &Request,
-    directory: &Directory,
+    resources: &Resources,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| related::select_whole(Expr::cust(IS_LAST_RUN), parameter(5)));
@@ -111,7 +111,7 @@ pub(crate) async fn runs_elsewhere(
     runs.retain(|run| actions.contains(&run.action));
     // The newest run comes first, so it stands for its environment.
     let mut seen = BTreeSet::new();
-    runs.retain(|run| run.target.environment.is_some_and(|id| directory.environment(id).is_some() && seen.insert(id)));
+    runs.retain(|run| run.target.environment.is_some_and(|id| resources.environment(id).is_some() && seen.insert(id)));
     Ok(runs)
 }
 

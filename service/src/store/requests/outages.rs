@@ -31,7 +31,7 @@ pub(crate) async fn outdate_covered(
         .await?;
     for ids in open.chunks(MAX_ROWS_PER_STATEMENT) {
         let mut covered = read_many(tx, reader, ids.to_vec(), now).await?;
-        covered.retain(|request| request.could_undo(changed, &facts.directory));
+        covered.retain(|request| request.could_undo(changed, &facts.resources));
         let update = Entity::update_many().col_expr(C::OutageRecordId, Expr::value(outage.id.0));
         update.filter(C::Id.is_in(covered.iter().map(|request| request.id.0))).exec(&**tx).await?;
         for request in covered.iter().filter(|request| request.state.name() == StateName::Approved) {

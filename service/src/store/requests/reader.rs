@@ -51,7 +51,7 @@ impl Reader {
         let Some(limit) = ReadLimit::for_member(member, &facts.roster) else { return Ok(None) };
         let sessions = Sessions::new(facts.sessions.clone(), row.event_at);
         Ok(Some(match sessions.for_holder(member, now) {
-            Some(session) if self.is_in_person => limit.with_session(session, &facts.directory),
+            Some(session) if self.is_in_person => limit.with_session(session, &facts.resources),
             _ => limit,
         }))
     }

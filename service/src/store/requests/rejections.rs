@@ -79,7 +79,7 @@ async fn included_in(
         if row.try_get_by("is_rejection_of_branch")? {
             source = source.limited_to_branch();
         }
-        let is_same_part = rejected.key == key && !rejected.lineage.is_other_leg(&release.request.lineage);
+        let is_same_part = rejected.key == key && !rejected.verified_run.is_other_leg(&release.request.verified_run);
         if is_same_part && own.can_include(&source) {
             included.push((row, source));
         }

@@ -8,7 +8,7 @@ use crate::Error;
 use crate::store::entities::requests::{Column as C, Entity};
 use crate::store::{Reader, Tx};
 use governance::ids::OrganizationId;
-use governance::timing::superseding::Lineage;
+use governance::timing::superseding::VerifiedRun;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 
@@ -21,11 +21,11 @@ pub(crate) async fn find_own_success(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
-    lineage: &Lineage,
+    verified_run: &VerifiedRun,
 ) -> Result<Option<u64>, Error> {
     // Releases from before 0.7.0 have no stored leg or branch.
     let is_unknown = C::Leg.is_null().and(C::Branch.is_null());
-    let is_same_leg = lineage.leg.as_ref().map_or_else(|| C::Leg.is_null(), |leg| C::Leg.eq(leg).or(is_unknown));
+    let is_same_leg = verified_run.leg.as_ref().map_or_else(|| C::Leg.is_null(), |leg| C::Leg.eq(leg).or(is_unknown));
     let mut is_same = on_target(request.target)
         .add(C::OrganizationId.eq(organization.0))
         .add(C::Action.eq(request.action.key()))
@@ -34,7 +34,7 @@ pub(crate) async fn find_own_success(
     if request.resubmission_of.is_none() {
         is_same = is_same.add(C::Digest.eq(request.digest.to_string())).add(C::Reason.eq(&request.reason));
     }
-    let query = Entity::find().select_only().column(C::Number).filter(C::Run.eq(lineage.run.clone()));
+    let query = Entity::find().select_only().column(C::Number).filter(C::Run.eq(verified_run.run.clone()));
     let numbers: Vec<i64> = query.filter(likely(is_same)).into_tuple().all(&**tx).await?;
     Ok(numbers.into_iter().min().map(i64::unsigned_abs))
 }

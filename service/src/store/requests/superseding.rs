@@ -9,7 +9,7 @@ use crate::store::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
-use governance::timing::superseding::{Contender, Cutoff, Lineage};
+use governance::timing::superseding::{Contender, Cutoff, VerifiedRun};
 use governance::wire::requests::RequestRef;
 use governance::{Superseding, Timestamp};
 use sea_orm::sea_query::{Expr, JoinType, Order, Query, SelectStatement, SubQueryStatement, UnionType};
@@ -31,7 +31,7 @@ pub async fn load_superseded(
     let is_superseded = with_rival(new.request.id, rival_supersedes(Expr::value(now)));
     let waiting = select_pending(new.organization, supersede_key, now).filter(is_superseded);
     let superseded = match mode {
-        Superseding::Mark => newest_of_each_leg(tx, waiting, &new.request.lineage).await?,
+        Superseding::Mark => newest_of_each_leg(tx, waiting, &new.request.verified_run).await?,
         Superseding::Cancel => {
             let oldest_first = waiting.order_by_asc(requests::Column::Number);
             fetch_ids(tx, oldest_first).await?.into_iter().map(|(_, id)| id).collect()
@@ -49,7 +49,7 @@ pub async fn load_superseded(
 async fn newest_of_each_leg(
     tx: &Tx,
     waiting: Select<requests::Entity>,
-    new: &Lineage,
+    new: &VerifiedRun,
 ) -> Result<Vec<RequestId>, Error> {
     use requests::Column as C;
     let in_time = waiting.filter(C::LateBehind.is_null()).order_by_desc(C::Number);
@@ -86,7 +86,7 @@ pub(crate) async fn from_later_runs(
     now: Timestamp,
 ) -> Result<Vec<Contender>, Error> {
     use requests::Column as C;
-    let (Some(key), Some(rank)) = (&own.key, &own.lineage.rank) else { return Ok(Vec::new()) };
+    let (Some(key), Some(rank)) = (&own.key, &own.verified_run.rank) else { return Ok(Vec::new()) };
     let of_branch = contenders::select(organization).filter(C::SupersedeKey.eq(key)).filter(C::Branch.eq(&rank.branch));
     contenders::fetch(tx, of_branch.filter(C::RunId.gt(rank.run_id)), now).await
 }
@@ -100,13 +100,13 @@ pub(crate) async fn started_on_other_branch(
     now: Timestamp,
 ) -> Result<Vec<Contender>, Error> {
     use requests::Column as C;
-    let (Some(key), Some(rank)) = (&own.key, &own.lineage.rank) else { return Ok(Vec::new()) };
+    let (Some(key), Some(rank)) = (&own.key, &own.verified_run.rank) else { return Ok(Vec::new()) };
     let started = [StateName::Executing, StateName::Succeeded, StateName::Failed].map(StateName::word);
     let has_started = Condition::all()
         .add(C::Branch.ne(&rank.branch))
         .add(C::RunId.gt(rank.run_id))
         .add(C::State.is_in(started))
-        .add_option(own.lineage.leg.as_ref().map(|leg| C::Leg.is_null().or(C::Leg.eq(leg))));
+        .add_option(own.verified_run.leg.as_ref().map(|leg| C::Leg.is_null().or(C::Leg.eq(leg))));
     let since = contenders::select(organization)
         .filter(C::SupersedeKey.eq(key))
         .filter(C::Number.gt(own_success.cast_signed()));
@@ -138,9 +138,9 @@ pub(crate) async fn find_newer_run(
     let mut parts = Vec::from_iter(request.outage_record.map(|record| overrides.clone().filter(C::Id.eq(record.0))));
     if let Some(key) = &own.key {
         // Two parts, so that each has an index that skips the target's past. `||` keeps the second from using the first's.
-        let first = request.lineage.late_behind.unwrap_or(own.number + 1).cast_signed();
+        let first = request.verified_run.late_behind.unwrap_or(own.number + 1).cast_signed();
         let mut newer = select(false).filter(C::SupersedeKey.eq(key)).filter(C::Number.gte(first));
-        if request.lineage.plan.is_none() {
+        if request.verified_run.plan.is_none() {
             newer = newer.filter(claims::Column::ClaimedAt.is_not_null().or(C::Number.lt(own.number.cast_signed())));
         }
         parts.push(newer);
@@ -204,8 +204,9 @@ pub(crate) async fn find_other_part(
 ) -> Result<Option<RequestRef>, Error> {
     let Some((id, number)) = loaded.request.ran_since.or(loaded.request.superseded_by) else { return Ok(None) };
     // Only an ID token makes a leg count.
-    let can_name_leg =
-        |release: &LoadedRequest| release.request.lineage.run.is_some() && release.request.lineage.leg.is_none();
+    let can_name_leg = |release: &LoadedRequest| {
+        release.request.verified_run.run.is_some() && release.request.verified_run.leg.is_none()
+    };
     if !can_name_leg(loaded) || !loaded.hints.is_release {
         return Ok(None);
     }

@@ -40,7 +40,7 @@ pub(in crate::store) async fn wake_affected(
     let in_organization = || Condition::all().add(C::OrganizationId.eq(organization.0));
     let mut projects = BTreeSet::new();
     for event in events {
-        match event.happening.kind() {
+        match event.detail.kind() {
             K::EnvironmentFrozen
             | K::EnvironmentUnfrozen
             | K::EnvironmentChanged

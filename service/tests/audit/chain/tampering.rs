@@ -47,7 +47,7 @@ impl TamperingFixture {
             let seen = audit::verify(&self.world.system, auditor).await.unwrap();
             assert_eq!(seen.fault.is_some(), seen.status == VerificationStatus::Broken, "{statements:?}: {seen:?}");
             *found = seen.fault.map(|fault| {
-                assert!(fault.says.contains('#'), "{fault:?}");
+                assert!(fault.description.contains('#'), "{fault:?}");
                 (fault.sequence, fault.kind)
             });
         }

@@ -121,7 +121,7 @@ async fn export_reports_a_forged_event_far_beyond_the_end() {
     let mut verifier = Verifier::new(&header, header.public_key, Vec::new()).unwrap();
     let fault = lines.lines().skip(1).find_map(|line| verifier.read(line.as_bytes()).err()).unwrap();
     assert_eq!((fault.sequence, fault.kind), (header.head.sequence + 1, FaultKind::Unreadable));
-    assert!(fault.says.contains("has events up to #5000"), "{fault}");
+    assert!(fault.description.contains("has events up to #5000"), "{fault}");
 }
 
 #[tokio::test]

@@ -8,7 +8,7 @@ use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::ids::{BreakGlassSessionId, TemplateId};
 use governance::reporting::report::{Report, ReportFormat, ReportStatus, Standing};
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use serde_json::{Value, json};
 use service::accounts::recovery;
 use service::{Caller, break_glass, policies, requests};
@@ -118,7 +118,9 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     company.world.deactivate(di, double.member).await;
     let lowered = body(json!({ "policy": billing_policy(1) }));
     let saved = policies::save(system, di, billing, &lowered).await.unwrap();
-    let Some(Gated::Pending { request: change, .. }) = saved.outcome else { panic!("the policies are protected") };
+    let Some(ChangeOutcome::Pending { request: change, .. }) = saved.outcome else {
+        panic!("the policies are protected")
+    };
     approve(system, &cast.cy, change).await.unwrap();
     company.run_unapproved(&cast.el, "resource.delete", json!({ "cluster": "us-1" })).await;
 

@@ -4,7 +4,7 @@ use super::{approve, deploy, january, policy, protect, weekend_freeze};
 use crate::support::{error_text, world_with_cast};
 use governance::authoring::policy_file::PolicyFile;
 use governance::timing::options::OptionsBody;
-use governance::wire::policies::Gated;
+use governance::wire::policies::ChangeOutcome;
 use governance::wire::schedules::SaveScheduleBody;
 use serde_json::{Value, json};
 use service::page::PageRequest;
@@ -23,7 +23,8 @@ async fn change_of_a_schedule_waits_for_approval_and_makes_a_version() {
     let (system, moved) = (&world.system, bound_to("api/staging", weekend_freeze()));
     let id = schedules::list(system, &cast.el).await.unwrap()[0].id;
     assert!(matches!(schedules::save(system, &cast.el, Some(id), &moved).await, Err(Error::Forbidden(_))));
-    let Gated::Pending { request, .. } = schedules::save(system, &cast.di, Some(id), &moved).await.unwrap().change
+    let ChangeOutcome::Pending { request, .. } =
+        schedules::save(system, &cast.di, Some(id), &moved).await.unwrap().change
     else {
         panic!("leaving production needs its approval");
     };
@@ -86,7 +87,7 @@ async fn approved_policy_is_not_bound_if_its_schedule_was_edited_meanwhile() {
     let mut file = files::export(system, &cast.di).await.unwrap();
     file.policies.push(serde_json::from_value(during).unwrap());
     file.bindings.extend(bindings.map(|binding| serde_json::from_value(binding).unwrap()));
-    let Gated::Pending { request, .. } =
+    let ChangeOutcome::Pending { request, .. } =
         files::apply(system, &cast.di, &file, &ApplyOptions::default(), None).await.unwrap()
     else {
         panic!("production is guarded");

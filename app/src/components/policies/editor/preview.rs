@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 
 use super::POLICY_FORM_ID;
-use crate::components::studio::{EditorPreview, PolicyPreviewCards};
+use crate::components::editor::{EditorPreview, PolicyPreviewCards};
 use crate::form;
-use crate::islands::studio::{Studio, preview_button};
+use crate::islands::editor::{DraftPreview, preview_button};
 use crate::kit::Script;
 use crate::server_functions::policies::render_preview::RenderPolicyPreview;
 
@@ -19,7 +19,7 @@ pub(super) fn LivePreview(
     let action = form::action::<RenderPolicyPreview>();
     view! {
         <server-preview form=POLICY_FORM_ID action=action class="stack">
-            <Studio form=POLICY_FORM_ID.to_owned() first=initial is_untouched />
+            <DraftPreview form=POLICY_FORM_ID.to_owned() first=initial is_untouched />
             <template>
                 <p class="text-sm font-medium" role="alert">{t!(preview.not_updated)}</p>
             </template>

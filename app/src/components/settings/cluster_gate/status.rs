@@ -2,7 +2,7 @@
 
 use governance::Timestamp;
 use governance::ids::ClusterId;
-use governance::organization::resources::{GATE_TOLERANCES, GateMode, RELEASE_TOLERANCES, SYNC_TOLERANCES};
+use governance::organization::resources::{ClusterGateMode, GATE_TOLERANCES, RELEASE_TOLERANCES, SYNC_TOLERANCES};
 use leptos::prelude::*;
 use service::cluster_gates::GateState;
 use words::view;
@@ -13,24 +13,24 @@ use crate::kit::{Badge, Card, Checkbox, Choice, LinkButton, Notice, RadioGroup, 
 use crate::moment::Moment;
 
 /// Returns the name of a mode, and what it does.
-const fn describe(mode: GateMode) -> (&'static str, &'static str) {
+const fn describe(mode: ClusterGateMode) -> (&'static str, &'static str) {
     match mode {
-        GateMode::Off => (t!(cluster_gate.off), t!(cluster_gate.off_text)),
-        GateMode::Observe => (t!(cluster_gate.observe), t!(cluster_gate.observe_text)),
-        GateMode::Enforce => (t!(cluster_gate.enforce), t!(cluster_gate.enforce_text)),
+        ClusterGateMode::Off => (t!(cluster_gate.off), t!(cluster_gate.off_text)),
+        ClusterGateMode::Observe => (t!(cluster_gate.observe), t!(cluster_gate.observe_text)),
+        ClusterGateMode::Enforce => (t!(cluster_gate.enforce), t!(cluster_gate.enforce_text)),
     }
 }
 
 #[component]
 pub fn GateBadge(state: GateState) -> impl IntoView {
     let (tone, text) = match state.mode {
-        GateMode::Off => (Tone::Neutral, t!(cluster_gate.off)),
+        ClusterGateMode::Off => (Tone::Neutral, t!(cluster_gate.off)),
         _ if !state.has_called => (Tone::Warn, t!(cluster_gate.not_connected)),
-        GateMode::Observe => (Tone::Info, t!(cluster_gate.observe)),
-        GateMode::Enforce if state.has_old_settings || state.has_old_split => {
+        ClusterGateMode::Observe => (Tone::Info, t!(cluster_gate.observe)),
+        ClusterGateMode::Enforce if state.has_old_settings || state.has_old_split => {
             (Tone::Warn, t!(cluster_gate.enforcing_outdated))
         }
-        GateMode::Enforce => (Tone::Ok, t!(cluster_gate.enforcing)),
+        ClusterGateMode::Enforce => (Tone::Ok, t!(cluster_gate.enforcing)),
     };
     view! { <Badge tone>{text}</Badge> }
 }
@@ -38,7 +38,7 @@ pub fn GateBadge(state: GateState) -> impl IntoView {
 /// Says what the gate does now, and whether its cluster must be connected again.
 #[component]
 pub fn GateStatus(state: GateState, last_seen_at: Option<Timestamp>, moment: Moment) -> impl IntoView {
-    let is_on = state.mode != GateMode::Off;
+    let is_on = state.mode != ClusterGateMode::Off;
     let heard = last_seen_at.map(|at| view! { " " {rich!(cluster_gate.last_heard, when = moment.ago(at))} });
     let effect = (!is_on || state.has_called).then(|| view! { <p>{describe(state.mode).1} {heard}</p> });
     let warning = match state {
@@ -62,7 +62,8 @@ pub fn GateSummaryCard(
     can_manage: bool,
     moment: Moment,
 ) -> impl IntoView {
-    let label = if state.mode == GateMode::Off && can_manage { t!(cluster_gate.set_up) } else { t!(cluster_gate.open) };
+    let label =
+        if state.mode == ClusterGateMode::Off && can_manage { t!(cluster_gate.set_up) } else { t!(cluster_gate.open) };
     let badge = view! { <GateBadge state /> }.into_any();
     view! {
         <Card title=t!(cluster_gate.title) description=t!(cluster_gate.description) actions=badge>
@@ -77,9 +78,9 @@ pub fn GateSummaryCard(
 /// The mode, and for a gate that an earlier release turned on, its tolerances.
 #[component]
 pub(super) fn ModeFields(form: FormHandle, state: GateState) -> impl IntoView {
-    let choice = |mode: GateMode| Choice::new(mode.word(), describe(mode).0).hint(describe(mode).1);
-    let (choices, selected) = (GateMode::ALL.map(choice).to_vec(), form.value("mode", state.mode.word()));
-    let tolerances = (state.mode != GateMode::Off && !state.has_sync_tolerances).then(|| {
+    let choice = |mode: ClusterGateMode| Choice::new(mode.word(), describe(mode).0).hint(describe(mode).1);
+    let (choices, selected) = (ClusterGateMode::ALL.map(choice).to_vec(), form.value("mode", state.mode.word()));
+    let tolerances = (state.mode != ClusterGateMode::Off && !state.has_sync_tolerances).then(|| {
         let sets = [(state.has_tolerances, GATE_TOLERANCES), (state.has_release_tolerances, RELEASE_TOLERANCES), (false, SYNC_TOLERANCES)];
         let missing = sets.into_iter().filter(|(is_on, _)| !is_on).flat_map(|(_, texts)| texts);
         let checked = form.is_selected("tolerances", "true", false);

@@ -2,7 +2,7 @@
 
 use governance::Permission;
 use governance::ids::ClusterId;
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::wire::cluster_gates::ClusterGateView;
 use governance::wire::directory::ClusterView;
 use governance::wire::requests::RequestView;
@@ -46,7 +46,7 @@ async fn load() -> Result<GatePageData, AppError> {
     let gate = cluster_gates::show(&system, &viewer.caller, id).await?;
     let state = cluster_gates::states(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
     let mut connection = None;
-    if viewer.can(Permission::PoliciesManage) && gate.settings.mode != Some(GateMode::Off) {
+    if viewer.can(Permission::PoliciesManage) && gate.settings.mode != Some(ClusterGateMode::Off) {
         connection = match cluster_gates::configuration(&system, &viewer.caller, id, &gate_url, &ca_certificate).await {
             Err(invalid @ service::Error::Invalid(_)) => Some(Err(invalid.into())),
             other => Some(Ok(other?)),
@@ -68,7 +68,7 @@ fn render(data: GatePageData) -> impl IntoView {
         pending_change,
     } = data;
     let (cluster, moment, can_manage) = (ClusterId(id), viewer.moment, viewer.can(Permission::PoliciesManage));
-    let (is_on, last_seen_at) = (state.mode != GateMode::Off, gate.last_seen_at);
+    let (is_on, last_seen_at) = (state.mode != ClusterGateMode::Off, gate.last_seen_at);
     let status = view! { <GateStatus state last_seen_at moment /> };
     let cards = if can_manage {
         Either::Left(view! {

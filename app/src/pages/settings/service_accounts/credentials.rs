@@ -97,7 +97,7 @@ fn choice_form(trust: &CredentialTrust) -> AnyView {
 pub(super) fn gap_notice(trust: &CredentialTrust) -> Option<AnyView> {
     let target = trust.target.as_ref().filter(|_| !trust.gaps.is_empty())?.name.clone();
     let item = |(action, protection): &(Action, Protection)| {
-        let why = protection.gap.as_ref().map_or(&protection.label, |gap| &gap.says);
+        let why = protection.gap.as_ref().map_or(&protection.label, |gap| &gap.description);
         view! { <li>{format!("{}: {why}", actions::name(*action))}</li> }
     };
     let items: Vec<_> = trust.gaps.iter().map(item).collect();

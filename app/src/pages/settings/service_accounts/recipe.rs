@@ -4,7 +4,7 @@ use crate::components::settings::cluster_gate::gate_path;
 use governance::CodeHost;
 use governance::delivery::pipelines::TrustedPipeline;
 use governance::ids::{ClusterId, TokenId};
-use governance::organization::resources::GateMode;
+use governance::organization::resources::ClusterGateMode;
 use governance::policy::production::production_names;
 use governance::support::names;
 use governance::wire::directory::{EnvironmentView, TokenView};
@@ -114,7 +114,7 @@ async fn find_closed_gate(system: &System, caller: &Caller, account: &str) -> Re
             return Ok(None);
         }
         let sees_argocd = gate.settings.argocd_namespace.is_some_and(|name| !name.is_empty());
-        if state.mode != GateMode::Off && sees_argocd {
+        if state.mode != ClusterGateMode::Off && sees_argocd {
             closed.get_or_insert(cluster);
         }
     }

@@ -34,7 +34,7 @@ impl ProtectionAnalysis<'_> {
             Some(Opening::SelfApproval(id)) => Some(Ref::new(id.0, roster.member_name(id))),
             _ => None,
         });
-        let (label, says) = match need {
+        let (label, description) = match need {
             ApprovalNeed::Always => (t!(policy.approvals, count = approvals), String::new()),
             ApprovalNeed::Sometimes => self.describe_partial(profile, &gaps),
             ApprovalNeed::Never => self.describe_absent(profile, self_approver.is_some()),
@@ -62,7 +62,7 @@ impl ProtectionAnalysis<'_> {
             seats,
             requires: requires
                 .map(|approvals| if can_count_own { t!(coverage.own_can_count, approvals) } else { approvals }),
-            gap: first.map(|(at, _)| Gap { says, example_at: to_instant(at), self_approver }),
+            gap: first.map(|(at, _)| Gap { description, example_at: to_instant(at), self_approver }),
             unsatisfiable: profile
                 .enforced()
                 .filter_map(|index| why_unsatisfiable(self.policy(index), roster))

@@ -31,7 +31,7 @@ use crate::ids::MemberId;
 use crate::organization::action::Action;
 use crate::organization::grants::Insiders;
 use crate::organization::people::Roster;
-use crate::organization::resources::{Directory, Target};
+use crate::organization::resources::{Resources, Target};
 use crate::payloads::danger::{Assessment, Dangers};
 use crate::policy::approvers::eligible;
 use crate::policy::{Mode, Place, Policy, Week};
@@ -104,7 +104,7 @@ impl<'a> ProtectionAnalysis<'a> {
                 bound_at.entry(binding.place).or_default().add_policy(*index, binding.mode);
             }
         }
-        for (index, bound) in facts.directory.schedules().iter().enumerate() {
+        for (index, bound) in facts.resources.schedules().iter().enumerate() {
             for binding in bound.bindings.iter().filter(|binding| binding.mode == Mode::Enforce) {
                 bound_at.entry(binding.place).or_default().schedules.insert(index);
             }
@@ -134,7 +134,7 @@ impl<'a> ProtectionAnalysis<'a> {
 
     pub fn protection(&mut self, action: Action, target: Target) -> Protection {
         let key = (self.profile(action, target), action);
-        let is_frozen_by_hand = self.facts.directory.freeze(&target).is_some();
+        let is_frozen_by_hand = self.facts.resources.freeze(&target).is_some();
         if let Some(known) = self.protections.get(&key).filter(|_| !is_frozen_by_hand) {
             return known.clone();
         }
@@ -142,7 +142,7 @@ impl<'a> ProtectionAnalysis<'a> {
         let mut protection = self.describe(&key.0, Some(start).filter(EarliestStart::must_wait));
         let is_blocked = protection.frozen.as_ref().is_some_and(|frozen| frozen.at.is_none());
         if let Some(gap) = protection.gap.as_mut().filter(|_| is_frozen_by_hand && is_blocked) {
-            gap.says = t!(coverage.gap_is_frozen, gap = gap.says);
+            gap.description = t!(coverage.gap_is_frozen, gap = gap.description);
         }
         if !is_frozen_by_hand {
             self.protections.insert(key, protection.clone());
@@ -154,7 +154,7 @@ impl<'a> ProtectionAnalysis<'a> {
     pub(crate) fn is_always_with(&mut self, action: Action, target: Target, policy: usize) -> bool {
         let (mut profile, template) = (self.profile(action, target), &self.policy(policy).template);
         profile.insiders =
-            self.facts.roster.insiders_of(&current_access_scope(action, &[target], &self.facts.directory));
+            self.facts.roster.insiders_of(&current_access_scope(action, &[target], &self.facts.resources));
         let applies = template.protects(action) && (profile.ignores_dangers || template.conditions.changes.is_empty());
         let tracks: Vec<Rc<[Span]>> = self.tracks_of(policy).into_iter().map(|track| self.spans(track)).collect();
         self.situations(&profile).iter().all(|Situation { spans, routine, .. }| {
@@ -183,33 +183,33 @@ impl<'a> ProtectionAnalysis<'a> {
     }
 
     fn profile(&mut self, action: Action, target: Target) -> Profile {
-        let Facts { directory, policies, roster, .. } = self.facts;
+        let Facts { resources, policies, roster, .. } = self.facts;
         let all = self.by_target.entry(target).or_insert_with(|| {
             let mut all = Profile::default();
-            for bound in Place::for_target(&target, directory).filter_map(|place| self.bound_at.get(&place)) {
+            for bound in Place::for_target(&target, resources).filter_map(|place| self.bound_at.get(&place)) {
                 bound.policies.iter().for_each(|(index, mode)| all.add_policy(*index, *mode));
                 all.schedules.extend(&bound.schedules);
             }
             all.policies
-                .retain(|index, _| policies.policies[*index].template.conditions.matches_target(&target, directory));
+                .retain(|index, _| policies.policies[*index].template.conditions.matches_target(&target, resources));
             all.schedules.retain(|index| {
-                let bound = &directory.schedules()[*index];
-                bound.environments.is_empty() || bound.mode_at(&[target], directory) == Some(Mode::Enforce)
+                let bound = &resources.schedules()[*index];
+                bound.environments.is_empty() || bound.mode_at(&[target], resources) == Some(Mode::Enforce)
             });
             all
         });
-        let is_blocked = directory.actions().definition(action).is_none_or(|own| own.blocked_by_freeze);
+        let is_blocked = resources.actions().definition(action).is_none_or(|own| own.blocked_by_freeze);
         let mut own = all.clone();
         own.policies.retain(|index, _| policies.policies[*index].template.protects(action));
-        own.schedules.retain(|index| directory.schedules()[*index].schedule.covers(action, is_blocked));
-        for (implied, within) in policies.implied_by(action, &target, directory) {
+        own.schedules.retain(|index| resources.schedules()[*index].schedule.covers(action, is_blocked));
+        for (implied, within) in policies.implied_by(action, &target, resources) {
             self.profile(implied, within).policies.into_iter().for_each(|(index, mode)| own.add_policy(index, mode));
         }
         own.ignores_dangers = Assessment::certain(Dangers::NONE).for_action(action).doubt.is_some();
         if roster.has_restrictions()
             && own.policies.keys().any(|index| policies.policies[*index].template.approvers.is_none())
         {
-            own.insiders = roster.insiders_of(&current_access_scope(action, &[target], directory));
+            own.insiders = roster.insiders_of(&current_access_scope(action, &[target], resources));
         }
         own
     }
@@ -259,9 +259,9 @@ impl<'a> ProtectionAnalysis<'a> {
 
     /// Returns the conditions on time that must all hold for a policy to apply.
     fn tracks_of(&self, policy: usize) -> Vec<Track> {
-        let (conditions, directory) = (&self.policy(policy).template.conditions, &self.facts.directory);
-        let during = conditions.during.as_deref().and_then(|name| directory.schedule_named(name));
-        let during = during.and_then(|named| directory.schedules().iter().position(|bound| bound.id == named.id));
+        let (conditions, resources) = (&self.policy(policy).template.conditions, &self.facts.resources);
+        let during = conditions.during.as_deref().and_then(|name| resources.schedule_named(name));
+        let during = during.and_then(|named| resources.schedules().iter().position(|bound| bound.id == named.id));
         let hours = conditions.limits_time().then_some(Track::HoursOfPolicy(policy));
         hours.into_iter().chain(during.map(Track::ScheduleIsClosed)).collect()
     }
@@ -276,7 +276,7 @@ impl<'a> ProtectionAnalysis<'a> {
                 self.offsets(conditions.zone(self.facts.settings.timezone)).spans_of(Week::from_conditions(conditions))
             }
             Track::ScheduleIsClosed(index) => {
-                timeline::closed_spans(&self.facts.directory.schedules()[index].schedule, &self.year)
+                timeline::closed_spans(&self.facts.resources.schedules()[index].schedule, &self.year)
             }
         };
         self.tracks.entry(track).or_insert(spans.into()).clone()
@@ -331,18 +331,18 @@ impl Profile {
 
 /// Returns the environments and clusters on which an action can be requested. An environment without a cluster also counts
 /// on each cluster whose gate maps a namespace to it. An action for neither has its projects or the organization.
-pub fn targets_of(action: Action, directory: &Directory) -> Vec<Target> {
-    let is_valid = |target: &Target| directory.check(action, target).is_ok();
-    let mut found: Vec<Target> = directory.environments().map(Target::for_environment).filter(is_valid).collect();
-    for cluster in directory.clusters() {
-        let namespaces = directory.gate(cluster.id).into_iter().flat_map(|gate| gate.namespaces.keys());
+pub fn targets_of(action: Action, resources: &Resources) -> Vec<Target> {
+    let is_valid = |target: &Target| resources.check(action, target).is_ok();
+    let mut found: Vec<Target> = resources.environments().map(Target::for_environment).filter(is_valid).collect();
+    for cluster in resources.clusters() {
+        let namespaces = resources.gate(cluster.id).into_iter().flat_map(|gate| gate.namespaces.keys());
         let mut mapped: BTreeSet<Target> =
-            namespaces.map(|name| directory.namespace_target(cluster.id, name)).collect();
+            namespaces.map(|name| resources.namespace_target(cluster.id, name)).collect();
         mapped.retain(|target| target.environment.is_some() && !is_valid(&Target { cluster: None, ..*target }));
-        found.extend(mapped.into_iter().chain([Place::Cluster(cluster.id).target(directory)]).filter(is_valid));
+        found.extend(mapped.into_iter().chain([Place::Cluster(cluster.id).target(resources)]).filter(is_valid));
     }
     if found.is_empty() {
-        let projects = directory.projects().map(|project| Place::Project(project.id).target(directory));
+        let projects = resources.projects().map(|project| Place::Project(project.id).target(resources));
         found.extend(projects.chain([Target::ORGANIZATION]).filter(is_valid));
     }
     found

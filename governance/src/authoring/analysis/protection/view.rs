@@ -54,7 +54,8 @@ pub struct Protection {
 #[serde(rename_all = "camelCase")]
 pub struct Gap {
     /// When, or why.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// The first time at which a change without danger is such a request.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub example_at: Timestamp,

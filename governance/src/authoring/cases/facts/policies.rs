@@ -6,7 +6,7 @@ use crate::authoring::cases::file::TestDocument;
 use crate::authoring::policy_file::DeclaredSchedules;
 use crate::ids::{BindingId, TemplateId};
 use crate::organization::people::Roster;
-use crate::organization::resources::{BoundSchedule, Directory};
+use crate::organization::resources::{BoundSchedule, Resources};
 use crate::policy::{Binding, Policy};
 use crate::support::fields::FieldErrors;
 use crate::support::names;
@@ -17,15 +17,15 @@ pub(super) type NamedPolicies<'a> = Vec<(&'a str, Option<Policy>)>;
 
 pub(super) fn build_schedules(
     document: &TestDocument,
-    directory: &Directory,
+    resources: &Resources,
     errors: &mut Vec<DocumentIssue>,
 ) -> Vec<BoundSchedule> {
     let TestDocument { schedules, bindings, policies, organization, .. } = document;
     let declared = DeclaredSchedules { schedules: Some(schedules), bindings, policies, holder: SOURCE_NAME };
     let (mut found, mut ids) = (FieldErrors::default(), (0..).map(sequential_id));
     let mut new_id = || ids.next().unwrap_or_default();
-    let actions = directory.actions();
-    let schedules = declared.check(directory, actions, organization.timezone, &mut new_id, &mut found);
+    let actions = resources.actions();
+    let schedules = declared.check(resources, actions, organization.timezone, &mut new_id, &mut found);
     errors.extend(
         found.0.into_iter().map(|error| DocumentIssue::new(Path::default().field(&error.field), error.message)),
     );
@@ -36,7 +36,7 @@ pub(super) fn build_schedules(
 pub(super) fn build_policies<'a>(
     document: &'a TestDocument,
     roster: &Roster,
-    directory: &Directory,
+    resources: &Resources,
     errors: &mut Vec<DocumentIssue>,
     warnings: &mut Vec<DocumentIssue>,
 ) -> NamedPolicies<'a> {
@@ -53,7 +53,7 @@ pub(super) fn build_policies<'a>(
             let message = t!(policy_tests.policy_names_alike, name, twin = similar);
             warnings.push(DocumentIssue::new(path.key("name"), message));
         }
-        let template = body.check(roster, directory.actions()).map_err(|fields| {
+        let template = body.check(roster, resources.actions()).map_err(|fields| {
             errors
                 .extend(fields.0.into_iter().map(|error| DocumentIssue::new(path.field(&error.field), error.message)));
         });
@@ -75,13 +75,13 @@ pub(super) fn build_policies<'a>(
 pub(super) fn build_bindings(
     document: &TestDocument,
     policies: &NamedPolicies,
-    directory: &Directory,
+    resources: &Resources,
     errors: &mut Vec<DocumentIssue>,
 ) -> Vec<Binding> {
     let mut bindings = Vec::new();
     for (number, entry) in document.bindings.iter().enumerate().filter(|(_, entry)| entry.schedule.is_none()) {
         let path = Path::from_key("bindings").index(number);
-        let place = entry.place(directory, SOURCE_NAME).map_err(|(key, message)| {
+        let place = entry.place(resources, SOURCE_NAME).map_err(|(key, message)| {
             errors.push(DocumentIssue::new(if key.is_empty() { path.clone() } else { path.key(key) }, message));
         });
         if entry.policy.is_empty() {

@@ -9,13 +9,13 @@ use crate::organization::action::{Actions, CustomAction};
 use crate::organization::grants::Resource;
 use crate::organization::labels::{self, Labels};
 use crate::organization::people::Roster;
-use crate::organization::resources::{Cluster, Directory, Environment, Freeze, Project};
+use crate::organization::resources::{Cluster, Environment, Freeze, Project, Resources};
 use crate::support::fields::FieldErrors;
 use crate::support::names;
 use crate::support::yaml::Path;
 use uuid::Uuid;
 
-pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> Directory {
+pub(super) fn build_resources(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> Resources {
     let clusters: Vec<Cluster> = (document.clusters.iter().enumerate())
         .map(|(number, (name, entry))| Cluster {
             id: ClusterId(sequential_id(number)),
@@ -69,13 +69,13 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
             });
         }
     }
-    Directory::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors))
+    Resources::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors))
 }
 
 pub(super) fn add_access(
     document: &TestDocument,
     roster: Roster,
-    directory: &Directory,
+    resources: &Resources,
     errors: &mut Vec<DocumentIssue>,
 ) -> Roster {
     let projects = document.projects.iter().enumerate().map(|(number, (name, entry))| {
@@ -86,7 +86,7 @@ pub(super) fn add_access(
     });
     let mut all = Vec::new();
     for (resource, path, body) in projects.chain(clusters) {
-        match body.as_ref().map(|body| body.check(resource, &roster, directory)) {
+        match body.as_ref().map(|body| body.check(resource, &roster, resources)) {
             Some(Ok(access)) => all.push((resource, access)),
             Some(Err(FieldErrors(found))) => errors.extend(
                 found

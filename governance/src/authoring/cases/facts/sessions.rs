@@ -6,7 +6,7 @@ use crate::authoring::cases::file::{SessionEntry, TestDocument};
 use crate::break_glass::{Grant, Session, Sessions};
 use crate::ids::{BreakGlassSessionId, RequestId};
 use crate::organization::people::Roster;
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::support::yaml::Path;
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -15,7 +15,7 @@ use uuid::Uuid;
 pub(super) fn build_sessions(
     document: &TestDocument,
     roster: &Roster,
-    directory: &Directory,
+    resources: &Resources,
     errors: &mut Vec<DocumentIssue>,
     warnings: &mut Vec<DocumentIssue>,
 ) -> Sessions {
@@ -33,12 +33,12 @@ pub(super) fn build_sessions(
                 not_found_message(t!(policy_files.noun_member), &entry.holder, known),
             ));
         }
-        let scope = entry.scope.places(directory, SOURCE_NAME).map_err(|fields| {
+        let scope = entry.scope.places(resources, SOURCE_NAME).map_err(|fields| {
             errors
                 .extend(fields.0.into_iter().map(|error| DocumentIssue::new(path.field(&error.field), error.message)));
         });
         for action in &entry.actions {
-            if let Err(unknown) = directory.actions().find(action.key()) {
+            if let Err(unknown) = resources.actions().find(action.key()) {
                 errors.push(DocumentIssue::new(path.key("actions"), unknown.to_string()));
             }
         }

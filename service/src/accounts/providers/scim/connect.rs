@@ -11,7 +11,7 @@ use crate::store::identity::scim::groups::{self, GroupUserSelection};
 use crate::store::identity::scim::{Lookup, users};
 use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System, secret, tokens};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::OrganizationId;
 use governance::support::names::sort_key;
 use governance::wire::Ref;
@@ -75,8 +75,8 @@ async fn begin_as_owner(system: &System, caller: &Caller) -> Result<(Tx, Roster)
 }
 
 async fn record_and_commit(tx: Tx, system: &System, caller: &Caller, change: String) -> Result<(), Error> {
-    let happening = Happening::OrganizationChanged { change };
-    events::record(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), happening).await?;
+    let detail = EventDetail::OrganizationChanged { change };
+    events::record(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), detail).await?;
     tx.commit().await
 }
 

@@ -7,7 +7,7 @@ use crate::store::identity::providers;
 use crate::store::identity::scim::groups::{self, GroupUserSelection};
 use crate::store::identity::scim::{removals, users};
 use crate::{Error, System};
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::organization::scim::Group;
 use uuid::Uuid;
 
@@ -95,8 +95,8 @@ async fn rename_in_rules(change: &ScimTransaction<'_>, from: &str, to: &str) -> 
     }
     providers::set_rules(tx, organization, &rules).await?;
     let change = t!(single_sign_on.renamed_group, provider = provider.name, from, to);
-    let (subject, happening) = (t!(subjects.single_sign_on).to_owned(), Happening::OrganizationChanged { change });
-    events::record_as(tx, system, organization, Actor::System, subject, happening).await
+    let (subject, detail) = (t!(subjects.single_sign_on).to_owned(), EventDetail::OrganizationChanged { change });
+    events::record_as(tx, system, organization, Actor::System, subject, detail).await
 }
 
 /// Records which members left the group, which overrides the groups from their last login. Then syncs teams and org

@@ -19,7 +19,7 @@ use crate::store::identity::{account_links, invitations, logins};
 use crate::store::organization::{facts, members};
 use crate::{Error, System};
 use governance::Member;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::{MemberId, OrganizationId};
 use governance::organization::people::Identifiers;
 use governance::organization::scim::User;
@@ -60,7 +60,7 @@ pub(super) async fn sync_user(
     if !member.active && before.deactivated && !removals::is_deactivated(sync.tx, member.id).await? {
         members::update(sync.tx, member.id, &member.name, true).await?;
         sync.log_change(&member.name, t!(single_sign_on.restored_access, name = member.name)).await?;
-        sync.log(&member.name, Happening::MemberReactivated).await?;
+        sync.log(&member.name, EventDetail::MemberReactivated).await?;
         // Only owners can grant the owner role, so reactivation doesn't restore it.
         if grants::owner_role(sync.roster).is_some_and(|owner| desired.roles.remove(&owner)) {
             desired.roles.extend(sync.roster.role(connection.role).map(|role| role.id));
@@ -192,7 +192,7 @@ async fn revoke_invitations(sync: MemberSync<'_>, addresses: &BTreeSet<String>) 
     for invitation in waiting.into_iter().filter(|invitation| addresses.contains(&invitation.email)) {
         invitations::revoke(tx, invitation.id, system.now()).await?;
         let subject = t!(subjects.invitation, email = invitation.email);
-        events::record_as(tx, system, organization, Actor::System, subject, Happening::InvitationRevoked).await?;
+        events::record_as(tx, system, organization, Actor::System, subject, EventDetail::InvitationRevoked).await?;
     }
     Ok(())
 }

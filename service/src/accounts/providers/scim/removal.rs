@@ -9,7 +9,7 @@ use crate::store::identity::{account_links, logins, sessions, tokens};
 use crate::store::organization::{facts, members};
 use crate::{Error, delegations};
 use governance::Member;
-use governance::event::{Actor, Happening};
+use governance::event::{Actor, EventDetail};
 use governance::ids::MemberId;
 use std::collections::BTreeSet;
 
@@ -63,7 +63,7 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
     if member.active {
         members::update(tx, *id, name, false).await?;
         sync.log_change(name, t!(single_sign_on.removed_access, name)).await?;
-        sync.log(name, Happening::MemberDeactivated).await?;
+        sync.log(name, EventDetail::MemberDeactivated).await?;
         delegations::end_all_for_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
     revoke_credentials(sync, *id).await?;
@@ -93,7 +93,7 @@ async fn revoke_credentials(sync: MemberSync<'_>, member: MemberId) -> Result<()
     for token in tokens::usable_for_member(tx, organization, member, system.now()).await? {
         tokens::revoke(tx, token.id, system.now()).await?;
         let subject = t!(subjects.token, name = token.name);
-        events::record_as(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
+        events::record_as(tx, system, organization, Actor::System, subject, EventDetail::TokenRevoked).await?;
     }
     crate::slack::remove_link(tx, system, organization, Actor::System, member, roster.member_name(member)).await
 }

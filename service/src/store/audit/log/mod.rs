@@ -19,7 +19,7 @@ use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{break_glass_sessions, events, requests, tokens};
 use crate::store::requests::search::likely;
-use governance::event::{EventKind, Happening};
+use governance::event::{EventDetail, EventKind};
 use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId, RequestId,
 };
@@ -144,8 +144,8 @@ pub(crate) async fn find_cancellation(
         .limit(1);
     let found = rows::read(tx, rows.as_query()).await?;
     let Some(row) = found.first() else { return Ok(Cancellation::default()) };
-    let happening = json::deserialize::<Happening>(&row.happening).ok();
-    let reason = happening.as_ref().and_then(Happening::text).unwrap_or_default().to_owned();
+    let detail = json::deserialize::<EventDetail>(&row.happening).ok();
+    let reason = detail.as_ref().and_then(EventDetail::text).unwrap_or_default().to_owned();
     Ok(Cancellation { reason, is_automatic: row.actor_id.is_none() })
 }
 
@@ -154,7 +154,7 @@ pub async fn comments(
     tx: &Tx,
     organization: OrganizationId,
     requests: &[RequestId],
-) -> Result<Vec<(RequestId, MemberId, Happening)>, Error> {
+) -> Result<Vec<(RequestId, MemberId, EventDetail)>, Error> {
     if requests.is_empty() {
         return Ok(Vec::new());
     }
@@ -214,9 +214,9 @@ pub async fn request_events_after(
         .limit(limit);
     let views = build_views(tx, rows::read(tx, rows.as_query()).await?, roster).await?;
     let live_events = views.into_iter().rev().filter_map(|event| {
-        let says = event.headline();
+        let description = event.headline();
         let EventView { sequence, at, kind, actor, request, .. } = event;
-        Some(LiveEvent { sequence, at, request: request?, kind: kind?, actor, says })
+        Some(LiveEvent { sequence, at, request: request?, kind: kind?, actor, description })
     });
     Ok(live_events.collect())
 }
@@ -297,7 +297,7 @@ async fn load_column_by_id<E: EntityTrait, T: TryGetable>(
 /// Builds the view of an event. An event that a later version wrote, or that someone tampered with, must stay visible,
 /// so it's marked as unreadable and prominent.
 fn build_view(row: events::Model, references: &EventReferences, roster: &Roster) -> EventView {
-    let happening: Option<Happening> = json::deserialize(&row.happening).ok();
+    let detail: Option<EventDetail> = json::deserialize(&row.happening).ok();
     let mut stored: serde_json::Value = json::deserialize(&row.happening).unwrap_or_default();
     let request = row.request_id.and_then(|id| {
         let number = references.request_numbers.get(&id).and_then(|number| u64::try_from(*number).ok())?;
@@ -319,14 +319,14 @@ fn build_view(row: events::Model, references: &EventReferences, roster: &Roster)
         at: row.at,
         actor: row.actor_id.map(member),
         token: row.token_id.and_then(|id| references.token_names.get(&id).cloned()),
-        kind: happening.as_ref().map(Happening::kind),
+        kind: detail.as_ref().map(EventDetail::kind),
         subject: row.subject,
         request,
         session,
         resource: ResourceRef::narrowest(&target),
-        sentence: happening.as_ref().map_or_else(|| EventView::UNREADABLE.to_owned(), Happening::sentence),
-        text: happening.as_ref().and_then(Happening::text).map(str::to_owned),
-        prominent: row.prominent || happening.is_none(),
+        sentence: detail.as_ref().map_or_else(|| EventView::UNREADABLE.to_owned(), EventDetail::sentence),
+        text: detail.as_ref().and_then(EventDetail::text).map(str::to_owned),
+        prominent: row.prominent || detail.is_none(),
         detail: stored.get_mut("detail").map(serde_json::Value::take).unwrap_or_default(),
         hash: row.hash,
     }

@@ -47,7 +47,7 @@ pub async fn for_place(
     before: Option<i64>,
     limit: u64,
 ) -> Result<Vec<EventView>, Error> {
-    let query = select(tx, organization, &[place.target(&facts.directory)], facts)
+    let query = select(tx, organization, &[place.target(&facts.resources)], facts)
         .await?
         .apply_if(before, |query, before| query.filter(likely(C::Sequence.lt(before))))
         .limit(limit);
@@ -66,7 +66,7 @@ pub(crate) async fn protection_changes(
             && target.project.is_none_or(|id| id == one.project)
             && target.cluster.is_none_or(|id| Some(id) == one.cluster)
     };
-    let mut targets = Vec::from_iter(facts.directory.environments().filter(is_within).map(Target::for_environment));
+    let mut targets = Vec::from_iter(facts.resources.environments().filter(is_within).map(Target::for_environment));
     if target.environment.is_none() || targets.is_empty() {
         targets.push(target);
     }
@@ -84,10 +84,10 @@ async fn select(
     targets: &[Target],
     facts: &Facts,
 ) -> Result<Select<Entity>, Error> {
-    let directory = &facts.directory;
+    let resources = &facts.resources;
     let is_kind = |kinds: &[K]| C::Kind.is_in(kinds.iter().map(|kind| kind.key()));
     let has = |text: String| containing(C::Happening.into_expr(), &text);
-    let places = BTreeSet::from_iter(targets.iter().flat_map(|target| Place::for_target(target, directory)));
+    let places = BTreeSet::from_iter(targets.iter().flat_map(|target| Place::for_target(target, resources)));
     let is_there = is_at_one_of(&places);
     let marks = Vec::from_iter(places.iter().map(|place| mark(*place)));
     // The evidence of an archived policy lists the bindings that ended with it.
@@ -130,10 +130,10 @@ async fn select(
         if targets.iter().any(|target| target.environment.is_none()) {
             then.environments.clear();
         }
-        if then.mode_at(targets, directory).is_none() {
+        if then.mode_at(targets, resources).is_none() {
             continue;
         }
-        let now = directory.schedules().iter().find(|bound| bound.id == then.id);
+        let now = resources.schedules().iter().find(|bound| bound.id == then.id);
         subjects.extend(now.into_iter().chain([&then]).map(|bound| format!("schedule {}", bound.schedule.name)));
     }
     Ok(Entity::find()

@@ -49,13 +49,13 @@ pub(super) async fn filter(
     mut events: Vec<EventView>,
 ) -> Result<Vec<EventView>, Error> {
     let Some(text) = criteria.text.as_deref().map(search_key) else { return Ok(events) };
-    let directory = facts::directory(tx, organization).await?;
+    let resources = facts::resources(tx, organization).await?;
     let contains = |words: &str| search_key(words).contains(&text);
     events.retain(|event| {
         let parts = [Some(event.subject.as_str()), event.token.as_deref(), event.kind.map(|kind| kind.key())];
         parts.into_iter().flatten().any(contains)
             || event.kind.is_some_and(|kind| contains(&kind.key().replace('_', " ")))
-            || contains(&format!("{} {}", event.headline(), event.readable_subject(directory.actions())))
+            || contains(&format!("{} {}", event.headline(), event.readable_subject(resources.actions())))
             || event.policy_change().is_some_and(|change| contains(&change.line()))
             || detail_contains(&event.detail, &contains)
     });

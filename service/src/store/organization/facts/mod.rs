@@ -14,7 +14,7 @@ use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::break_glass::{Limits, Sessions};
 use governance::ids::OrganizationId;
-use governance::{Action, Directory, Facts, PolicySet, Roster, Settings, Shared};
+use governance::{Action, Facts, PolicySet, Resources, Roster, Settings, Shared};
 
 /// Loads an organization's facts, from the cache if it's current.
 pub async fn load(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
@@ -51,8 +51,8 @@ pub(crate) async fn add_deleted_for(
     action: Action,
     mut facts: Facts,
 ) -> Result<Facts, Error> {
-    if facts.directory.lacks_deleted_for(action) {
-        facts.directory = facts.directory.with_deleted(queries::load_deleted(tx, organization).await?);
+    if facts.resources.lacks_deleted_for(action) {
+        facts.resources = facts.resources.with_deleted(queries::load_deleted(tx, organization).await?);
     }
     Ok(facts)
 }
@@ -61,7 +61,7 @@ fn facts_from_snapshot(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Erro
     Ok(Facts {
         settings: settings_from_row(row)?,
         roster: facts.roster.clone(),
-        directory: facts.directory.clone(),
+        resources: facts.resources.clone(),
         policies: facts.policies.clone(),
         sessions: Sessions::new(facts.sessions.clone(), row.event_at),
     })
@@ -84,8 +84,8 @@ pub async fn roster(tx: &Tx, organization: OrganizationId) -> Result<Roster, Err
 }
 
 /// Returns an organization's resources, except deleted ones.
-pub async fn directory(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
-    Ok(snapshot(tx, organization).await?.facts.directory.clone())
+pub async fn resources(tx: &Tx, organization: OrganizationId) -> Result<Resources, Error> {
+    Ok(snapshot(tx, organization).await?.facts.resources.clone())
 }
 
 /// Returns the current version of each unarchived policy, and the bindings.

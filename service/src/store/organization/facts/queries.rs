@@ -11,7 +11,7 @@ use crate::store::policies::{self, schedules};
 use crate::store::requests::co_requesters;
 use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};
 use governance::organization::people::{CodeHost, Member, OrgRole, Roster, Team};
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::policy::{Policy, PolicySet};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,7 +75,7 @@ fn role_from_row(row: org_roles::Model) -> Result<OrgRole, Error> {
 }
 
 /// Loads the custom actions, the schedules and all resources that aren't deleted.
-pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
+pub(super) async fn load_resources(tx: &Tx, organization: OrganizationId) -> Result<Resources, Error> {
     let projects = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
         .filter(projects::Column::DeletedAt.is_null());
@@ -88,16 +88,16 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
     let projects = projects.all(&**tx).await?;
     let environments = environments.all(&**tx).await?;
     let clusters = clusters.all(&**tx).await?;
-    let directory = directory_from_rows(projects, environments, clusters)?;
+    let resources = resources_from_rows(projects, environments, clusters)?;
 
-    let directory = directory.with_actions(actions::read(tx, organization).await?);
-    let directory = directory.with_restore(crate::store::database::restores::find(tx, organization).await?);
+    let resources = resources.with_actions(actions::read(tx, organization).await?);
+    let resources = resources.with_restore(crate::store::database::restores::find(tx, organization).await?);
     let current = schedules::current(tx, organization).await?;
-    Ok(directory.with_schedules(current.into_iter().map(|version| version.content).collect()))
+    Ok(resources.with_schedules(current.into_iter().map(|version| version.content).collect()))
 }
 
 /// Loads the deleted resources, without the rows that only record a former name.
-pub(super) async fn load_deleted(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
+pub(super) async fn load_deleted(tx: &Tx, organization: OrganizationId) -> Result<Resources, Error> {
     let projects = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
         .filter(projects::Column::DeletedAt.is_not_null());
@@ -114,18 +114,18 @@ pub(super) async fn load_deleted(tx: &Tx, organization: OrganizationId) -> Resul
     projects.retain(|row| !records_rename(row.aliases.as_deref()));
     environments.retain(|row| !records_rename(row.aliases.as_deref()));
     clusters.retain(|row| !records_rename(row.aliases.as_deref()));
-    directory_from_rows(projects, environments, clusters)
+    resources_from_rows(projects, environments, clusters)
 }
 
-fn directory_from_rows(
+fn resources_from_rows(
     projects: Vec<projects::Model>,
     environments: Vec<environments::Model>,
     clusters: Vec<clusters::Model>,
-) -> Result<Directory, Error> {
+) -> Result<Resources, Error> {
     let projects: Vec<_> = projects.into_iter().map(project_from_row).collect::<Result<_, _>>()?;
     let environments: Vec<_> = environments.into_iter().map(environment_from_row).collect::<Result<_, _>>()?;
     let clusters: Vec<_> = clusters.into_iter().map(cluster_from_row).collect::<Result<_, _>>()?;
-    Ok(Directory::new(projects, environments, clusters))
+    Ok(Resources::new(projects, environments, clusters))
 }
 
 /// Loads the current version of each unarchived policy, and the bindings.

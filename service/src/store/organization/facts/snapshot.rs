@@ -18,7 +18,7 @@ use governance::break_glass::Session;
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{MemberId, OrganizationId, TokenId};
 use governance::support::names::sort_key;
-use governance::{Directory, PolicySet, Roster, Shared, Timestamp};
+use governance::{PolicySet, Resources, Roster, Shared, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -31,7 +31,7 @@ pub struct CachedFacts {
     pub(in crate::store) members_by_name: Arc<[MemberId]>,
     /// The time when each member joined.
     pub(in crate::store) joined_at: Arc<BTreeMap<MemberId, Timestamp>>,
-    pub(in crate::store) directory: Directory,
+    pub(in crate::store) resources: Resources,
     pub(in crate::store) policies: Shared<PolicySet>,
     /// The break-glass sessions whose end isn't recorded yet.
     pub(in crate::store) sessions: Vec<Session>,
@@ -77,7 +77,7 @@ pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<Cach
         roster,
         members_by_name: by_name.into_iter().map(|(_, id)| id).collect(),
         joined_at: members::load_join_times(tx, organization).await?,
-        directory: queries::load_directory(tx, organization).await?,
+        resources: queries::load_resources(tx, organization).await?,
         policies: queries::load_policy_set(tx, organization).await?.into(),
         sessions: break_glass::list_unended(tx, organization).await?,
         executors: executors::read_all(tx, organization).await?,

@@ -45,7 +45,7 @@ pub(in crate::store) async fn enqueue(
     let facts = snapshot(tx, organization).await?.facts;
     let (mut rows, mut by_request) = (Vec::new(), BTreeMap::new());
     for (event, id) in events.iter().zip(ids) {
-        let kind = event.happening.kind();
+        let kind = event.detail.kind();
         for webhook in facts.webhooks.iter().filter(|webhook| webhook.events.matches(kind)) {
             if webhook.targets.can_refuse(webhook.format, &facts.roster) {
                 if let Some(request) = event.request.filter(|request| !by_request.contains_key(request)) {

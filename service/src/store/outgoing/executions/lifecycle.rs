@@ -7,7 +7,7 @@ use crate::store::outgoing::executors;
 use crate::store::requests::LoadedRequest;
 use crate::{Error, OrInternal};
 use governance::delivery::execution::{ExecutionState, ExecutorRoute, GiveUpReason};
-use governance::event::Happening;
+use governance::event::EventDetail;
 use governance::ids::{ExecutionId, ExecutorId, OrganizationId, RequestId};
 use governance::request::{Outcome, Request, State};
 use governance::{Action, Executor, Facts, StateName, Timestamp};
@@ -32,7 +32,7 @@ pub(in crate::store) async fn sync_with_request(
     }
     let wait_before = before.and_then(|before| before.request.wait);
     let before = before.map(|before| before.request.state.name());
-    let approved = outcome.events().iter().any(|event| matches!(event.happening, Happening::RequestApproved { .. }));
+    let approved = outcome.events().iter().any(|event| matches!(event.detail, EventDetail::RequestApproved { .. }));
     if approved && let State::Approved { at, .. } = &request.state {
         // Break-glass can approve a request whose execution is queued already, or was refused.
         if had_execution {
@@ -79,13 +79,13 @@ async fn enqueue(
     facts: &Facts,
 ) -> Result<bool, Error> {
     let executors = executors::list(tx, organization).await?;
-    let Some(executor) = executors::find_for_request(&executors, request, &facts.directory) else { return Ok(false) };
+    let Some(executor) = executors::find_for_request(&executors, request, &facts.resources) else { return Ok(false) };
     let execution = Execution {
         id: ExecutionId(Uuid::now_v7()),
         organization,
         request: request.id,
         executor: Some(executor.id),
-        executor_label: executor.place.describe(&facts.directory),
+        executor_label: executor.place.describe(&facts.resources),
         host: executor.host(),
         url: None,
         state: ExecutionState::Waiting,

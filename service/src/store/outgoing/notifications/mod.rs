@@ -61,7 +61,7 @@ pub async fn notify(
     facts: &Facts,
 ) -> Result<(), Error> {
     let request = outcome.request.id;
-    let has = |kinds: &[EventKind]| outcome.events().iter().any(|event| kinds.contains(&event.happening.kind()));
+    let has = |kinds: &[EventKind]| outcome.events().iter().any(|event| kinds.contains(&event.detail.kind()));
     let comments = has(&[EventKind::RequestCommented]);
     let has_run = has(&[EventKind::RequestSucceeded, EventKind::RequestFailed]);
     let talked = if comments { commenters_and_reviewers(tx, request).await? } else { BTreeSet::new() };
@@ -119,7 +119,7 @@ pub async fn notify(
     for news in all_news {
         let Some((at, event)) = event_at(news.event) else { continue };
         let muted = members_who_muted(tx, organization, news.kind).await?;
-        let happened = outcome.events()[news.event].happening.kind();
+        let happened = outcome.events()[news.event].detail.kind();
         let attention = |member: MemberId| Attention::for_event(happened, &outcome.request, member, &facts.roster);
         let to = news.to.difference(&muted).map(|member| (*member, attention(*member)));
         upsert(tx, request_key, news.kind, to, NotificationCause { event: Some(event), at }).await?;

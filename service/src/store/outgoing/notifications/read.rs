@@ -10,7 +10,7 @@ use crate::store::requests::superseding;
 use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
 use governance::delivery::pipelines::MAX_CLAIM_DELAY;
-use governance::event::{AttributedEvent, EventKind, Happening, Notice, NotificationKind};
+use governance::event::{AttributedEvent, EventDetail, EventKind, Notice, NotificationKind};
 use governance::ids::{EventId, MemberId, NotificationId, RequestId};
 use governance::request::{State, StateName, Unasked};
 use governance::wire::Ref;
@@ -338,7 +338,7 @@ fn request_summary(system: &System, request: &requests::Model) -> Result<Notifie
 /// The events that notifications refer to, with the roster for naming their actors.
 struct NotificationEvents {
     /// The actor and details of each event, by id. The details are `None` if they are unreadable.
-    events: BTreeMap<Uuid, (Option<Uuid>, Option<Happening>)>,
+    events: BTreeMap<Uuid, (Option<Uuid>, Option<EventDetail>)>,
     roster: Roster,
 }
 
@@ -352,19 +352,19 @@ impl NotificationEvents {
             .into_tuple()
             .all(&**tx)
             .await?;
-        let read = |(id, actor, happening): (_, _, String)| (id, (actor, json::deserialize(&happening).ok()));
-        let events: BTreeMap<Uuid, (Option<Uuid>, Option<Happening>)> = found.into_iter().map(read).collect();
+        let read = |(id, actor, detail): (_, _, String)| (id, (actor, json::deserialize(&detail).ok()));
+        let events: BTreeMap<Uuid, (Option<Uuid>, Option<EventDetail>)> = found.into_iter().map(read).collect();
         Ok(Self { events, roster: facts::roster(tx, caller.organization).await? })
     }
 
     fn attributed_event(&self, event: Option<Uuid>, caller: &Caller) -> Option<AttributedEvent<'_>> {
-        let (actor, happening) = self.events.get(&event?)?;
+        let (actor, detail) = self.events.get(&event?)?;
         let actor = match actor {
             Some(id) if *id == caller.member.0 => "you",
             Some(id) => self.roster.member_name(MemberId(*id)),
             None => "Countersign",
         };
-        Some(AttributedEvent { actor, happening: happening.as_ref()? })
+        Some(AttributedEvent { actor, detail: detail.as_ref()? })
     }
 
     fn actor(&self, event: Option<Uuid>) -> Option<Ref> {

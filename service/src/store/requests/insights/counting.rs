@@ -88,11 +88,11 @@ pub async fn load_finished_waits(tx: &Tx, range: EventRange) -> Result<Vec<(Requ
             .into_tuple()
             .all(&**tx)
             .await?;
-        for (request, sequence, at, by, project, happening) in rows {
+        for (request, sequence, at, by, project, detail) in rows {
             // A tampered event must not stop the counting. Verifying the audit log reports it.
-            let Ok(happening) = json::deserialize(&happening) else { continue };
+            let Ok(detail) = json::deserialize(&detail) else { continue };
             let (by, project) = (by.map(MemberId), project.map(ProjectId));
-            histories.entry(request).or_default().push(HistoryEvent { sequence, at, by, project, happening });
+            histories.entry(request).or_default().push(HistoryEvent { sequence, at, by, project, detail });
         }
     }
     let ended = |(id, history): (Uuid, Vec<HistoryEvent>)| {

@@ -5,7 +5,7 @@ use crate::store::Tx;
 use crate::store::entities::{pending_policies, request_places, request_policies};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, TemplateId};
-use governance::organization::resources::Directory;
+use governance::organization::resources::Resources;
 use governance::policy::Place;
 use governance::reporting::evidence::{environment_name_id, environment_names};
 use governance::request::{Request, StateName};
@@ -18,9 +18,9 @@ pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<(), Error> {
-    insert_places(tx, organization, request, request.places(directory), directory).await?;
+    insert_places(tx, organization, request, request.places(resources), resources).await?;
     insert_matched(tx, request).await?;
     insert_pending(tx, organization, request).await
 }
@@ -31,10 +31,10 @@ pub async fn insert_places(
     organization: OrganizationId,
     request: &Request,
     places: impl IntoIterator<Item = Place>,
-    directory: &Directory,
+    resources: &Resources,
 ) -> Result<(), Error> {
     let number = i64::try_from(request.number).or_internal()?;
-    let names = environment_names(request, directory).into_iter().map(|name| environment_name_id(organization, &name));
+    let names = environment_names(request, resources).into_iter().map(|name| environment_name_id(organization, &name));
     let ids: BTreeSet<Uuid> = places.into_iter().filter_map(resource_id).chain(names).collect();
     let places = ids.into_iter().map(|id| request_places::ActiveModel {
         request_id: Set(request.id.0),

@@ -12,7 +12,7 @@ use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::organization::action::{Action, Actions, CustomAction, Definition};
 use crate::organization::labels;
 use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
-use crate::organization::resources::Directory;
+use crate::organization::resources::Resources;
 use crate::policy::clocks::{Clocks, ZoneDatabase, ZoneTable};
 use crate::policy::{Binding, Mode, PolicyBody};
 use crate::timing::zone::Tz;
@@ -29,7 +29,7 @@ const ZONE_TABLE_WEEKS: u32 = 6;
 
 /// The members, teams, roles, actions and local times of one organization, as sent to the policy editor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StudioFacts {
+pub struct EditorFacts {
     members: Vec<MemberFact>,
     teams: Vec<(TeamId, String)>,
     roles: Vec<(OrgRoleId, String, BTreeSet<Permission>)>,
@@ -55,7 +55,7 @@ pub struct StudioFacts {
     restrictions: Restrictions,
 }
 
-/// A member, with teams and roles as indexes into the lists of [`StudioFacts`].
+/// A member, with teams and roles as indexes into the lists of [`EditorFacts`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct MemberFact {
     id: MemberId,
@@ -71,7 +71,7 @@ struct MemberFact {
     roles: Vec<usize>,
 }
 
-impl StudioFacts {
+impl EditorFacts {
     pub fn from_facts(facts: &Facts, now: Timestamp) -> Self {
         let roster = &facts.roster;
         let teams: Vec<_> = roster.teams().map(|team| (team.id, team.name.clone())).collect();
@@ -143,7 +143,7 @@ impl StudioFacts {
             environments: self.environments.clone(),
             labels: self.labels.clone(),
             zone: self.zone,
-            directory: self.restrictions.directory().with_actions(self.actions()),
+            resources: self.restrictions.resources().with_actions(self.actions()),
             bindings: self.restrictions.bindings.clone(),
             editor: self.reader,
             protects_policy_changes: false,
@@ -152,7 +152,7 @@ impl StudioFacts {
     }
 }
 
-/// The same data as [`StudioFacts`], for the server. It shares the organization's members and their caches.
+/// The same data as [`EditorFacts`], for the server. It shares the organization's members and their caches.
 #[derive(Clone, Debug)]
 pub struct EditorData {
     pub roster: Roster,
@@ -162,7 +162,7 @@ pub struct EditorData {
     pub zone: Tz,
     /// Whether a change to a policy can need approval. Only the server knows it.
     pub protects_policy_changes: bool,
-    directory: Directory,
+    resources: Resources,
     bindings: Vec<Binding>,
     editor: Option<MemberId>,
     now: Timestamp,
@@ -198,7 +198,7 @@ impl EditorData {
             labels: label_texts(facts),
             zone: facts.settings.timezone,
             protects_policy_changes: protects_policy_changes(facts),
-            directory: facts.directory.clone(),
+            resources: facts.resources.clone(),
             bindings: facts.policies.bindings.clone(),
             editor: Some(editor),
             now,
@@ -220,9 +220,9 @@ impl EditorData {
 
         let kept = self.bindings.iter().filter(|binding| Some(binding.policy) == draft.policy);
         let places: BTreeSet<Place> = kept.map(|binding| binding.place).chain(draft.place).collect();
-        let pools = BindingPools::at_places(&template, &places, &roster, &self.directory);
+        let pools = BindingPools::at_places(&template, &places, &roster, &self.resources);
 
-        let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.directory));
+        let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.resources));
         let mut preview = Preview::for_pools(&template, place, &pools, &roster, &self.actions, self.zone, clocks, now);
         if !draft.skips_smallest {
             preview = preview.with_smallest(&template, &pools);
@@ -233,12 +233,12 @@ impl EditorData {
 
     /// Returns the names that a policy for all production lists.
     pub fn production_names(&self) -> Vec<String> {
-        self.directory.production_names()
+        self.resources.production_names()
     }
 }
 
-fn environment_names(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
-    directory.all_environment_names().map(str::to_owned).collect()
+fn environment_names(Facts { resources, .. }: &Facts) -> BTreeSet<String> {
+    resources.all_environment_names().map(str::to_owned).collect()
 }
 
 fn protects_policy_changes(Facts { policies, .. }: &Facts) -> bool {
@@ -246,15 +246,15 @@ fn protects_policy_changes(Facts { policies, .. }: &Facts) -> bool {
     guards.any(|guard| policies.bindings_of(guard.id).any(|binding| binding.mode == Mode::Enforce))
 }
 
-fn label_texts(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
-    let environments = directory.environments().map(|environment| Place::Environment(environment.id));
-    let places = environments.chain(directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
-    places.flat_map(|place| labels::texts(directory.labels(place))).collect()
+fn label_texts(Facts { resources, .. }: &Facts) -> BTreeSet<String> {
+    let environments = resources.environments().map(|environment| Place::Environment(environment.id));
+    let places = environments.chain(resources.clusters().map(|cluster| Place::Cluster(cluster.id)));
+    places.flat_map(|place| labels::texts(resources.labels(place))).collect()
 }
 
 /// Returns the organization's custom actions that aren't archived.
 fn custom_actions(facts: &Facts) -> Vec<Definition> {
-    let all = facts.directory.actions().all();
+    let all = facts.resources.actions().all();
     all.filter(|definition| Definition::for_built_in(definition.action).is_none()).cloned().collect()
 }
 

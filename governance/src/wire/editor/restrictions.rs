@@ -4,7 +4,7 @@ use crate::facts::Facts;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::organization::grants::{Resource, ResourceAccess};
 use crate::organization::labels::Labels;
-use crate::organization::resources::{Cluster, Directory, Environment, Place, Project};
+use crate::organization::resources::{Cluster, Environment, Place, Project, Resources};
 use crate::policy::Binding;
 use serde::{Deserialize, Serialize};
 
@@ -27,24 +27,24 @@ struct ResourceFact {
 }
 
 impl Restrictions {
-    pub fn new(Facts { roster, directory, policies, .. }: &Facts) -> Self {
+    pub fn new(Facts { roster, resources, policies, .. }: &Facts) -> Self {
         let fact = |place: Place, name: &str, counts_as: Option<&str>| {
-            let target = directory.resolve_cluster(place.target(directory));
+            let target = resources.resolve_cluster(place.target(resources));
             ResourceFact {
                 name: name.to_owned(),
                 project: target.project,
                 environment: target.environment,
                 cluster: target.cluster,
                 counts_as: counts_as.map(str::to_owned),
-                labels: directory.labels(place).clone(),
+                labels: resources.labels(place).clone(),
             }
         };
-        let projects = directory.projects().map(|one| fact(Place::Project(one.id), &one.slug, None));
-        let environments = directory
+        let projects = resources.projects().map(|one| fact(Place::Project(one.id), &one.slug, None));
+        let environments = resources
             .environments()
-            .map(|one| fact(Place::Environment(one.id), &one.name, directory.counts_as(one.id)));
+            .map(|one| fact(Place::Environment(one.id), &one.name, resources.counts_as(one.id)));
         let clusters =
-            directory.clusters().map(|one| fact(Place::Cluster(one.id), &one.slug, one.environment.as_deref()));
+            resources.clusters().map(|one| fact(Place::Cluster(one.id), &one.slug, one.environment.as_deref()));
         Self {
             resources: projects.chain(environments).chain(clusters).collect(),
             access: roster.all_access().clone().into_iter().collect(),
@@ -52,16 +52,16 @@ impl Restrictions {
         }
     }
 
-    pub fn directory(&self) -> Directory {
-        self.resources.iter().cloned().fold(Directory::default(), add_resource)
+    pub fn resources(&self) -> Resources {
+        self.resources.iter().cloned().fold(Resources::default(), add_resource)
     }
 }
 
-fn add_resource(directory: Directory, fact: ResourceFact) -> Directory {
+fn add_resource(resources: Resources, fact: ResourceFact) -> Resources {
     let ResourceFact { name, project, environment, cluster, counts_as, labels } = fact;
     let aliases = Vec::new();
     match (project, environment, cluster) {
-        (Some(project), Some(id), _) => directory.with_environment(Environment {
+        (Some(project), Some(id), _) => resources.with_environment(Environment {
             id,
             project,
             name,
@@ -71,8 +71,8 @@ fn add_resource(directory: Directory, fact: ResourceFact) -> Directory {
             labels,
             counts_as,
         }),
-        (Some(id), None, _) => directory.with_project(Project { id, slug: name, name: String::new(), aliases }),
-        (None, _, Some(id)) => directory.with_cluster(Cluster {
+        (Some(id), None, _) => resources.with_project(Project { id, slug: name, name: String::new(), aliases }),
+        (None, _, Some(id)) => resources.with_cluster(Cluster {
             id,
             slug: name,
             name: String::new(),
@@ -81,6 +81,6 @@ fn add_resource(directory: Directory, fact: ResourceFact) -> Directory {
             labels,
             gate: None,
         }),
-        (None, _, None) => directory,
+        (None, _, None) => resources,
     }
 }

@@ -4,7 +4,7 @@ use super::EditorData;
 use crate::authoring::preview::DraftPreview;
 use crate::gate::BindingPools;
 use crate::organization::people::Roster;
-use crate::organization::resources::{Directory, Scope};
+use crate::organization::resources::{Resources, Scope};
 use crate::policy::protects::every_action;
 use crate::support::list::abridge;
 use crate::support::names::sort_key;
@@ -52,7 +52,7 @@ impl DraftSummary {
 
         let name = |place: &Place| match place {
             Place::Organization => t!(policy.whole_organization).to_owned(),
-            _ => place.name(&data.directory),
+            _ => place.name(&data.resources),
         };
         let list = |places: Vec<&Place>| {
             let mut names = Vec::from_iter(places.into_iter().map(name));
@@ -69,21 +69,21 @@ impl DraftSummary {
             requirements: template.requirement_clauses(),
             reminders: template.reminders.as_ref().map(|reminders| reminders.sentence(roster)),
             never_applies: template.can_never_apply(&data.actions),
-            idle_places: list(idle_places(template, places, &data.directory)),
+            idle_places: list(idle_places(template, places, &data.resources)),
         }
     }
 }
 
-fn idle_places<'a>(template: &Template, places: &'a BTreeSet<Place>, directory: &Directory) -> Vec<&'a Place> {
+fn idle_places<'a>(template: &Template, places: &'a BTreeSet<Place>, resources: &Resources) -> Vec<&'a Place> {
     // A binding to the organization also waits for targets that come later.
     let mut idle = Vec::from_iter(places.iter().filter(|place| **place != Place::Organization));
     if idle.is_empty() || !template.conditions.limits_targets() {
         return Vec::new();
     }
-    let all = Scope::ALL.into_iter().flat_map(|scope| Place::all(scope, directory));
-    let targets = all.map(|place| place.target(directory));
-    let matching = targets.filter(|target| template.conditions.matches_target(target, directory));
-    let active = BTreeSet::from_iter(matching.flat_map(|target| Vec::from_iter(Place::for_target(&target, directory))));
+    let all = Scope::ALL.into_iter().flat_map(|scope| Place::all(scope, resources));
+    let targets = all.map(|place| place.target(resources));
+    let matching = targets.filter(|target| template.conditions.matches_target(target, resources));
+    let active = BTreeSet::from_iter(matching.flat_map(|target| Vec::from_iter(Place::for_target(&target, resources))));
     idle.retain(|place| !active.contains(place));
     idle
 }

@@ -3,7 +3,7 @@
 use governance::authoring::preview::DraftPreview;
 use governance::policy::{Mode, PolicyBody};
 use governance::support::letters::capital;
-use governance::wire::studio::{DraftSummary, SummarizedDraft};
+use governance::wire::editor::{DraftSummary, SummarizedDraft};
 use serde::{Deserialize, Serialize};
 
 use crate::server_functions::policies::form::PolicyForm;

@@ -13,7 +13,7 @@ use super::dom::{attribute, closest, find, target};
 use super::facts::{self, PreviewContext};
 use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
 use super::{hydrated, off_hours};
-use crate::components::studio::{EditorPreview, PolicyPreviewCards};
+use crate::components::editor::{EditorPreview, PolicyPreviewCards};
 use crate::form;
 use crate::kit::field::FieldError;
 use crate::kit::{Button, Glyph, Size};
@@ -29,7 +29,7 @@ const DEBOUNCE_DELAY: Duration = Duration::from_millis(120);
 /// `data-drawn` is set when the island renders its first preview. Until then, `public/server-preview.js` fetches
 /// previews from the server, so a form that is half filled in when the wasm loads keeps its last preview.
 #[island(lazy)]
-pub fn Studio(
+pub fn DraftPreview(
     /// The form's element ID.
     form: String,
     /// The preview of the values that the form was rendered with.
@@ -146,7 +146,7 @@ fn read_policy_form(selector: &str) -> Option<PolicyForm> {
 /// the policy editor.
 #[island]
 pub fn PrefetchEditor() -> impl IntoView {
-    view! { <span hidden data-prefetch="Studio" data-hydrated=hydrated()></span> }
+    view! { <span hidden data-prefetch="DraftPreview" data-hydrated=hydrated()></span> }
 }
 
 /// Renders the button that posts the form with ID `form`, to get a preview from the server.

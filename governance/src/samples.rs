@@ -2,12 +2,16 @@
 //! staging and production, and a cluster that hosts production.
 
 use crate::break_glass::Sessions;
+use crate::event::Actor;
+use crate::gate::{GateDecision, Proposed};
 use crate::ids::{BindingId, ClusterId, EnvironmentId, MemberId, OrgRoleId, ProjectId, RequestId, TeamId, TemplateId};
 use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::organization::resources::{Cluster, Environment, Project, Resources, Target};
+use crate::payloads::danger::Assessment;
 use crate::policy::draft::QuorumBody;
 use crate::policy::{Binding, Conditions, Mode, Place, Policy, PolicyBody, PolicySet, Quorum, Scope, Template};
 use crate::request::RequestInput;
+use crate::timing::options::RequestOptions;
 use crate::{Action, Facts, Settings, Timestamp};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -198,4 +202,17 @@ pub const TO_PRODUCTION: Target = Target { project: Some(API), environment: Some
 pub fn request_input() -> RequestInput {
     let input = RequestInput::new(RequestId(id(301)), 42, Action::ReleaseDeploy, TO_PRODUCTION, EL);
     RequestInput { reason: "Fix checkout".into(), ..input }
+}
+
+/// Decides on one action on one target, without a payload or options.
+pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
+    let proposed = Proposed {
+        by,
+        actions: &[action],
+        targets: &[*target],
+        assessment: Assessment::NO_PAYLOAD,
+        reason: Some(reason),
+        options: &RequestOptions::default(),
+    };
+    proposed.decide(facts, at)
 }

@@ -10,7 +10,7 @@ use governance::wire::break_glass::Debt;
 use governance::wire::requests::ReviewBody;
 use server::demo;
 use service::accounts::login;
-use service::break_glass::{self, SessionFilter};
+use service::break_glass::{self};
 use service::page::PageRequest;
 use service::requests::{self, RequestQuery};
 use service::{audit, directory, policies, tokens};
@@ -65,7 +65,7 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     let on_their_way = BTreeSet::from_iter(cells().flat_map(|cell| &cell.lines).map(|release| release.state));
     assert_eq!(on_their_way, [StateName::Pending, StateName::Executing, StateName::Failed].into());
 
-    assert_eq!(directory::members::list(system, &owner, None, &all).await.unwrap().items.len(), 12);
+    assert_eq!(directory::members::list(system, &owner, &Default::default(), &all).await.unwrap().items.len(), 12);
     assert_eq!(directory::teams::list(system, &owner).await.unwrap().len(), 4);
     assert_eq!(directory::projects::list(system, &owner).await.unwrap().len(), 3);
     assert_eq!(policies::list(system, &owner, false, &all).await.unwrap().items.len(), 7);
@@ -74,7 +74,7 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     let frozen = directory::environments::list(system, &owner).await.unwrap();
     assert_eq!(frozen.iter().filter(|environment| environment.freeze.is_some()).count(), 1);
 
-    let sessions = break_glass::list(system, &owner, SessionFilter::All, &all).await.unwrap().items;
+    let sessions = break_glass::list(system, &owner, &Default::default(), &all).await.unwrap().items;
     let debts: BTreeSet<&str> = sessions
         .iter()
         .map(|session| match session.debt {

@@ -95,7 +95,7 @@ async fn site_trusting_issuer(issuer: &str) -> Site {
     code_hosts::set(&site.system, &bo, &names).await.unwrap();
     let scopes = vec!["requests.open".to_owned(), "requests.claim".to_owned()];
     let body = ServiceAccountBody { name: "Deployments".into(), scopes, ..ServiceAccountBody::default() };
-    let account = service_accounts::create(&site.system, &owner, body, None).await.unwrap();
+    let account = service_accounts::create(&site.system, &owner, body, &[], None).await.unwrap();
     let pipeline = TrustedPipelineBody {
         host: CodeHost::GitHub,
         issuer: Some(issuer.to_owned()),

@@ -32,7 +32,7 @@ async fn main() {
     let binding = body(json!({ "policy": "Gate", "environment": "api/production" }));
     bindings::bind(system, di, &binding, "", None).await.unwrap();
     let account = body(json!({ "name": "Deployments", "scopes": ["requests.open", "requests.claim"] }));
-    let account = service_accounts::create(system, di, account, None).await.unwrap().id.into();
+    let account = service_accounts::create(system, di, account, &[], None).await.unwrap().id.into();
     let secret =
         service_accounts::issue(system, di, account, body(json!({ "name": "ci" })), None).await.unwrap().secret;
     let job = &tokens::authenticate(system, &secret).await.unwrap();

@@ -11,7 +11,7 @@ pub async fn load_all_members(system: &System, caller: &Caller) -> Result<Vec<Me
     let mut everyone = Vec::new();
     let mut seek = PageRequest::first();
     loop {
-        let page = directory::members::list(system, caller, None, &seek).await?;
+        let page = directory::members::list(system, caller, &Default::default(), &seek).await?;
         everyone.extend(page.items);
         match page.next {
             Some(next) => seek.after = Some(next),

@@ -45,7 +45,7 @@ pub async fn create_service_account(
     let resources = Vec::from_iter(restricted.parse(&groups, &access, preset_team)?);
     let body = ServiceAccountBody { name, team: Some(team), scopes, active: true };
     let key = Idempotency::for_form(&once, "service accounts", &(&body, &groups, &access))?;
-    let account = service_accounts::create_with_access(&system, &caller, body, &resources, key.as_ref()).await?;
+    let account = service_accounts::create(&system, &caller, body, &resources, key.as_ref()).await?;
     form::redirect_with_notice(&service_account_url(account.id), &t!(service_accounts.created, name = account.name));
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Simulates a request and its reviews with the real decision functions ([`crate::gate::decide`], [`Request::open`],
+//! Simulates a request and its reviews with the real decision functions ([`crate::gate::Proposed::decide`], [`Request::open`],
 //! [`Request::review`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;

@@ -14,19 +14,6 @@ use crate::support::sessions::Session;
 use crate::timing::options::RequestOptions;
 use crate::timing::start::{Coverage, longest_cool_off};
 
-/// The short form of [`Proposed::decide`], for one action on one target, without a payload or options.
-pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
-    let proposed = Proposed {
-        by,
-        actions: &[action],
-        targets: &[*target],
-        assessment: Assessment::NO_PAYLOAD,
-        reason: Some(reason),
-        options: &RequestOptions::default(),
-    };
-    proposed.decide(facts, at)
-}
-
 /// A request that isn't opened yet, with everything that the gate decides on.
 #[derive(Clone, Copy, Debug)]
 pub struct Proposed<'a> {

@@ -7,7 +7,7 @@ mod grants;
 mod pools;
 mod requestable;
 
-pub use decide::{Proposed, decide};
+pub use decide::Proposed;
 pub use freezing::supplied_permission;
 pub(crate) use grants::{MissingGrant, Origin};
 pub use grants::{access_scope, current_access_scope};

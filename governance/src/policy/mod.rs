@@ -41,7 +41,7 @@ pub use quorum::Quorum;
 pub use reminders::{Escalation, Reminders};
 pub use requirements::PromotionRule;
 pub(crate) use resolve::can_ever_apply;
-pub use resolve::{PolicyMatch, Resolution, ResolveInput, resolve};
+pub use resolve::{PolicyMatch, Resolution, ResolveInput};
 pub use template::{Policy, Template};
 pub use ticket::TicketRule;
 pub use week::Week;

@@ -100,18 +100,6 @@ impl<'a> ResolveInput<'a> {
     }
 }
 
-/// The short form of [`PolicySet::resolve`], for one action on one target.
-pub fn resolve(
-    set: &PolicySet,
-    action: Action,
-    target: &Target,
-    resources: &Resources,
-    zone: Tz,
-    at: Timestamp,
-) -> Resolution {
-    set.resolve(&ResolveInput::new(&[action], &[*target], at), resources, zone)
-}
-
 impl PolicySet {
     /// Finds the policies that apply to a request. `zone` is that of the policies that name no time zone.
     ///

@@ -4,7 +4,7 @@ use crate::organization::action::{Action, ActionType, Actions, Definition, Risk}
 use crate::organization::resources::Scope;
 use serde::{Deserialize, Serialize};
 
-/// A protected action. [`crate::organization::action::ActionBody`] is the body that defines a custom one.
+/// A protected action. `ActionBody` is the body that defines a custom one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]

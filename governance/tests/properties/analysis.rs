@@ -9,7 +9,7 @@ use chrono::TimeDelta;
 use governance::authoring::analysis::{Cell, Change, Example, PolicyFlaw, Space, compare, findings};
 use governance::ids::MemberId;
 use governance::organization::labels::{EffectiveLabels, Labels};
-use governance::policy::{Conditions, resolve};
+use governance::policy::{Conditions, ResolveInput};
 use governance::{Action, Facts, Mode, Permission, Place, Policy, Scope, Target, Template, Timestamp};
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
@@ -223,7 +223,7 @@ proptest! {
             let covered: BTreeSet<String> = space.cells(&coverage).map(|cell| format!("{cell:?}")).collect();
             prop_assert_eq!(covered.is_empty(), space.first(&coverage).is_none());
             for cell in picks.iter().map(|pick| pick.get(&all)) {
-                let found = resolve(&facts.policies, cell.action, &cell.target, &facts.resources, facts.settings.timezone, cell.at);
+                let found = facts.policies.resolve(&ResolveInput::new(&[cell.action], &[cell.target], cell.at), &facts.resources, facts.settings.timezone);
                 let matched = found.matched.iter().any(|matched| matched.policy.id == policy.id);
                 let is_covered = covered.contains(&format!("{cell:?}"));
                 let applies = |cell: &Cell| applies_to_cell(&policy.template, &bound.iter().copied().collect(), cell, facts);

@@ -8,10 +8,11 @@ use crate::properties::world::{
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Session, Sessions};
 use governance::event::Actor;
-use governance::gate::{GateDecision, decide};
+use governance::gate::GateDecision;
 use governance::ids::{BreakGlassSessionId, ClaimId, MemberId, OrgRoleId, RequestId, TokenId};
 use governance::payloads::payload;
 use governance::request::RequestInput;
+use governance::samples::decide;
 use governance::{Action, Facts, Gate, OrgRole, Permission, Refusal, Request, Roster, StateName, Timestamp};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;

@@ -5,7 +5,7 @@ use crate::properties::world::{any_binding, any_policy, any_world};
 use governance::gate::Proposed;
 use governance::ids::BindingId;
 use governance::payloads::danger::Assessment;
-use governance::policy::{Change, ChangeSet, ResolveInput, resolve};
+use governance::policy::{Change, ChangeSet, ResolveInput};
 use governance::{Action, Facts, Mode, Target};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
@@ -65,7 +65,7 @@ proptest! {
         let touched = set.affected_targets(facts);
         for at in facts.resources.environments().map(Target::for_environment).filter(|target| !touched.contains(target)) {
             for action in Action::BUILT_IN {
-                let gates = |set| resolve(set, action, &at, &facts.resources, facts.settings.timezone, world.at).matched;
+                let gates = |set: &governance::PolicySet| set.resolve(&ResolveInput::new(&[action], &[at], world.at), &facts.resources, facts.settings.timezone).matched;
                 prop_assert_eq!(gates(&facts.policies), gates(&applied.policies));
             }
         }
@@ -94,7 +94,7 @@ proptest! {
         let decision = proposed.decide(facts, world.at);
         let mut expected: Vec<_> = all
             .iter()
-            .flat_map(|at| governance::gate::decide(facts, &by, action, at, reason, world.at).matched)
+            .flat_map(|at| governance::samples::decide(facts, &by, action, at, reason, world.at).matched)
             .map(|matched| matched.policy.id)
             .collect();
         expected.sort();

@@ -6,7 +6,7 @@ use governance::authoring::replay::{Coverage, PastEnforcement, PastRequest, Repl
 use governance::authoring::simulation::{missing_permission, simulate};
 use governance::organization::people::Permission;
 use governance::payloads::danger::Assessment;
-use governance::policy::resolve;
+use governance::policy::ResolveInput;
 use governance::request::ReviewInput;
 use governance::request::Verdict;
 use governance::{Confirmation, Factor, Mode, Place, Request};
@@ -83,7 +83,7 @@ proptest! {
     #[test]
     fn replay_coverage_agrees_with_resolution(world in any_world()) {
         let facts = &world.facts;
-        let found = resolve(&facts.policies, world.action, &world.target, &facts.resources, facts.settings.timezone, world.at);
+        let found = facts.policies.resolve(&ResolveInput::new(&[world.action], &[world.target], world.at), &facts.resources, facts.settings.timezone);
         for policy in &facts.policies.policies {
             let places = enforced_places(&world, policy.id);
             let coverage = Coverage { template: &policy.template, places: &places, facts };

@@ -1,7 +1,7 @@
 //! Tests of the conditions under which a policy applies (docs/reference/rules.md, section 4).
 
 use crate::rules::fixtures::{policy_needing, resources_with_cluster_environment, timestamp};
-use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
+use governance::policy::{Conditions, Hours, ResolveInput, TimeMatch, Weekday};
 use governance::samples::{API, EU_1, STAGING, TO_PRODUCTION, binding};
 use governance::timing::zone::Tz;
 use governance::{Action, Place, PolicySet, Resources, Target};
@@ -160,7 +160,7 @@ fn count_production_matches(resources: &Resources, target: Target) -> usize {
     policy.template.conditions.environments = BTreeSet::from(["Production".to_owned()]);
     let set = PolicySet { bindings: vec![binding(1, &policy, Place::Organization)], policies: vec![policy] };
     let when = timestamp("2026-01-07T12:00:00Z");
-    resolve(&set, Action::ManifestApply, &target, resources, Tz::UTC, when).matched.len()
+    set.resolve(&ResolveInput::new(&[Action::ManifestApply], &[target], when), resources, Tz::UTC).matched.len()
 }
 
 #[test]

@@ -3,11 +3,11 @@
 use crate::rules::fixtures::{approvals, bind, change_environments, freeze, matched_names, org_facts};
 use governance::authoring::analysis::{ApprovalNeed, ProtectionAnalysis};
 use governance::event::Actor;
-use governance::gate::{Gate, decide};
+use governance::gate::Gate;
 use governance::ids::EnvironmentId;
 use governance::organization::resources::Environment;
 use governance::policy::{Change, ChangeSet};
-use governance::samples::{API, DI, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy};
+use governance::samples::{API, DI, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, decide, facts_with, noon, policy};
 use governance::{Action, Facts, Mode, Place, Policy, Resources, Scope, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;

@@ -116,7 +116,7 @@ pub fn violations(refusal: Refusal) -> Vec<Violation> {
 
 /// Returns the names of the policies that match `action` on `target` at noon.
 pub fn matched_names(facts: &Facts, action: Action, target: &Target) -> Vec<String> {
-    let decision = governance::gate::decide(facts, &Actor::System, action, target, "because", noon());
+    let decision = governance::samples::decide(facts, &Actor::System, action, target, "because", noon());
     decision.matched.into_iter().map(|matched| matched.policy.template.name).collect()
 }
 

@@ -237,7 +237,8 @@ fn decision_has_a_finding_for_every_policy_matched_or_not() {
         Place::Environment(STAGING),
         Mode::Enforce,
     );
-    let decision = governance::gate::decide(&facts, &Actor::System, Action::ReleaseDeploy, &TO_PRODUCTION, "", noon());
+    let decision =
+        governance::samples::decide(&facts, &Actor::System, Action::ReleaseDeploy, &TO_PRODUCTION, "", noon());
     let summaries: Vec<_> =
         decision.findings.iter().map(|finding| (finding.description.as_str(), finding.holds)).collect();
     assert_eq!(summaries, [("Production Deploy Gate applies", true), ("Staging doesn't apply", false)]);

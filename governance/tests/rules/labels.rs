@@ -5,13 +5,13 @@ use governance::authoring::analysis::{Change, PolicyFlaw, compare, findings};
 use governance::authoring::impact::{LockoutAudience, lockout};
 use governance::authoring::replay::{Difference, PastRequest, Replay};
 use governance::event::Actor;
-use governance::gate::decide;
 use governance::organization::action::Actions;
 use governance::organization::labels::Labels;
 use governance::payloads::danger::Assessment;
 use governance::policy::{RECOVERY_ACTIONS, RequiredLabels};
 use governance::samples::{
-    ANA, API, BO, CY, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy, request_input, roster,
+    ANA, API, BO, CY, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, decide, facts_with, noon, policy, request_input,
+    roster,
 };
 use governance::timing::zone::Tz;
 use governance::{Action, Facts, Place, Policy, Request, Resources, Scope, Target};

@@ -5,10 +5,11 @@ use crate::rules::fixtures::{
 };
 use governance::evaluation::Rule;
 use governance::event::Actor;
-use governance::gate::decide;
 use governance::ids::{ClusterId, ProjectId, TemplateId};
 use governance::policy::Conditions;
-use governance::samples::{API, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy, production_gate};
+use governance::samples::{
+    API, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, decide, facts_with, noon, policy, production_gate,
+};
 use governance::{Action, Gate, Mode, Place, Scope, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;

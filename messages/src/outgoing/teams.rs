@@ -6,31 +6,17 @@
 use super::EventMessage;
 use super::cloud_event::page_url;
 use super::event_text::{change_lines, event_comment, shorten_list, title};
-use crate::brief::{RequestBrief, SessionBrief, format_timestamp};
+use crate::brief::format_timestamp;
 use governance::evaluation::GroupedNeed;
 use governance::request::StateName;
 use governance::support::visible::one_line;
-use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
-use governance::wire::events::EventView;
 use serde_json::{Value, json};
 
 // Together, these limits keep a card below the 28 KB that Teams accepts.
 const MAX_LINE_CHARS: usize = 200;
 const MAX_QUOTE_CHARS: usize = 500;
 const MAX_LIST_LINES: usize = 8;
-
-/// The short form of [`EventMessage::for_teams`].
-pub fn event_message(
-    event: &EventView,
-    request: Option<&RequestBrief>,
-    session: Option<&SessionBrief>,
-    organization: &OrganizationRef,
-    zone: Tz,
-    public_url: &str,
-) -> Value {
-    EventMessage::new(event, request, session, organization, zone, public_url).for_teams()
-}
 
 impl EventMessage<'_> {
     pub fn for_teams(&self) -> Value {

@@ -4,7 +4,8 @@ use super::blocks::{actions, button, header, link_section, plain, section};
 use super::interaction::TEST;
 use crate::brief::{RequestBrief, SessionBrief};
 use crate::outgoing::Chat;
-use crate::outgoing::slack::{MAX_SECTION_CHARS, escape_line, event_message, link};
+use crate::outgoing::EventMessage;
+use crate::outgoing::slack::{MAX_SECTION_CHARS, escape_line, link};
 use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
@@ -33,7 +34,7 @@ impl DirectMessage {
         zone: Tz,
         public_url: &str,
     ) -> Self {
-        let body = event_message(event, request, session, organization, zone, public_url, Chat::Slack);
+        let body = EventMessage::new(event, request, session, organization, zone, public_url).for_slack(Chat::Slack);
         let blocks = body["blocks"].as_array().cloned().unwrap_or_default();
         Self { text: body["text"].as_str().unwrap_or_default().to_owned(), blocks }
     }

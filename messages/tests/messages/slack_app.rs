@@ -151,15 +151,8 @@ fn reason_that_is_cut_after_its_first_lines_says_so() {
         let brief =
             request_brief(&format!("{}Causes downtime", format!("{bullet}step\n").repeat(13)), StateName::Pending);
         let event = crate::outgoing::slack::event(&governance::event::EventDetail::RequestReady, None);
-        let channel = messages::outgoing::slack::event_message(
-            &event,
-            Some(&brief),
-            None,
-            &organization(),
-            Tz::UTC,
-            "",
-            messages::outgoing::Chat::Slack,
-        );
+        let channel = messages::outgoing::EventMessage::new(&event, Some(&brief), None, &organization(), Tz::UTC, "")
+            .for_slack(messages::outgoing::Chat::Slack);
         for message in [json!(ask(&brief, "").blocks), channel] {
             assert!(
                 texts(&message["blocks"])

@@ -7,10 +7,10 @@ use crate::statistics::{median, print_table};
 use anyhow::{Result, ensure};
 use cedar_policy::{Authorizer, Entities, EntityUid, PolicySet as CedarPolicies, Request};
 use governance::event::Actor;
-use governance::gate::decide;
+use governance::organization::labels::Labels;
 use governance::organization::resources::{Cluster, Environment, Project};
 use governance::policy::{Conditions, Hours, Quorum, TimeMatch, Weekday};
-use governance::samples::{EL, SECURITY, SRE, TECH_LEAD, binding, noon, policy};
+use governance::samples::{EL, SECURITY, SRE, TECH_LEAD, binding, decide, noon, policy};
 use governance::timing::zone::Tz;
 use governance::{Action, Binding, Facts, Mode, Place, PolicySet, Resources, Scope, Settings, Target, Timestamp};
 use serde_json::{Value, json};
@@ -151,8 +151,12 @@ fn id(name: &str) -> Uuid {
 }
 
 fn resources() -> Resources {
-    let projects =
-        PROJECTS.map(|(slug, _)| Project { id: id(slug).into(), slug: slug.to_owned(), name: slug.to_owned() });
+    let projects = PROJECTS.map(|(slug, _)| Project {
+        id: id(slug).into(),
+        slug: slug.to_owned(),
+        name: slug.to_owned(),
+        aliases: Vec::new(),
+    });
     let environments = PROJECTS.into_iter().flat_map(|(project, cluster)| {
         ENVIRONMENTS.map(|name| Environment {
             id: id(&format!("{project}/{name}")).into(),
@@ -160,6 +164,9 @@ fn resources() -> Resources {
             name: name.to_owned(),
             cluster: (name == "production").then(|| id(cluster).into()),
             freeze: None,
+            aliases: Vec::new(),
+            labels: Labels::default(),
+            counts_as: None,
         })
     });
     let clusters = CLUSTERS.map(|slug| Cluster {
@@ -167,6 +174,9 @@ fn resources() -> Resources {
         slug: slug.to_owned(),
         name: slug.to_owned(),
         environment: Some("production".to_owned()),
+        aliases: Vec::new(),
+        labels: Labels::default(),
+        gate: None,
     });
     Resources::new(projects, environments, clusters)
 }

@@ -32,7 +32,7 @@ pub async fn trust(world: &SeedContext) -> Result<(), Error> {
     let (system, marcus) = (&world.system, world.person("marcus")?);
     let scopes = ["requests.open", "requests.read", "requests.claim"].map(str::to_owned).to_vec();
     let body = ServiceAccountBody { name: "API releases".to_owned(), scopes, ..ServiceAccountBody::default() };
-    let account = service_accounts::create(system, marcus, body, None).await?;
+    let account = service_accounts::create(system, marcus, body, &[], None).await?;
     let pipeline = TrustedPipelineBody {
         host: CodeHost::GitLab,
         issuer: Some(ISSUER.to_owned()),

@@ -123,7 +123,7 @@ async fn list(
 ) -> Result<Json<Page<SessionView>>, Problem> {
     let filter = query.filter()?;
     let seek = parse_pagination(query.after, query.limit)?;
-    Ok(Json(break_glass::find(&system, &caller, &filter, &seek).await?))
+    Ok(Json(break_glass::list(&system, &caller, &filter, &seek).await?))
 }
 
 /// Export break-glass sessions

@@ -55,7 +55,9 @@ async fn list(
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<MemberView>>, Problem> {
     let seek = parse_pagination(filter.after, filter.limit)?;
-    Ok(Json(members::list(&system, &caller, filter.q.as_deref(), &seek).await?))
+    Ok(Json(
+        members::list(&system, &caller, &members::MemberFilter { text: filter.q, ..Default::default() }, &seek).await?,
+    ))
 }
 
 /// Show a member

@@ -124,7 +124,7 @@ async fn save(
     Id(id): Id<TemplateId>,
     Json(body): Json<VersionBody>,
 ) -> Result<Response, Problem> {
-    let saved = policies::save(&system, &caller, id, &body).await?;
+    let saved = policies::save(&system, &caller, id, &body, None).await?;
     let warnings = PolicyWarnings::new([&body.policy]);
     match saved.outcome {
         Some(pending @ ChangeOutcome::Pending { .. }) => Ok(warnings.outcome_response(&pending)),

@@ -60,7 +60,7 @@ async fn create(
     Json(body): Json<ServiceAccountBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("service-accounts", &body)?;
-    let account = service_accounts::create(&system, &caller, body, key.as_ref()).await?;
+    let account = service_accounts::create(&system, &caller, body, &[], key.as_ref()).await?;
     Ok(created(&format!("/service-accounts/{}", account.id), account))
 }
 

@@ -268,7 +268,14 @@ async fn claims_missing_from_the_id_token_come_from_user_info() {
         }
     };
     assert_eq!(location(&log_in(&site, &provider, &browser, thin).await), "/");
-    let found = members::list(&site.system, &owner, Some("fi@"), &service::page::PageRequest::first()).await.unwrap();
+    let found = members::list(
+        &site.system,
+        &owner,
+        &members::MemberFilter { text: Some("fi@".into()), ..Default::default() },
+        &service::page::PageRequest::first(),
+    )
+    .await
+    .unwrap();
     let roles: Vec<_> = found.items[0].org_roles.iter().map(|role| role.name.as_str()).collect();
     assert_eq!((found.items[0].name.as_str(), roles), ("Fi", vec!["auditor", "member"]));
 

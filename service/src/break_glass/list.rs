@@ -17,24 +17,13 @@ use governance::wire::directory::TokenScope;
 const MAX_SCANNED_SESSIONS: u64 = 2_000;
 const SCAN_BATCH_SIZE: u64 = 200;
 
-/// Lists the sessions with a given status, newest first, or oldest first for those awaiting review. Every member can
+/// Lists the sessions that match `filter`, newest first, or oldest first for those awaiting review. Every member can
 /// see them.
-#[operation]
-pub async fn list(
-    system: &System,
-    caller: &Caller,
-    sessions: SessionFilter,
-    seek: &PageRequest,
-) -> Result<Page<SessionView>, Error> {
-    find(system, caller, &BreakGlassFilter { sessions, ..BreakGlassFilter::default() }, seek).await
-}
-
-/// Lists the sessions that match `filter`, in the same order as [`list`]. Every member can see them.
 ///
 /// The cost of a page doesn't depend on the number of sessions. A resource or text filter scans a limited number of
 /// sessions, so a page can be short or empty and still have a next page.
 #[operation]
-pub async fn find(
+pub async fn list(
     system: &System,
     caller: &Caller,
     filter: &BreakGlassFilter,

@@ -31,7 +31,7 @@ pub use initiators::initiators;
 pub(crate) use let_through::find_offer;
 pub use let_through::{LetThroughOffer, let_through, offer};
 pub use limits::{limits, set_limits};
-pub use list::{count, find, list};
+pub use list::{count, list};
 pub use readiness::{Readiness, readiness};
 pub use record::record_later;
 pub(crate) use request::run_request;

@@ -5,7 +5,7 @@ use crate::store::identity::tokens;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::break_glass::Limits;
-use governance::policy::resolve;
+use governance::policy::ResolveInput;
 use governance::wire::Ref;
 use governance::wire::break_glass::LimitsBody;
 use governance::{Action, Permission, Refusal, Target};
@@ -39,7 +39,7 @@ pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Er
     };
     let own_tokens = tokens::usable_for_member(&tx, caller.organization, caller.member, now).await?;
     let (action, target, zone) = (Action::BreakGlassInitiate, Target::ORGANIZATION, facts.settings.timezone);
-    let resolution = resolve(&facts.policies, action, &target, &facts.resources, zone, now);
+    let resolution = facts.policies.resolve(&ResolveInput::new(&[action], &[target], now), &facts.resources, zone);
     let mut others = facts.roster.members().map(|member| member.id).filter(|id| *id != caller.member);
     let limits: &Limits = &facts.settings.break_glass;
     Ok(Readiness {

@@ -34,20 +34,9 @@ pub struct MemberFilter {
     pub active: Option<bool>,
 }
 
-/// Returns active and deactivated members, sorted by name. `search` matches a substring of the name or email address.
+/// Returns the active and deactivated members who match the filter, sorted by name.
 #[operation]
 pub async fn list(
-    system: &System,
-    caller: &Caller,
-    search: Option<&str>,
-    seek: &PageRequest,
-) -> Result<Page<MemberView>, Error> {
-    find(system, caller, &MemberFilter { text: search.map(str::to_owned), ..MemberFilter::default() }, seek).await
-}
-
-/// Returns the members who match the filter, sorted by name.
-#[operation]
-pub async fn find(
     system: &System,
     caller: &Caller,
     filter: &MemberFilter,

@@ -31,6 +31,6 @@ pub use history::history;
 pub use lockout_recovery::{find_locking_policies, force_unbind};
 pub use pending::{PendingChange, pending_changes};
 pub use restore::restore;
-pub use save::{PolicySaveResult, save, save_and_bind};
+pub use save::{PolicySaveResult, save};
 pub use show::{list, names, show};
 pub use versions::{compare, compare_draft, version, versions};

@@ -22,21 +22,12 @@ pub struct PolicySaveResult {
 /// they were opened with. A version identical to the current one isn't saved. Needs `policies.manage`. If the policy is
 /// bound, the new version can require approval.
 ///
+/// `new_binding` binds the policy to one more resource. Both changes are approved and take effect together.
+///
 /// Fails with [`Error::Conflict`] if the policy is archived or someone else has saved a version meanwhile, and with
 /// [`Error::Unconfirmed`] on an unconfirmed lockout.
 #[operation]
 pub async fn save(
-    system: &System,
-    caller: &Caller,
-    id: TemplateId,
-    body: &VersionBody,
-) -> Result<PolicySaveResult, Error> {
-    save_and_bind(system, caller, id, body, None).await
-}
-
-/// Like [`save`], but also binds the policy to one more resource. Both changes are approved and take effect together.
-#[operation]
-pub async fn save_and_bind(
     system: &System,
     caller: &Caller,
     id: TemplateId,

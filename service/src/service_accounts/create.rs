@@ -16,19 +16,9 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 use std::collections::BTreeSet;
 
 /// Creates a service account without API tokens. The caller needs every permission that its scopes carry.
+/// It gets a grant in each of `resources`, which also needs `resources.manage`.
 #[operation]
 pub async fn create(
-    system: &System,
-    caller: &Caller,
-    body: ServiceAccountBody,
-    key: Option<&Idempotency>,
-) -> Result<ServiceAccountView, Error> {
-    create_with_access(system, caller, body, &[], key).await
-}
-
-/// Like [`create`], with a grant in each of these resources. That also needs `resources.manage`.
-#[operation]
-pub async fn create_with_access(
     system: &System,
     caller: &Caller,
     body: ServiceAccountBody,

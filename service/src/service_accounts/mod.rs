@@ -17,7 +17,7 @@ mod seen_tokens;
 mod tokens;
 
 pub use change::change;
-pub use create::{create, create_with_access};
+pub use create::create;
 pub use list::{list, names, show};
 pub use newest_request::newest_request;
 pub use seen_tokens::tokens_seen_by;

@@ -14,7 +14,6 @@ use governance::wire::directory::EnvironmentBody;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ResultBody, ResultStatus};
 use governance::{Gate, Refusal, samples};
-use service::break_glass::SessionFilter;
 use service::directory::Consent;
 use service::page::PageRequest;
 use service::{Caller, Error, break_glass, directory, requests};
@@ -246,7 +245,7 @@ async fn policy_and_freeze_added_before_the_claim_are_bypassed_and_recorded() {
     let [listed] = shown.bypasses.unwrap().try_into().unwrap();
     assert_eq!((listed.request.id, listed.target.as_str()), (request, "api / production"));
     assert_eq!(listed.bypassed, bypassed, "the session, too");
-    let page = break_glass::list(&scene.world.system, &scene.cast.el, SessionFilter::All, &PageRequest::first())
+    let page = break_glass::list(&scene.world.system, &scene.cast.el, &Default::default(), &PageRequest::first())
         .await
         .unwrap();
     assert!(page.items[0].bypasses.is_none(), "lists do without");

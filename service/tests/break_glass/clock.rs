@@ -38,7 +38,7 @@ async fn backward_jump_does_not_revive_a_session_after_any_later_event() {
     let owing = break_glass::list(
         &scene.world.system,
         &scene.cast.di,
-        break_glass::SessionFilter::Owing,
+        &break_glass::BreakGlassFilter { sessions: break_glass::SessionFilter::Owing, ..Default::default() },
         &PageRequest::first(),
     )
     .await

@@ -37,7 +37,7 @@ async fn sessions_can_be_filtered_by_every_listed_attribute() {
     let (scene, [anas, bos]) = two_sessions().await;
     let find = async |filter: BreakGlassFilter| {
         let page =
-            break_glass::find(&scene.world.system, &scene.cast.el, &filter, &PageRequest::first()).await.unwrap();
+            break_glass::list(&scene.world.system, &scene.cast.el, &filter, &PageRequest::first()).await.unwrap();
         page.items.into_iter().map(|session| session.id).collect::<Vec<_>>()
     };
     let given = |text: &str| Some(text.to_owned());
@@ -77,7 +77,8 @@ async fn sessions_can_be_filtered_by_every_listed_attribute() {
 async fn list_shows_each_skipped_policy_and_freeze_once_per_session() {
     let (scene, _) = two_sessions().await;
     let all = scene.world.system.clone();
-    let found = break_glass::list(&all, &scene.cast.el, SessionFilter::All, &PageRequest::first()).await.unwrap().items;
+    let found =
+        break_glass::list(&all, &scene.cast.el, &Default::default(), &PageRequest::first()).await.unwrap().items;
     assert!(found[0].skipped.is_empty());
     let skipped: Vec<&str> = found[1].skipped.policies.iter().map(|policy| policy.name.as_str()).collect();
     assert_eq!((found[1].bypassed, skipped), (2, vec!["Production Deploy Gate", "Second look"]));
@@ -100,7 +101,7 @@ async fn pagination_works_with_and_without_text_search() {
         let (mut found, mut after) = (Vec::new(), None);
         for _ in 0..3 {
             let seek = PageRequest { after: after.take(), limit: Some(1) };
-            let page = break_glass::find(&scene.world.system, &scene.cast.el, &filter, &seek).await.unwrap();
+            let page = break_glass::list(&scene.world.system, &scene.cast.el, &filter, &seek).await.unwrap();
             found.extend(page.items.into_iter().map(|session| session.id));
             after = page.next;
             if after.is_none() {

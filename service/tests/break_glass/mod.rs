@@ -106,7 +106,14 @@ impl BreakGlassFixture {
 
     /// Returns the IDs on the first page of matching sessions.
     pub async fn list(&self, filter: break_glass::SessionFilter) -> Vec<BreakGlassSessionId> {
-        let page = break_glass::list(&self.world.system, &self.cast.el, filter, &PageRequest::first()).await.unwrap();
+        let page = break_glass::list(
+            &self.world.system,
+            &self.cast.el,
+            &break_glass::BreakGlassFilter { sessions: filter, ..Default::default() },
+            &PageRequest::first(),
+        )
+        .await
+        .unwrap();
         page.items.into_iter().map(|session| session.id).collect()
     }
 

@@ -290,7 +290,8 @@ async fn sessions_awaiting_review_are_paginated_oldest_first() {
     let mut seek = PageRequest { after: None, limit: Some(2) };
     let mut found = Vec::new();
     loop {
-        let page = break_glass::list(&scene.world.system, &scene.cast.di, break_glass::SessionFilter::Owing, &seek);
+        let owing = break_glass::BreakGlassFilter { sessions: break_glass::SessionFilter::Owing, ..Default::default() };
+        let page = break_glass::list(&scene.world.system, &scene.cast.di, &owing, &seek);
         let page = page.await.unwrap();
         found.extend(page.items.iter().map(|session| session.id));
         let Some(next) = page.next else { break };

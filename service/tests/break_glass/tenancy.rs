@@ -36,7 +36,14 @@ async fn no_operation_finds_another_organizations_session() {
         break_glass::SessionFilter::Owing,
         break_glass::SessionFilter::All,
     ] {
-        let page = break_glass::list(system, &zoe, filter, &PageRequest::first()).await.unwrap();
+        let page = break_glass::list(
+            system,
+            &zoe,
+            &break_glass::BreakGlassFilter { sessions: filter, ..Default::default() },
+            &PageRequest::first(),
+        )
+        .await
+        .unwrap();
         assert!(page.items.is_empty(), "{filter:?}");
     }
     assert_eq!(break_glass::active_sessions(system, &zoe).await.unwrap().mine, None);

@@ -176,7 +176,7 @@ async fn access_of_a_job_ends_when_its_account_or_its_starter_loses_the_right() 
         let gate = production_gate().await;
         let (system, cast) = (gate.system(), &gate.cast);
         let account = account_with(json!({ "name": "ci", "scopes": scopes }));
-        let account = service_accounts::create(system, &cast.di, account, None).await.unwrap().id.into();
+        let account = service_accounts::create(system, &cast.di, account, &[], None).await.unwrap().id.into();
         let token = serde_json::from_value(json!({ "name": "ci" })).unwrap();
         let token = service_accounts::issue(system, &cast.di, account, token, None).await.unwrap();
         let job = tokens::authenticate(system, &token.secret).await.unwrap();

@@ -88,7 +88,7 @@ impl Scene {
         let gate = open_gate().await;
         let (system, admin) = (gate.system(), &gate.cast.di);
         let account = body(json!({ "name": "robot", "scopes": ["requests.open", "requests.claim"] }));
-        let account = service_accounts::create(system, admin, account, None).await.unwrap().id.into();
+        let account = service_accounts::create(system, admin, account, &[], None).await.unwrap().id.into();
         let issued =
             service_accounts::issue(system, admin, account, body(json!({ "name": "ci" })), None).await.unwrap();
         let robot = tokens::authenticate(system, &issued.secret).await.unwrap();

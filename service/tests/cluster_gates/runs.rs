@@ -203,7 +203,7 @@ async fn service_account_learns_the_difference_although_it_can_open_no_request_a
     let gate = pipeline_gate().await;
     let (system, cast) = (gate.system(), &gate.cast);
     let account = body(json!({ "name": "robot", "scopes": ["requests.open", "requests.claim"] }));
-    let account = service_accounts::create(system, &cast.di, account, None).await.unwrap().id.into();
+    let account = service_accounts::create(system, &cast.di, account, &[], None).await.unwrap().id.into();
     let issued = service_accounts::issue(system, &cast.di, account, body(json!({ "name": "ci" })), None).await.unwrap();
     let pipeline = tokens::authenticate(system, &issued.secret).await.unwrap();
     gate.change(json!({ "users": { "ana@example.com": "robot" } })).await.unwrap();

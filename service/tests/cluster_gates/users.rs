@@ -93,7 +93,7 @@ async fn service_account_is_blocked_unless_the_policy_allows_unknown_triggers() 
     gate.protect("Deleting", &["resource.delete"], json!({})).await;
     gate.protect("Scaling", &["cluster.scale"], json!({ "conditions": { "unknownTrigger": "allow" } })).await;
     let account = serde_json::from_value(json!({ "name": "robot", "scopes": ["requests.open"] })).unwrap();
-    service_accounts::create(gate.system(), &gate.cast.di, account, None).await.unwrap();
+    service_accounts::create(gate.system(), &gate.cast.di, account, &[], None).await.unwrap();
     gate.change(json!({ "users": { "ci": "robot" } })).await.unwrap();
     gate.send(&sent_by("delete.try1-denied", "ci")).await.expect_denied("set unknownTrigger: allow");
     assert_eq!(gate.get_approved(&sent_by(SCALE, "ci")).await.requester.name, "robot");

@@ -53,8 +53,9 @@ async fn world_with_policy() -> (World, SampleOrganization) {
 
 /// Creates a service account with an API token, and returns the token's `Caller`.
 async fn service_account_caller(world: &World, creator: &Caller) -> Caller {
-    let account =
-        service_accounts::create(&world.system, creator, account_body("Deployments", &SCOPES), None).await.unwrap();
+    let account = service_accounts::create(&world.system, creator, account_body("Deployments", &SCOPES), &[], None)
+        .await
+        .unwrap();
     let token = AccountTokenBody { name: "runner".into(), expires_in_days: None };
     let issued = service_accounts::issue(&world.system, creator, account.id.into(), token, None).await.unwrap();
     tokens::authenticate(&world.system, &issued.secret).await.unwrap()
@@ -136,7 +137,8 @@ async fn service_account_is_not_a_member_and_cannot_review() {
     let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let deployments = service_account_caller(&world, &cast.di).await;
-    let members = directory::members::list(system, &cast.di, None, &PageRequest::default()).await.unwrap();
+    let members =
+        directory::members::list(system, &cast.di, &Default::default(), &PageRequest::default()).await.unwrap();
     assert!(members.items.iter().all(|member| member.name != "Deployments"));
     let request = requests::open(system, &cast.el, requests::Submission::new(deployment_body(None)), None)
         .await
@@ -175,7 +177,8 @@ async fn tokens_outlive_their_creator_and_follow_the_accounts_scopes_and_status(
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let admin = world.join(&cast.di, "gil@example.com", &["admin"]).await;
-    let account = service_accounts::create(system, &admin, account_body("Deployments", &SCOPES), None).await.unwrap();
+    let account =
+        service_accounts::create(system, &admin, account_body("Deployments", &SCOPES), &[], None).await.unwrap();
     let id = account.id.into();
     let token = AccountTokenBody { name: "runner".into(), expires_in_days: None };
     let issued = service_accounts::issue(system, &admin, id, token, None).await.unwrap();
@@ -198,7 +201,8 @@ async fn tokens_outlive_their_creator_and_follow_the_accounts_scopes_and_status(
 async fn creating_a_service_account_needs_permission_and_cannot_widen_scopes() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
-    let create = async |by: &Caller, body: ServiceAccountBody| service_accounts::create(system, by, body, None).await;
+    let create =
+        async |by: &Caller, body: ServiceAccountBody| service_accounts::create(system, by, body, &[], None).await;
     assert!(matches!(create(&cast.bo, account_body("Deployments", &SCOPES)).await, Err(Error::Forbidden(_))));
     assert!(matches!(service_accounts::list(system, &cast.bo).await, Err(Error::Forbidden(_))));
     let says = "can't have tokens.manage: only people manage tokens";
@@ -245,7 +249,8 @@ fn github_claims(token_id: &str) -> JobClaims {
 /// Creates a service account that trusts a pipeline, and signs in a job with an ID token that is valid for ten minutes.
 async fn sign_in_trusted_job(world: &World, cast: &SampleOrganization) -> (governance::ids::MemberId, PipelineSession) {
     let system = &world.system;
-    let account = service_accounts::create(system, &cast.di, account_body("Deployments", &SCOPES), None).await.unwrap();
+    let account =
+        service_accounts::create(system, &cast.di, account_body("Deployments", &SCOPES), &[], None).await.unwrap();
     let id = account.id.into();
     service_accounts::trust(system, &cast.di, id, github_pipeline_body("acme/*", Some("main")), None).await.unwrap();
     let names = CodeHostNames { github: Some("Octocat".into()), gitlab: None };
@@ -353,7 +358,7 @@ async fn only_trusted_jobs_get_a_token_and_only_as_long_as_they_are_trusted() {
     assert!(matches!(sign_in(issuer).await, Err(Error::IdToken(_))));
 
     // Two service accounts trust the job, so it must name one.
-    let other = service_accounts::create(system, &cast.di, account_body("Previews", &SCOPES), None).await.unwrap();
+    let other = service_accounts::create(system, &cast.di, account_body("Previews", &SCOPES), &[], None).await.unwrap();
     service_accounts::trust(system, &cast.di, other.id.into(), github_pipeline_body("acme/shop", None), None)
         .await
         .unwrap();
@@ -376,7 +381,7 @@ async fn job_trusted_by_two_organizations_must_name_one() {
     let system = &world.system;
     sign_in_trusted_job(&world, &cast).await;
     let zoe = world.other_owner().await;
-    let other = service_accounts::create(system, &zoe, account_body("Deployments", &SCOPES), None).await.unwrap();
+    let other = service_accounts::create(system, &zoe, account_body("Deployments", &SCOPES), &[], None).await.unwrap();
     service_accounts::trust(system, &zoe, other.id.into(), github_pipeline_body("acme/shop", None), None)
         .await
         .unwrap();
@@ -408,7 +413,8 @@ async fn job_trusted_by_two_organizations_must_name_one() {
 async fn trusted_pipeline_needs_a_repository_owner_and_a_valid_issuer_url() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
-    let account = service_accounts::create(system, &cast.di, account_body("Deployments", &SCOPES), None).await.unwrap();
+    let account =
+        service_accounts::create(system, &cast.di, account_body("Deployments", &SCOPES), &[], None).await.unwrap();
     let trust = async |body: TrustedPipelineBody| {
         service_accounts::trust(system, &cast.di, account.id.into(), body, None).await
     };

@@ -179,7 +179,7 @@ async fn invalid_delegation_is_rejected_with_field_errors() {
         scopes: vec!["requests.open".into()],
         ..ServiceAccountBody::default()
     };
-    service_accounts::create(&world.system, &cast.di, account, None).await.unwrap();
+    service_accounts::create(&world.system, &cast.di, account, &[], None).await.unwrap();
     assert_eq!(
         field_error(create(delegation_body("Robot", "2026-01-07", "2026-01-09")).await, "delegate"),
         "member `Robot` not found"

@@ -34,21 +34,28 @@ async fn members_are_listed_by_name_page_by_page() {
     let mut seek = PageRequest { after: None, limit: Some(2) };
     let mut pages = Vec::new();
     loop {
-        let page = members::list(&world.system, &cast.el, None, &seek).await.unwrap();
+        let page = members::list(&world.system, &cast.el, &Default::default(), &seek).await.unwrap();
         pages.push(page.items.iter().map(|member| member.name.clone()).collect::<Vec<_>>().join(" "));
         let Some(next) = page.next else { break };
         seek.after = Some(next);
     }
     assert_eq!(pages, ["Ana Bo", "Cy Di", "El"]);
-    let found = members::list(&world.system, &cast.el, Some("BO@"), &PageRequest::default()).await.unwrap();
+    let found = members::list(
+        &world.system,
+        &cast.el,
+        &members::MemberFilter { text: Some("BO@".into()), ..Default::default() },
+        &PageRequest::default(),
+    )
+    .await
+    .unwrap();
     assert_eq!(found.items.len(), 1);
     let in_team =
         members::MemberFilter { team: Some(cast.sre), active: Some(true), ..members::MemberFilter::default() };
-    let found = members::find(&world.system, &cast.el, &in_team, &PageRequest::default()).await.unwrap();
+    let found = members::list(&world.system, &cast.el, &in_team, &PageRequest::default()).await.unwrap();
     assert_eq!(found.items.iter().map(|member| member.name.as_str()).collect::<Vec<_>>(), ["Ana", "Bo"]);
     seek.after = Some("nonsense".into());
     assert_eq!(
-        field_error(members::list(&world.system, &cast.el, None, &seek).await, "after"),
+        field_error(members::list(&world.system, &cast.el, &Default::default(), &seek).await, "after"),
         "isn't the `next` of a page"
     );
 }
@@ -340,5 +347,5 @@ async fn directory_of_another_organization_is_not_found() {
     assert_eq!(error_text(org_roles::delete(system, &zoe, lead).await), "org role not found");
     let foreign = TeamBody { name: "mine".into(), members: vec![cast.bo.member.to_string()] };
     assert!(field_error(teams::create(system, &zoe, foreign, None).await, "members").contains("not found"));
-    assert_eq!(members::list(system, &zoe, None, &PageRequest::default()).await.unwrap().items.len(), 1);
+    assert_eq!(members::list(system, &zoe, &Default::default(), &PageRequest::default()).await.unwrap().items.len(), 1);
 }

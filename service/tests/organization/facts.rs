@@ -79,7 +79,7 @@ async fn world_with_all_facts() -> (World, SampleOrganization) {
     world.token(di, &["requests.read"]).await;
     let scopes = vec!["requests.read".to_owned()];
     let account = ServiceAccountBody { name: "Deployments".into(), scopes, ..ServiceAccountBody::default() };
-    service_accounts::create(system, di, account, None).await.unwrap();
+    service_accounts::create(system, di, account, &[], None).await.unwrap();
     let url = "https://deploy.example.com/".to_owned();
     let body = ExecutorBody {
         project: Some("api".into()),

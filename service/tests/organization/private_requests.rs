@@ -243,7 +243,7 @@ async fn a_service_account_reads_only_where_it_has_a_grant() {
     let (world, cast) = world_with(approvals(1)).await;
     let system = &world.system;
     let account = body(json!({ "name": "blog-ci", "scopes": ["requests.read"] }));
-    let account = service_accounts::create(system, &cast.di, account, None).await.unwrap();
+    let account = service_accounts::create(system, &cast.di, account, &[], None).await.unwrap();
     let issued = service_accounts::issue(system, &cast.di, account.id.into(), body(json!({ "name": "a" })), None).await;
     let pipeline = tokens::authenticate(system, &issued.unwrap().secret).await.unwrap();
     let ids = [

@@ -148,7 +148,7 @@ async fn a_change_that_only_affects_deleted_targets_stays_open_with_its_policies
     let mut policy = production_policy("Guard", "environment.policy_update");
     policy["description"] = "Reworded".into();
     let version = body(json!({ "baseVersion": 1, "policy": policy }));
-    let saved = policies::save(system, &cast.di, guard, &version).await.unwrap().outcome;
+    let saved = policies::save(system, &cast.di, guard, &version, None).await.unwrap().outcome;
     setup.review(pending(saved.unwrap()), Verdict::Approve).await;
     let reevaluated = requests::reevaluate(system, &cast.di, change).await.unwrap();
     assert_eq!((reevaluated.state, reevaluated.policies[0].version), (StateName::Pending, 2));
@@ -251,7 +251,7 @@ async fn weaker_version_is_still_called_weaker_after_production_is_deleted() {
 
     let mut weaker = production_policy("Gate", "release.deploy");
     weaker["requesterCanApprove"] = true.into();
-    let saved = policies::save(system, di, protected.gate, &body(json!({ "policy": weaker }))).await.unwrap();
+    let saved = policies::save(system, di, protected.gate, &body(json!({ "policy": weaker })), None).await.unwrap();
     let detail = requests::detail(system, di, pending(saved.outcome.unwrap())).await.unwrap();
     assert_eq!(detail.changes[0].effect, Some(governance::authoring::analysis::Change::Weaker));
 }

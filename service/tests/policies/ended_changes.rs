@@ -15,7 +15,7 @@ async fn request_second_version(setup: &Protected) -> RequestId {
     let mut policy = production_policy("Gate", "release.deploy");
     policy["approvers"] = json!({ "users": ["bo@example.com"] });
     let version = body(json!({ "baseVersion": 1, "policy": policy }));
-    pending(policies::save(system, di, setup.gate, &version).await.unwrap().outcome.unwrap())
+    pending(policies::save(system, di, setup.gate, &version, None).await.unwrap().outcome.unwrap())
 }
 
 async fn changes(setup: &Protected, id: RequestId) -> Vec<Planned> {

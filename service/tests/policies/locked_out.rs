@@ -74,10 +74,10 @@ async fn version_that_would_lock_out_the_owner_needs_confirmation() {
         reason: "Gate all".into(),
         confirm: None,
     };
-    let asked = policies::save(&world.system, &di, policy.id, &version).await;
+    let asked = policies::save(&world.system, &di, policy.id, &version, None).await;
     let Err(Error::Unconfirmed(stuck)) = asked else { panic!("expected a confirmation prompt, got {asked:?}") };
     version.confirm = Some(stuck.digest());
-    let saved = policies::save(&world.system, &di, policy.id, &version).await.unwrap();
+    let saved = policies::save(&world.system, &di, policy.id, &version, None).await.unwrap();
     assert_eq!(saved.policy.version, 2);
 }
 

@@ -107,15 +107,15 @@ async fn new_version_and_new_binding_are_saved_atomically() {
     let version = |policy| VersionBody { base_version: None, policy, reason: String::new(), confirm: None };
 
     let same = version(body.clone());
-    let saved = policies::save_and_bind(system, di, policy.id, &same, Some(&at("api/staging"))).await.unwrap();
+    let saved = policies::save(system, di, policy.id, &same, Some(&at("api/staging"))).await.unwrap();
     assert_eq!((saved.policy.version, saved.policy.bindings.len()), (1, 2), "nothing else was changed");
     let described = version(PolicyBody { description: "Why.".into(), ..body });
-    let again = policies::save_and_bind(system, di, policy.id, &described, Some(&at("api/staging"))).await;
+    let again = policies::save(system, di, policy.id, &described, Some(&at("api/staging"))).await;
     assert_eq!(error_text(again), "this policy is already bound there");
     assert_eq!(policies::show(system, di, policy.id).await.unwrap().version, 1, "all of it or nothing");
 
     let unheard_of = VersionBody { base_version: Some(u32::MAX), ..described };
-    let says = error_text(policies::save(system, di, policy.id, &unheard_of).await);
+    let says = error_text(policies::save(system, di, policy.id, &unheard_of, None).await);
     assert!(says.starts_with("someone else saved version 1"), "{says}");
 }
 

@@ -78,7 +78,7 @@ fn two_approval_policy() -> PolicyBody {
 async fn new_version_of_project_policy_needs_approval_from_its_environments() {
     let (world, cast, gate) = world_with_protected_policies().await;
     let system = &world.system;
-    let saved = policies::save(system, &cast.di, gate, &version_body(1, two_approval_policy())).await.unwrap();
+    let saved = policies::save(system, &cast.di, gate, &version_body(1, two_approval_policy()), None).await.unwrap();
     assert_eq!(saved.policy.version, 1);
     let request = expect_pending(saved.outcome);
     let view = requests::show(system, &cast.ana, request).await.unwrap();
@@ -99,7 +99,7 @@ async fn pending_version_fails_with_a_reason_if_the_policy_is_archived() {
     let (world, cast, gate) = world_with_protected_policies().await;
     let system = &world.system;
     let first = expect_pending(
-        policies::save(system, &cast.di, gate, &version_body(1, two_approval_policy())).await.unwrap().outcome,
+        policies::save(system, &cast.di, gate, &version_body(1, two_approval_policy()), None).await.unwrap().outcome,
     );
     let archive = policies::archive(system, &cast.di, gate, "").await.unwrap();
     let ChangeOutcome::Pending { request: second, .. } = archive else { panic!("{archive:?}") };
@@ -122,7 +122,7 @@ async fn approved_change_fails_if_it_now_affects_another_protected_environment()
     create_and_bind(&world, &cast.di, guard, environment_binding("api/staging")).await;
     let weaker = PolicyBody { requester_can_approve: true, ..body };
     let request =
-        expect_pending(policies::save(system, &cast.di, narrow, &version_body(1, weaker)).await.unwrap().outcome);
+        expect_pending(policies::save(system, &cast.di, narrow, &version_body(1, weaker), None).await.unwrap().outcome);
     let also = BindBody { policy: narrow.to_string(), ..environment_binding("api/production") };
     let (_, second) = bindings::bind(system, &cast.di, &also, "", None).await.unwrap();
     requests::review(system, &cast.ana, expect_pending(Some(second)), approval_body()).await.unwrap();
@@ -145,7 +145,7 @@ async fn weakening_the_protecting_policy_itself_requires_approval() {
     expect_pending(Some(bindings::unbind(system, &cast.di, binding, "").await.unwrap()));
     expect_pending(Some(policies::archive(system, &cast.di, policy, "").await.unwrap()));
     let own = PolicyBody { requester_can_approve: true, ..guard };
-    expect_pending(policies::save(system, &cast.di, policy, &version_body(1, own)).await.unwrap().outcome);
+    expect_pending(policies::save(system, &cast.di, policy, &version_body(1, own), None).await.unwrap().outcome);
 }
 
 #[tokio::test]
@@ -155,12 +155,13 @@ async fn unbound_policy_changes_immediately() {
     let loose = policies::create(system, &cast.di, &one_approval_policy("Loose", "project", &[]), None).await.unwrap();
     let mut body = loose.body.clone();
     body.quorum.min_approvals = 4;
-    let saved = policies::save(system, &cast.di, loose.id, &version_body(1, body.clone())).await.unwrap();
+    let saved = policies::save(system, &cast.di, loose.id, &version_body(1, body.clone()), None).await.unwrap();
     assert_eq!((saved.policy.version, saved.outcome), (2, Some(ChangeOutcome::Done { request: None })));
-    let same = policies::save(system, &cast.di, loose.id, &version_body(2, body.clone())).await.unwrap();
+    let same = policies::save(system, &cast.di, loose.id, &version_body(2, body.clone()), None).await.unwrap();
     assert_eq!((same.policy.version, same.outcome), (2, None));
     let stale =
-        policies::save(system, &cast.di, loose.id, &version_body(1, PolicyBody { name: "x".into(), ..body })).await;
+        policies::save(system, &cast.di, loose.id, &version_body(1, PolicyBody { name: "x".into(), ..body }), None)
+            .await;
     assert!(matches!(stale, Err(Error::Conflict(_))), "{stale:?}");
     let done = policies::archive(system, &cast.di, loose.id, "").await.unwrap();
     assert_eq!(done, ChangeOutcome::Done { request: None });
@@ -171,9 +172,9 @@ async fn changing_a_policy_needs_permission_in_its_organization() {
     let (world, cast, gate) = world_with_protected_policies().await;
     let zoe = world.other_owner().await;
     let body = version_body(1, two_approval_policy());
-    assert!(matches!(policies::save(&world.system, &zoe, gate, &body).await, Err(Error::NotFound(_))));
+    assert!(matches!(policies::save(&world.system, &zoe, gate, &body, None).await, Err(Error::NotFound(_))));
     assert!(matches!(policies::archive(&world.system, &zoe, gate, "").await, Err(Error::NotFound(_))));
-    assert!(matches!(policies::save(&world.system, &cast.el, gate, &body).await, Err(Error::Forbidden(_))));
+    assert!(matches!(policies::save(&world.system, &cast.el, gate, &body, None).await, Err(Error::Forbidden(_))));
     assert!(matches!(policies::archive(&world.system, &cast.el, gate, "").await, Err(Error::Forbidden(_))));
 }
 
@@ -201,7 +202,7 @@ async fn admin_can_reevaluate_a_pending_request_under_a_newer_version() {
     let mut body = one_approval_policy("Gate", "environment", &["release.deploy"]);
     body.quorum.min_approvals = 2;
     let request_for_change =
-        expect_pending(policies::save(system, &cast.di, gate, &version_body(1, body)).await.unwrap().outcome);
+        expect_pending(policies::save(system, &cast.di, gate, &version_body(1, body), None).await.unwrap().outcome);
     requests::review(system, &cast.ana, request_for_change, approval_body()).await.unwrap();
     let seen = requests::show(system, &cast.el, request).await.unwrap();
     assert_eq!((seen.policies[0].version, seen.policies[0].newer_version), (1, Some(2)));
@@ -228,7 +229,7 @@ async fn pending_binding_fails_if_the_policy_gets_a_new_version() {
     let request = expect_pending(Some(gated));
     // The policy isn't bound yet, so the change applies immediately.
     let weaker = PolicyBody { requester_can_approve: true, ..strict };
-    let saved = policies::save(system, &cast.di, policy, &version_body(1, weaker)).await.unwrap();
+    let saved = policies::save(system, &cast.di, policy, &version_body(1, weaker), None).await.unwrap();
     assert_eq!(saved.outcome, Some(ChangeOutcome::Done { request: None }));
     let view = requests::review(system, &cast.ana, request, approval_body()).await.unwrap();
     assert_eq!(view.state, StateName::Failed);

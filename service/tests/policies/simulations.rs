@@ -197,7 +197,7 @@ async fn request_that_lost_all_policies_in_a_reevaluation_counts_as_needing_no_a
     let mut elsewhere = production_gate_body();
     elsewhere.conditions.environments = vec!["staging".into()];
     let body = VersionBody { base_version: None, policy: elsewhere, reason: String::new(), confirm: None };
-    policies::save(&world.system, &cast.di, policy, &body).await.unwrap();
+    policies::save(&world.system, &cast.di, policy, &body, None).await.unwrap();
     requests::reevaluate(&world.system, &cast.di, request.id).await.unwrap();
     assert_eq!(counts().await, (1, 0));
 }

@@ -24,7 +24,7 @@ async fn save_version(
     policy: PolicyBody,
 ) -> policies::PolicySaveResult {
     let body = VersionBody { base_version: None, policy, reason: String::new(), confirm: None };
-    policies::save(&world.system, &cast.di, id, &body).await.unwrap()
+    policies::save(&world.system, &cast.di, id, &body, None).await.unwrap()
 }
 
 /// Creates an unbound policy with three versions, which need 2, 1 and 3 approvals.

@@ -93,7 +93,7 @@ async fn pending_binding_fails_if_the_policy_scope_changes() {
     wider["scope"] = json!("project");
     let version =
         VersionBody { base_version: Some(1), policy: policy_from_json(wider), reason: String::new(), confirm: None };
-    policies::save(system, &cast.di, gate.id, &version).await.unwrap();
+    policies::save(system, &cast.di, gate.id, &version, None).await.unwrap();
     let (state, detail) = approve(&world, &cast, expect_pending(gated)).await;
     assert_eq!(state, StateName::Failed, "{detail}");
     assert!(bindings::show(system, &cast.di, binding).await.is_err());

@@ -163,7 +163,7 @@ async fn random_world(seed: u64) -> (World, SampleOrganization) {
                 reason: String::new(),
                 confirm: None,
             };
-            policies::save(&world.system, &cast.di, policy, &body).await.unwrap();
+            policies::save(&world.system, &cast.di, policy, &body, None).await.unwrap();
             // Ignore the error, because the request might already use the newest policy versions.
             let _ = requests::reevaluate(&world.system, &cast.di, opened[dice.next_below(opened.len())].id).await;
         }

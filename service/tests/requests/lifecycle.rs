@@ -430,7 +430,7 @@ async fn requests_keep_the_version_that_they_were_opened_with() {
         reason: String::new(),
         confirm: None,
     };
-    policies::save(&world.system, &cast.di, policy, &version).await.unwrap();
+    policies::save(&world.system, &cast.di, policy, &version, None).await.unwrap();
 
     let view = requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
     assert_eq!((view.state, view.policies[0].version), (StateName::Approved, 1));

@@ -94,7 +94,7 @@ async fn load_filter_choices(system: &System, caller: &Caller) -> Result<InboxFi
         projects: directory::projects::list(system, caller).await?,
         clusters: directory::clusters::list(system, caller).await?,
         policies: policies.into_iter().map(|policy| Choice::new(policy.id.to_string(), policy.name)).collect(),
-        members: directory::members::list(system, caller, None, &PageRequest::first()).await?.items,
+        members: directory::members::list(system, caller, &Default::default(), &PageRequest::first()).await?.items,
         service_accounts: service_accounts::names(system, caller).await?,
     })
 }

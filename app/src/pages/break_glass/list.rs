@@ -52,7 +52,7 @@ pub fn SessionsPage() -> impl IntoView {
             let (system, viewer) = (system()?, viewer().await?);
             let (caller, moment) = (&viewer.caller, viewer.moment);
             let seek = PageRequest { after: query.after.clone(), limit: None };
-            let results = break_glass::find(&system, caller, &query.filter(moment.zone), &seek).await?;
+            let results = break_glass::list(&system, caller, &query.filter(moment.zone), &seek).await?;
             let unreviewed_count = break_glass::count(&system, caller, SessionFilter::Owing).await?;
             let mut waiting = Vec::new();
             for start in break_glass::pending_starts(&system, caller, false).await? {

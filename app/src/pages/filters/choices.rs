@@ -25,7 +25,7 @@ impl FilterChoices {
     /// Loads the options of the caller's organization.
     pub async fn load(system: &System, caller: &Caller) -> Result<Self, Error> {
         Ok(Self {
-            members: directory::members::list(system, caller, None, &PageRequest::first()).await?.items,
+            members: directory::members::list(system, caller, &Default::default(), &PageRequest::first()).await?.items,
             service_accounts: service_accounts::names(system, caller).await?,
             projects: directory::projects::list(system, caller).await?,
             clusters: directory::clusters::list(system, caller).await?,

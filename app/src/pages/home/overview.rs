@@ -70,7 +70,14 @@ async fn load() -> Result<HomePageData, AppError> {
         // `viewer.active_break_glass` lists other members' sessions only if the user gets alerts about them or can end
         // them. Reviewers need them too, so load them here.
         if active_sessions.others.is_empty() {
-            let active = break_glass::list(&system, caller, SessionFilter::Active, &few).await?.items;
+            let active = break_glass::list(
+                &system,
+                caller,
+                &break_glass::BreakGlassFilter { sessions: SessionFilter::Active, ..Default::default() },
+                &few,
+            )
+            .await?
+            .items;
             let others = active.into_iter().filter(|session| session.holder.id != caller.member.0);
             let other = |session: SessionView| OtherActiveSession {
                 id: session.id,
@@ -80,7 +87,14 @@ async fn load() -> Result<HomePageData, AppError> {
             active_sessions.others = others.map(other).collect();
         }
         // Fetch extra rows, because the result includes the user's own sessions, which they can't review.
-        reviews = break_glass::list(&system, caller, SessionFilter::Owing, &more).await?.items;
+        reviews = break_glass::list(
+            &system,
+            caller,
+            &break_glass::BreakGlassFilter { sessions: SessionFilter::Owing, ..Default::default() },
+            &more,
+        )
+        .await?
+        .items;
         reviews.retain(|session| session.can_review);
         reviews.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     }

@@ -26,7 +26,7 @@ pub async fn save_policy(
     let confirm = crate::components::policies::locked_out::confirmed_digest(confirmed, &understood);
     let new_binding = policy.place().map_err(service::Error::from)?.map(place_body);
     let body = VersionBody { base_version: Some(base_version), policy: policy.into_body(), reason, confirm };
-    let saved = service::policies::save_and_bind(&system()?, &caller().await?, id, &body, new_binding.as_ref()).await?;
+    let saved = service::policies::save(&system()?, &caller().await?, id, &body, new_binding.as_ref()).await?;
     finish_save(&saved, &format!("/approval-policies/{id}")).await
 }
 

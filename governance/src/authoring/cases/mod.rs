@@ -1,5 +1,5 @@
 //! Policy test files: an administrator's tests for policies, run against the production decision functions
-//! ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::review`]).
+//! ([`crate::gate::Proposed::decide`], [`crate::Request::open`], [`crate::Request::review`]).
 //!
 //! # Format
 //!

@@ -10,8 +10,7 @@ use serde::{Deserialize, Serialize};
 /// The starter of the jobs for a merge through GitHub's merge queue.
 pub const MERGE_QUEUE_BOT: &str = "github:github-merge-queue[bot]";
 
-/// Names the author of a job's commit in `POST /requests`. A job can't know whether that counts, and older servers ignore
-/// a header.
+/// Names the author of a job's commit in `POST /requests`. A job can't know whether that counts.
 pub const COMMIT_AUTHOR_HEADER: &str = "Countersign-Commit-Author";
 
 pub const MAX_AUTHOR_BYTES: usize = 600;

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Names the leg in `POST /requests`. Unlike a field of the body, older servers ignore it, and it isn't part of what an
-/// idempotency key stands for.
+/// Names the leg in `POST /requests`. Unlike a field of the body, it isn't part of what an idempotency key
+/// stands for.
 pub const LEG_HEADER: &str = "Countersign-Leg";
 pub const MAX_LEG_BYTES: usize = 200;
 

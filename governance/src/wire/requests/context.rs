@@ -1,4 +1,4 @@
-//! The parts of a request's view that later releases added, because [`RequestView`] can't get fields.
+//! The parts of a request's view that cost further queries, so only some callers add them to a [`RequestView`].
 
 use super::{PolicyChangeSummary, RequestProgress, RequestRef, RequestView, ReviewView};
 use crate::Timestamp;

@@ -279,8 +279,6 @@ impl NudgeView {
     }
 }
 
-impl PayloadView {}
-
 impl FinishView {
     pub fn new(finish: &ApproverSuggestion, roster: &Roster) -> Self {
         Self {

@@ -7,10 +7,10 @@ use crate::rules::fixtures::{
 use chrono::TimeDelta;
 use governance::break_glass::Sessions;
 use governance::event::Actor;
-use governance::gate::{GateDecision, Proposed, decide};
+use governance::gate::{GateDecision, Proposed};
 use governance::ids::{MemberId, TokenId};
 use governance::payloads::danger::Assessment;
-use governance::samples::{API, BO, DI, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, noon};
+use governance::samples::{API, BO, DI, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, decide, noon};
 use governance::{Action, Facts, Gate, Mode, Permission, Place, Target, Timestamp};
 use uuid::Uuid;
 

@@ -5,7 +5,7 @@ use super::super::event_text::{change_lines, event_comment, title};
 use super::super::{Chat, EventMessage};
 use super::rocket_chat::unescape;
 use super::text::{LOOKALIKES, break_mentions, escape, escape_line, escape_quote, first_lines};
-use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
+use crate::brief::{PayloadBrief, RequestBrief, format_timestamp};
 use governance::Timestamp;
 use governance::evaluation::GroupedNeed;
 use governance::event::EventKind;
@@ -34,19 +34,6 @@ const MAX_CHANGE_CHARS: usize = 300;
 
 /// The limit for the line that lists one policy's missing approvals.
 const MAX_REQUIREMENT_CHARS: usize = 600;
-
-/// The short form of [`EventMessage::for_slack`].
-pub fn event_message(
-    event: &EventView,
-    request: Option<&RequestBrief>,
-    session: Option<&SessionBrief>,
-    organization: &OrganizationRef,
-    zone: Tz,
-    public_url: &str,
-    chat: Chat,
-) -> Value {
-    EventMessage::new(event, request, session, organization, zone, public_url).for_slack(chat)
-}
 
 impl EventMessage<'_> {
     pub fn for_slack(&self, chat: Chat) -> Value {

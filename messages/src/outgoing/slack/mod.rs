@@ -9,8 +9,8 @@ mod response;
 mod rocket_chat;
 mod text;
 
+pub use message::test_message;
 pub(crate) use message::{MAX_FIELDS, MAX_HEADER_CHARS, MAX_SECTION_CHARS, link};
-pub use message::{event_message, test_message};
 pub use response::classify_response;
 pub(crate) use text::{break_mentions, escape_line, first_lines};
 

@@ -14,7 +14,8 @@ use governance::wire::events::{EventView, SessionRef};
 use governance::wire::requests::RequestRef;
 use governance::{Action, Factor};
 use messages::brief::{PayloadBrief, RequestBrief, RequestedSession, SessionBrief};
-use messages::outgoing::slack::{DEFAULT_EVENTS, event_message, test_message};
+use messages::outgoing::EventMessage;
+use messages::outgoing::slack::{DEFAULT_EVENTS, test_message};
 use messages::outgoing::{Chat, EventFilter};
 use proptest::prelude::*;
 use serde_json::Value;
@@ -123,7 +124,7 @@ fn session_brief() -> SessionBrief {
 
 fn slack_message(event: &EventView, request: Option<&RequestBrief>) -> Value {
     let session = event.session.as_ref().map(|_| session_brief());
-    event_message(event, request, session.as_ref(), &organization(), Tz::UTC, BASE_URL, Chat::Slack)
+    EventMessage::new(event, request, session.as_ref(), &organization(), Tz::UTC, BASE_URL).for_slack(Chat::Slack)
 }
 
 fn snapshot_text(event: &EventView, request: Option<&RequestBrief>) -> String {
@@ -375,8 +376,8 @@ fn user_text_cannot_mention_everyone_or_disguise_a_link() {
 fn rocket_chat_gets_only_unescaped_text() {
     let reason = "Q&A <a@example.com> > 10 %";
     let brief = request_brief(reason, StateName::Pending);
-    let message =
-        event_message(&opened_event(reason), Some(&brief), None, &organization(), Tz::UTC, BASE_URL, Chat::RocketChat);
+    let message = EventMessage::new(&opened_event(reason), Some(&brief), None, &organization(), Tz::UTC, BASE_URL)
+        .for_slack(Chat::RocketChat);
     let fallback = message["text"].as_str().unwrap();
     assert!(
         fallback.contains(&format!(": requested by El (high risk): {reason} <{BASE_URL}/approvals/")),
@@ -443,8 +444,8 @@ proptest! {
         let event = EventView {
             sentence: long.clone(), subject: long.clone(), token: Some(long.clone()), ..opened_event(&long)
         };
-        check_limits(&event_message(&event, Some(&brief), Some(&session), &organization, Tz::UTC, BASE_URL, Chat::Slack))?;
-        check_limits(&event_message(&EventView { request: None, ..event }, None, None, &organization, Tz::UTC, BASE_URL, Chat::Slack))?;
+        check_limits(&EventMessage::new(&event, Some(&brief), Some(&session), &organization, Tz::UTC, BASE_URL).for_slack(Chat::Slack))?;
+        check_limits(&EventMessage::new(&EventView { request: None, ..event }, None, None, &organization, Tz::UTC, BASE_URL).for_slack(Chat::Slack))?;
         check_limits(&test_message(&long, &organization, BASE_URL, Chat::Slack))?;
     }
 }

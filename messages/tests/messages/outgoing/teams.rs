@@ -10,19 +10,19 @@ use governance::timing::zone::Tz;
 use governance::{Request, samples};
 use messages::brief::{PayloadBrief, RequestBrief, TimingBrief};
 use messages::outgoing::EventMessage;
-use messages::outgoing::teams::event_message;
 use serde_json::Value;
 
 fn card(request: &RequestBrief, comment: &str) -> Value {
     let commented = EventDetail::RequestCommented { comment: comment.into(), changes_requested: false };
-    let message = event_message(
+    let message = EventMessage::new(
         &event(&commented, None),
         Some(request),
         None,
         &organization(),
         Tz::UTC,
         "https://cs.example.com",
-    );
+    )
+    .for_teams();
     assert_eq!(message["attachments"][0]["contentType"], "application/vnd.microsoft.card.adaptive");
     message["attachments"][0]["content"].clone()
 }

@@ -19,7 +19,7 @@ use governance::payloads::payload::{self, BoundInputs, Payload};
 use governance::request::{Access, Admission, Outcome, Request, RequestInput};
 use governance::timing::options::RequestOptions;
 use governance::timing::superseding::{VerifiedRun, is_plan, plan_digest};
-use governance::{Action, Executor, Facts, Refusal, Roster, Target, Timestamp};
+use governance::{Action, Digest, Executor, Facts, Refusal, Roster, Target, Timestamp};
 use std::collections::BTreeSet;
 
 /// The validated input for opening a request.
@@ -97,25 +97,29 @@ impl NewRequest {
     /// Asks the rules. Also returns the summary to store.
     fn decide(
         &mut self,
-        input: RequestInput,
+        mut input: RequestInput,
         facts: &Facts,
         now: Timestamp,
     ) -> Result<(Outcome, Option<ChangeSummary>), Refusal> {
         if let Some(Ok(access)) = self.payload.as_ref().and_then(Access::from_payload) {
-            return Ok((access.open(input, facts, now)?, Some(access.summary(&facts.resources))));
+            let summary = access.summary(&facts.resources);
+            input.verified_run = self.verified_run(input.digest, Some(&summary));
+            return Ok((access.open(input, facts, now)?, Some(summary)));
         }
 
         // A payload says nothing about an action that Countersign runs itself.
         let summary = if self.action.executor() == Executor::Countersign { None } else { self.summary.take() };
-        let assessment = summary.as_ref().map(|summary| summary.assessment().ruling_out(self.ruled_out));
-        Ok((Request::open(RequestInput { assessment, ..input }, facts, now)?, summary))
+        input.assessment = summary.as_ref().map(|summary| summary.assessment().ruling_out(self.ruled_out));
+        input.verified_run = self.verified_run(input.digest, summary.as_ref());
+        Ok((Request::open(input, facts, now)?, summary))
     }
 
     /// Returns the job's run, with its plan if it has one.
-    fn verified_run(&self, opened: &Outcome, summary: Option<&ChangeSummary>) -> VerifiedRun {
-        let mut verified_run = opened.origin().map(|origin| origin.verified_run(self.leg.clone())).unwrap_or_default();
+    fn verified_run(&self, digest: Digest, summary: Option<&ChangeSummary>) -> VerifiedRun {
+        let origin = self.job.as_ref().and_then(|job| job.origin.as_ref());
+        let mut verified_run = origin.map(|origin| origin.verified_run(self.leg.clone())).unwrap_or_default();
         if verified_run.rank.is_some() && is_plan(self.action, summary.map(|summary| summary.format)) {
-            verified_run.plan = Some(self.payload.as_ref().map_or(opened.request.digest, plan_digest));
+            verified_run.plan = Some(self.payload.as_ref().map_or(digest, plan_digest));
         }
         verified_run
     }
@@ -148,7 +152,6 @@ pub(crate) async fn open_in_transaction(
     let mut opened = opened.with_origin(new.job.as_ref().and_then(|job| job.origin.clone()));
 
     // A later run of the pipeline can have asked first.
-    opened.request.verified_run = new.verified_run(&opened, summary.as_ref());
     let arrival = Arrival::find(tx, organization, &opened.request, system.now()).await?;
     arrival.apply_to(&mut opened.request);
 

@@ -105,7 +105,7 @@ impl Company {
     pub async fn create_pipeline(&self, name: &str) -> Caller {
         let (system, di) = (self.system(), &self.cast.di);
         let account = body(json!({ "name": name, "scopes": ["requests.open", "requests.read", "requests.claim"] }));
-        let id = service_accounts::create(system, di, account, None).await.unwrap().id.into();
+        let id = service_accounts::create(system, di, account, &[], None).await.unwrap().id.into();
         self.create_token(id).await
     }
 

@@ -117,7 +117,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     company.pass(TimeDelta::minutes(9));
     company.world.deactivate(di, double.member).await;
     let lowered = body(json!({ "policy": billing_policy(1) }));
-    let saved = policies::save(system, di, billing, &lowered).await.unwrap();
+    let saved = policies::save(system, di, billing, &lowered, None).await.unwrap();
     let Some(ChangeOutcome::Pending { request: change, .. }) = saved.outcome else {
         panic!("the policies are protected")
     };

@@ -232,7 +232,7 @@ async fn older_binding_is_restored_by_a_wider_one() {
         let narrow = body(json!({ "policy": id, "environment": "api/staging" }));
         bindings::bind(system, di, &narrow, "", None).await.unwrap();
         bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "").await.unwrap();
-        policies::save(system, di, id, &body(json!({ "policy": policy(name, "project") }))).await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(name, "project") })), None).await.unwrap();
         scene.advance_minutes(1);
         bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
 
@@ -257,7 +257,7 @@ async fn period_of_a_policy_that_an_older_release_renamed_is_uncertain() {
         };
         let id = create().await;
         bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "").await.unwrap();
-        policies::save(system, di, id, &body(json!({ "policy": policy(name, "manifest.apply") }))).await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(name, "manifest.apply") })), None).await.unwrap();
         if reuses_name {
             create().await;
         }
@@ -281,7 +281,7 @@ async fn policy_that_an_older_process_unbound_is_lifted_for_a_move() {
     bindings::unbind(system, di, binding, "").await.unwrap();
     gate.change(shop_in("api/staging")).await.unwrap();
     let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 2 } });
-    policies::save(system, di, policy, &body(json!({ "policy": version }))).await.unwrap();
+    policies::save(system, di, policy, &body(json!({ "policy": version })), None).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     bind_deploys(&gate, policy, "api/production").await;
     // The older process writes only the unbinding, or has also created the policy.
@@ -301,10 +301,10 @@ async fn version_of_an_older_process_is_a_loss_unless_it_was_a_draft() {
         let (system, di) = (&scene.world.system, &scene.cast.di);
         let policy = |name, approvals| json!({ "name": name, "scope": "project", "actions": ["release.deploy"], "quorum": { "minApprovals": approvals } });
         let id = policies::create(system, di, &body(policy(first_name, 3)), None).await.unwrap().id;
-        policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 2) }))).await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 2) })), None).await.unwrap();
         bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
         if saves_again {
-            policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 1) }))).await.unwrap();
+            policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 1) })), None).await.unwrap();
         }
         let mut log = Log::new(&scene, uuid::Uuid::nil().into()).await;
         // The last version's rules come late, as in the next baseline.

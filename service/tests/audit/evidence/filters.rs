@@ -37,7 +37,7 @@ async fn log_of_a_project_has_the_changes_of_its_policies_and_schedules() {
     policy["quorum"]["minApprovals"] = 2.into();
     let (id, _) = company.bind(policy, json!({ "environment": "api/production" })).await;
     let weaker = json!({ "policy": needs_team("Releases", "environment", "SRE") });
-    policies::save(system, di, id, &body(weaker)).await.unwrap();
+    policies::save(system, di, id, &body(weaker), None).await.unwrap();
     schedules::save(system, di, None, &body(closing(&[(8, 18)], at("api/production", "enforce")))).await.unwrap();
     schedules::archive(system, di, schedules::list(system, di).await.unwrap()[0].id, "").await.unwrap();
     policies::archive(system, di, id, "").await.unwrap();

@@ -157,8 +157,9 @@ async fn schedule_that_a_longer_one_replaces_is_no_loss() {
 async fn edits_that_take_nothing_from_production_need_no_attention() {
     let company = Company::new().await;
     let (system, di) = (company.system(), &company.cast.di);
-    let save =
-        async |id, policy: Value| policies::save(system, di, id, &body(json!({ "policy": policy }))).await.unwrap();
+    let save = async |id, policy: Value| {
+        policies::save(system, di, id, &body(json!({ "policy": policy })), None).await.unwrap()
+    };
     let named = |names: Value| with_conditions("organization", "Named", json!({ "environments": names }));
     let (id, _) = company.bind(named(json!(["production", "unused"])), json!({ "organization": true })).await;
     save(id, named(json!(["production"]))).await;
@@ -214,7 +215,7 @@ async fn edit_something(company: &Company, random: &mut StdRng) -> Result<(), Er
         (0, Some(existing), _) => policies::archive(system, di, existing.id, "").await.map(drop),
         (1, Some(existing), _) => {
             policy["scope"] = existing.body.scope.clone().into();
-            policies::save(system, di, existing.id, &body(json!({ "policy": policy }))).await.map(drop)
+            policies::save(system, di, existing.id, &body(json!({ "policy": policy })), None).await.map(drop)
         }
         (2, _, Some(binding)) => bindings::unbind(system, di, binding, "").await.map(drop),
         (3, _, Some(binding)) => {

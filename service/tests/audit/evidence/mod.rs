@@ -102,6 +102,6 @@ impl BreakGlassFixture {
     async fn save_gate(&self, id: TemplateId, edit: impl FnOnce(&mut PolicyBody)) -> Result<(), Error> {
         let mut policy = samples::production_gate_body();
         edit(&mut policy);
-        policies::save(&self.world.system, &self.cast.di, id, &body(json!({ "policy": policy }))).await.map(drop)
+        policies::save(&self.world.system, &self.cast.di, id, &body(json!({ "policy": policy })), None).await.map(drop)
     }
 }

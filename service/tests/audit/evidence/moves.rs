@@ -76,7 +76,7 @@ async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
         }
         let save = async |conditions: Value| {
             let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": conditions });
-            policies::save(system, di, policy, &body(json!({ "policy": version }))).await.unwrap();
+            policies::save(system, di, policy, &body(json!({ "policy": version })), None).await.unwrap();
         };
         let set = async |is_on: bool| {
             world.clock.advance(TimeDelta::minutes(1));
@@ -447,7 +447,7 @@ async fn policy_that_an_erased_label_makes_look_lifted_is_uncertain() {
     let policy = first_binding(&gate.world, &gate.cast).await.0;
     let save = async |labels: Value| {
         let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": { "labels": labels } });
-        policies::save(gate.system(), &gate.cast.di, policy, &body(json!({ "policy": version }))).await.unwrap();
+        policies::save(gate.system(), &gate.cast.di, policy, &body(json!({ "policy": version })), None).await.unwrap();
     };
     save(json!({ "owner": "bo@example.com", "tier": "critical" })).await;
     assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);

@@ -163,7 +163,7 @@ async fn policy_binding_is_restored_by_a_wider_one() {
         .await
         .unwrap();
     bindings::unbind(system, di, first_binding(&world, &cast).await.1, "").await.unwrap();
-    policies::save(system, di, id, &body(json!({ "policy": policy("project") }))).await.unwrap();
+    policies::save(system, di, id, &body(json!({ "policy": policy("project") })), None).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
     assert_eq!(periods(&world, &cast).await, [(0, Some(1))]);
@@ -189,7 +189,7 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
         schedules::save(system, di, None, &named(name, (8, 18), bindings)).await.unwrap();
     }
     policy["conditions"] = json!({ "during": "Named" });
-    policies::save(system, di, id, &body(json!({ "policy": policy }))).await.unwrap();
+    policies::save(system, di, id, &body(json!({ "policy": policy })), None).await.unwrap();
     let all = schedules::list(system, di).await.unwrap();
     // The first save affects only staging, and the second everything, through the policy.
     for (name, hours, bindings) in [("All", (8, 18), json!([everywhere, staging])), ("Named", (8, 12), json!([]))] {
@@ -300,7 +300,7 @@ async fn policy_for_a_custom_action_stays_weaker_until_it_requires_as_much() {
     bindings::bind(system, di, &binding, "", None).await.unwrap();
     for approvals in [1, 2, 4] {
         world.clock.advance(TimeDelta::minutes(1));
-        policies::save(system, di, id, &body(json!({ "policy": policy(approvals) }))).await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(approvals) })), None).await.unwrap();
     }
     assert_eq!(periods(&world, &cast).await, [(1, Some(3))]);
 }

@@ -61,7 +61,7 @@ impl Scene {
         let (system, di) = (&world.system, &cast.di);
         let scopes = ["requests.open", "requests.read", "requests.claim"];
         let account = body(json!({ "name": "Deployments", "scopes": scopes }));
-        let account = service_accounts::create(system, di, account, None).await.unwrap().id.into();
+        let account = service_accounts::create(system, di, account, &[], None).await.unwrap().id.into();
         let pipeline = body(json!({ "host": "github", "repository": "acme/*" }));
         service_accounts::trust(system, di, account, pipeline, None).await.unwrap();
         code_hosts::set(system, &cast.cy, &body(json!({ "github": "octocat" }))).await.unwrap();

@@ -59,7 +59,7 @@ async fn break_glass_token_ends_with_its_session() {
         [&json!("break_glass"), &json!("0"), &json!(end)]
     );
 
-    let sessions = break_glass::list(scene.system(), &scene.cast.di, Default::default(), &Default::default()).await;
+    let sessions = break_glass::list(scene.system(), &scene.cast.di, &Default::default(), &Default::default()).await;
     let session = sessions.unwrap().items[0].id;
     break_glass::revoke(scene.system(), &scene.cast.di, session, &body(json!({ "reason": "Fixed" }))).await.unwrap();
     assert_eq!(scene.claim(&job, id).await.unwrap().credentials, []);

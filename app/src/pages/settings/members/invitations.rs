@@ -100,7 +100,13 @@ async fn find_deactivated_invitee(system: &System, viewer: &Viewer) -> Result<Op
         return Ok(None);
     }
     let email = form.value("email", "").trim().to_lowercase();
-    let found = members::list(system, &viewer.caller, Some(&email), &PageRequest::default()).await?;
+    let found = members::list(
+        system,
+        &viewer.caller,
+        &members::MemberFilter { text: Some(email.clone()), ..Default::default() },
+        &PageRequest::default(),
+    )
+    .await?;
     Ok(found.items.into_iter().find(|member| !member.active && member.email == email))
 }
 

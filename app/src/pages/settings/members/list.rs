@@ -114,7 +114,7 @@ async fn load() -> Result<MembersPageData, AppError> {
     let (system, viewer) = (system()?, viewer().await?);
     let has_previous_page = after.is_some();
     let members =
-        members::find(&system, &viewer.caller, &list_query.to_filter(), &PageRequest { after, limit: None }).await?;
+        members::list(&system, &viewer.caller, &list_query.to_filter(), &PageRequest { after, limit: None }).await?;
     let teams = teams::choices(&system, &viewer.caller).await?;
     let mut duplicates = Vec::new();
     let mut invitations = None;

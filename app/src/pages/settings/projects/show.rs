@@ -27,7 +27,7 @@ use crate::{AppError, form, page};
 
 struct ProjectPageData {
     viewer: Viewer,
-    details: ProjectView,
+    project: ProjectView,
     staffing: Option<Staffing>,
     clusters: Vec<ClusterView>,
     access: AccessChoices,
@@ -50,7 +50,7 @@ async fn load() -> Result<ProjectPageData, AppError> {
     Ok(ProjectPageData {
         executor: executing,
         staffing: resource_access::staffing(&system, &viewer.caller, id).await?,
-        details: projects::show(&system, &viewer.caller, id).await?,
+        project: projects::show(&system, &viewer.caller, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
         access: AccessChoices::load(&system, &viewer.caller, id.into()).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
@@ -59,16 +59,7 @@ async fn load() -> Result<ProjectPageData, AppError> {
 }
 
 fn render(data: ProjectPageData) -> impl IntoView {
-    let ProjectPageData {
-        viewer,
-        details: with_environments,
-        staffing,
-        clusters,
-        access,
-        waiting,
-        executor: executing,
-    } = data;
-    let project = with_environments.clone();
+    let ProjectPageData { viewer, project, staffing, clusters, access, waiting, executor: executing } = data;
     let moment = viewer.moment;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let details = if can_manage {
@@ -79,13 +70,14 @@ fn render(data: ProjectPageData) -> impl IntoView {
     };
     let delete_card = can_manage.then(|| view! { <DeleteCard project=project.clone() /> });
     let environments = environment_links(&project);
+    let ProjectView { id, slug, name, .. } = project.clone();
     view! {
-        <ProjectFrame id=project.id slug=project.slug name=project.name current=ResourceTab::Settings>
+        <ProjectFrame id slug name current=ResourceTab::Settings>
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <ErrorSummary title=t!(projects.not_deleted) errors={form::state_for::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
             <DuplicateNamesNotice kind=t!(environments.plural) items=environments />
             {staffing.map(staffing_warnings)}
-            <EnvironmentsCard project=with_environments clusters can_add=can_manage />
+            <EnvironmentsCard project clusters can_add=can_manage />
             <AccessCard choices=access can_manage />
             {details}
             {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}

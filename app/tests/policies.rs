@@ -43,7 +43,7 @@ fn binding(mode: Mode) -> BindingView {
 
 fn policy() -> PolicyView {
     PolicyView {
-        requirements_say: Vec::new(),
+        requirement_descriptions: Vec::new(),
         id: TemplateId(Uuid::from_u128(101)),
         version: 3,
         archived: false,
@@ -51,11 +51,11 @@ fn policy() -> PolicyView {
         saved_at: noon(),
         saved_by: Ref::new(Uuid::from_u128(4), "Di"),
         body: production_gate_body(),
-        reminders_say: None,
+        reminders_description: None,
         quorum_description: "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead"
             .to_owned(),
-        conditions_say: "always".to_owned(),
-        approvers_say: "Everyone who can review requests (5 members)".to_owned(),
+        conditions_description: "always".to_owned(),
+        approvers_description: "Everyone who can review requests (5 members)".to_owned(),
         bindings: vec![binding(Mode::Observe)],
         infeasible: vec!["needs 1 more member of SRE".to_owned()],
         in_vain: Vec::new(),
@@ -132,7 +132,7 @@ fn policy_summary_names_actions_and_warns_about_self_approval() {
 fn policy_summary_shows_reminders_only_if_configured() {
     let mut with_reminders = policy();
     assert!(!html(|| view! { <PolicySummary policy=policy() /> }).contains("Reminders"));
-    with_reminders.reminders_say = Some("after 24 hours SRE is notified".to_owned());
+    with_reminders.reminders_description = Some("after 24 hours SRE is notified".to_owned());
     assert!(html(|| view! { <PolicySummary policy=with_reminders /> }).contains("After 24 hours SRE is notified"));
 }
 

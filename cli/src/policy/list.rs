@@ -34,10 +34,11 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 fn print_policy(policy: &PolicyView, streams: &mut Streams) -> io::Result<()> {
-    let PolicyView { body, version, quorum_description, conditions_say, bindings, infeasible, in_vain, .. } = policy;
+    let PolicyView { body, version, quorum_description, conditions_description, bindings, infeasible, in_vain, .. } =
+        policy;
     writeln!(streams.out, "{}", t!(policies.heading, BOLD, policy = body.name, DIM, scope = body.scope, version))?;
-    writeln!(streams.out, "  {quorum_description}; {conditions_say}")?;
-    for requirement in &policy.requirements_say {
+    writeln!(streams.out, "  {quorum_description}; {conditions_description}")?;
+    for requirement in &policy.requirement_descriptions {
         writeln!(streams.out, "  {requirement}")?;
     }
     let targets: Vec<&str> = bindings.iter().map(|binding| binding.name.as_str()).collect();

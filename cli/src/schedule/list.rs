@@ -34,7 +34,7 @@ fn print_schedule(view: &ScheduleView, out: &mut dyn Write) -> io::Result<()> {
     let state = if view.closed { t!(schedules.closed_now) } else { t!(schedules.open_now) };
     let name = sanitize(&view.schedule.name);
     writeln!(out, "{}", t!(schedules.heading, BOLD, name, state, DIM, zone, version = view.version))?;
-    view.windows_say.iter().try_for_each(|window| writeln!(out, "  {}", sanitize(window)))?;
+    view.window_descriptions.iter().try_for_each(|window| writeln!(out, "  {}", sanitize(window)))?;
     if let Some(next) = view.upcoming.first() {
         writeln!(out, "  {DIM}{}{DIM:#}", describe_period(*next, zone))?;
     }

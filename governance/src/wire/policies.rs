@@ -29,15 +29,17 @@ pub struct PolicyView {
     #[serde(rename = "quorumSays")]
     pub quorum_description: String,
     /// A description of the conditions under which the policy applies.
-    pub conditions_say: String,
+    #[serde(rename = "conditionsSay")]
+    pub conditions_description: String,
     /// A description of the approvers.
-    pub approvers_say: String,
+    #[serde(rename = "approversSay")]
+    pub approvers_description: String,
     /// A description of the reminders. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reminders_say: Option<String>,
+    #[serde(rename = "remindersSay", default, skip_serializing_if = "Option::is_none")]
+    pub reminders_description: Option<String>,
     /// Descriptions of the stage, the ticket, the promotion and the cool-off.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub requirements_say: Vec<String>,
+    #[serde(rename = "requirementsSay", default, skip_serializing_if = "Vec::is_empty")]
+    pub requirement_descriptions: Vec<String>,
     pub bindings: Vec<BindingView>,
     /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,
@@ -182,10 +184,10 @@ impl ChangeOutcome {
 }
 
 impl PolicyView {
-    /// Returns `conditions_say` with the bound resources: "in production of api, on Saturday".
+    /// Returns `conditions_description` with the bound resources: "in production of api, on Saturday".
     pub fn describe_conditions_in_place(&self) -> String {
         if self.bindings.is_empty() {
-            return self.conditions_say.clone();
+            return self.conditions_description.clone();
         }
         let environments = &self.body.conditions.environments;
         let resources = self.bindings.iter().filter(|binding| binding.resource.is_some());
@@ -193,9 +195,9 @@ impl PolicyView {
         resources.sort_by_cached_key(|name| crate::support::names::sort_key(name));
         let place = t!(policy.conditions_in, environments = describe_place(environments, &resources));
         let without_resources = t!(policy.conditions_in, environments = environments.join(", "));
-        match self.conditions_say.strip_prefix(&without_resources) {
+        match self.conditions_description.strip_prefix(&without_resources) {
             Some(others) if !environments.is_empty() => format!("{place}{others}"),
-            _ => format!("{place}, {}", self.conditions_say),
+            _ => format!("{place}, {}", self.conditions_description),
         }
     }
 }

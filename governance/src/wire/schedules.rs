@@ -85,9 +85,11 @@ pub struct ScheduleView {
     /// The same bindings, with the names that pages show.
     pub places: Vec<SchedulePlace>,
     /// A description of each window.
-    pub windows_say: Vec<String>,
+    #[serde(rename = "windowsSay")]
+    pub window_descriptions: Vec<String>,
     /// A description of the actions that wait.
-    pub actions_say: String,
+    #[serde(rename = "actionsSay")]
+    pub actions_description: String,
     /// Whether the schedule is closed now.
     pub closed: bool,
     /// The next five periods in which the schedule is closed, including the current one.
@@ -153,8 +155,8 @@ impl ScheduleView {
             schedule: schedule.into(),
             bindings: BindingEntry::for_schedule(bound, resources),
             places: places.collect(),
-            windows_say: schedule.windows.iter().map(Window::describe).collect(),
-            actions_say: schedule.describe_actions(resources.actions()),
+            window_descriptions: schedule.windows.iter().map(Window::describe).collect(),
+            actions_description: schedule.describe_actions(resources.actions()),
             closed: schedule.is_closed(now),
             upcoming: ClosedPeriod::all(schedule, &(now..now + HORIZON)).take(LISTED_PERIODS).collect(),
             warning: schedule.finding(now).map(|(_, says)| says.to_owned()),

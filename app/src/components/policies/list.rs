@@ -108,7 +108,7 @@ fn describe_needs(policy: &PolicyView) -> String {
     if quorum.min_approvals > 0 || names_someone {
         needs.push(policy.quorum_description.clone());
         if body.approvers.is_some() && !names_someone {
-            needs.push(policy.approvers_say.clone());
+            needs.push(policy.approvers_description.clone());
         }
     }
     if let Some(rule) = &body.require_success_in {
@@ -149,7 +149,7 @@ fn describe_when(policy: &PolicyView) -> String {
     let limits_target = !when.environments.is_empty() || !when.labels.is_empty();
     let limits_time = !when.weekdays.is_empty() || when.start_hour.is_some() || when.during.is_some();
     if limits_target || limits_time || !when.changes.is_empty() {
-        parts.push(policy.conditions_say.clone());
+        parts.push(policy.conditions_description.clone());
     }
     capital(&parts.join(" · "))
 }

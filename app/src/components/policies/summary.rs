@@ -22,7 +22,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
             body.actions.iter().map(|key| action_title(key)).map(|action| view! { <Chip>{action}</Chip> }).collect();
         view! { <div class="chips">{chips}</div> }.into_any()
     };
-    let settings = setting_rows(&body, &policy.requirements_say, policy.reminders_say.as_deref());
+    let settings = setting_rows(&body, &policy.requirement_descriptions, policy.reminders_description.as_deref());
     let setting =
         |SummaryRow { term, text }| view! { <Fact term><span class="whitespace-pre-line">{text}</span></Fact> };
     let warning = body.requester_can_approve.then(|| {
@@ -37,7 +37,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
             <Facts>
                 <Fact term=t!(policies.protects)>{actions}</Fact>
                 <Fact term=t!(policies.quorum)>{capital(&policy.quorum_description)}</Fact>
-                <Fact term=t!(policies.approvers)>{policy.approvers_say}</Fact>
+                <Fact term=t!(policies.approvers)>{policy.approvers_description}</Fact>
                 <Fact term=t!(policies.conditions)>{conditions}</Fact>
                 {settings.into_iter().map(setting).collect_view()}
             </Facts>

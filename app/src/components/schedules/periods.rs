@@ -98,7 +98,7 @@ pub fn PreviewFragment(preview: Option<Result<SchedulePreview, AppError>>) -> im
             hint(refused.errors.iter().map(|(field, text)| summary_message(field, &field_label(field), text)).collect())
         }
         Some(Ok(SchedulePreview { schedule, change })) => {
-            let windows = schedule.windows_say.clone();
+            let windows = schedule.window_descriptions.clone();
             view! {
                 <Card title=t!(schedules.in_words_title)><WindowList windows most=5 /></Card>
                 <ComingPeriods schedule />

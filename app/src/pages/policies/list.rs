@@ -128,8 +128,8 @@ async fn search(system: &System, caller: &Caller, archived: bool, text: &str) ->
             &policy.body.name,
             &policy.body.description,
             &policy.quorum_description,
-            &policy.approvers_say,
-            &policy.conditions_say,
+            &policy.approvers_description,
+            &policy.conditions_description,
         ];
         let spaced: Vec<String> = policy.body.actions.iter().map(|key| key.replace(['.', '_'], " ")).collect();
         let places = policy.bindings.iter().map(|binding| &binding.name);

@@ -54,7 +54,7 @@ fn render(schedules: Vec<ScheduleView>, waiting: Option<RequestView>, can_manage
 
 fn row(view: ScheduleView) -> impl IntoView {
     let badge = schedule_badge(&view, false);
-    let ScheduleView { id, schedule, windows_say, places, warning, .. } = view;
+    let ScheduleView { id, schedule, window_descriptions, places, warning, .. } = view;
     view! {
         <Row>
             <Cell>
@@ -67,7 +67,7 @@ fn row(view: ScheduleView) -> impl IntoView {
                     {warning.map(|text| view! { <p class="text-sm text-warn">{text}</p> })}
                 </div>
             </Cell>
-            <Cell label=t!(schedules.windows)><WindowList windows=windows_say most=2 /></Cell>
+            <Cell label=t!(schedules.windows)><WindowList windows=window_descriptions most=2 /></Cell>
             <Cell label=t!(schedules.places)><PlaceChips places /></Cell>
         </Row>
     }

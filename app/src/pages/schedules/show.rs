@@ -51,7 +51,8 @@ async fn load() -> Result<SchedulePageData, AppError> {
 }
 
 fn render(SchedulePageData { schedule, versions, waiting, can_manage, moment }: SchedulePageData) -> impl IntoView {
-    let ScheduleView { id, schedule: body, windows_say, actions_say, places, policies, .. } = schedule.clone();
+    let ScheduleView { id, schedule: body, window_descriptions, actions_description, places, policies, .. } =
+        schedule.clone();
     let (path, badges) = (schedule_path(id), schedule_badge(&schedule, true));
     let actions = view! {
         <LinkButton href="/calendar" icon=Glyph::CalendarClock>{t!(schedules.calendar_title)}</LinkButton>
@@ -85,9 +86,9 @@ fn render(SchedulePageData { schedule, versions, waiting, can_manage, moment }: 
                 <div class="stack">
                     <Card>
                         <Facts>
-                            <Fact term=t!(schedules.sentence_freeze)>{actions_say}</Fact>
+                            <Fact term=t!(schedules.sentence_freeze)>{actions_description}</Fact>
                             <Fact term=t!(schedules.sentence_in)><PlaceChips places /></Fact>
-                            <Fact term=t!(schedules.when_title)><WindowList windows=windows_say /> <p class="text-muted">{body.timezone}</p></Fact>
+                            <Fact term=t!(schedules.when_title)><WindowList windows=window_descriptions /> <p class="text-muted">{body.timezone}</p></Fact>
                             {policies}
                         </Facts>
                     </Card>

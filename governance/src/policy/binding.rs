@@ -49,6 +49,11 @@ impl PolicySet {
         self.policies.iter().find(|policy| policy.id == id)
     }
 
+    /// Returns the version to which a request with `version` can be re-evaluated. `None` for an archived policy.
+    pub fn newer_version(&self, id: TemplateId, version: u32) -> Option<u32> {
+        self.policy(id).map(|current| current.version).filter(|current| *current > version)
+    }
+
     /// Finds a policy by ID or name. Returns `None` if the text is ambiguous, which [`Self::lookup_error`] explains.
     pub fn find(&self, text: &str) -> Option<&Policy> {
         let by_id = text.trim().parse().ok().and_then(|id| self.policy(id));

@@ -60,6 +60,7 @@ pub use open::RequestInput;
 pub use outcome::Outcome;
 pub use promotion::{ArtifactHistory, ArtifactRun, PromotionStep, RELEASE_ACTIONS};
 pub use readers::ReadLimit;
+pub use reevaluate::{ReevaluatedPolicy, ReevaluationPreview};
 pub use reminders::{DueReminder, ReminderStage, UpcomingReminder};
 pub use resubmission::{MatchedPolicyDiff, ResubmissionChanges};
 pub use review::ReviewInput;

@@ -4,18 +4,42 @@
 use super::open::job_starter;
 use super::{Outcome, Request, Review, StateName, Verdict};
 use crate::Timestamp;
+use crate::evaluation::PolicyVerdict;
 use crate::event::{Actor, EventDetail, MemberRef, PolicyRef};
 use crate::facts::Facts;
 use crate::gate::{known_triggers_required, statements_required};
-use crate::ids::TemplateId;
+use crate::ids::{MemberId, TemplateId};
 use crate::organization::people::Permission;
+use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
+
+/// What re-evaluating a request would do.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ReevaluationPreview {
+    /// The reasons why it would be refused. If there are any, the other fields are empty.
+    pub violations: Vec<Violation>,
+    /// The names of the enforced policies that would no longer apply.
+    pub dropped: Vec<String>,
+    /// The enforced policies that would apply.
+    pub policies: Vec<ReevaluatedPolicy>,
+    /// Whether the request would be approved at once.
+    pub approves: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReevaluatedPolicy {
+    pub name: String,
+    /// The approvals that would be missing: "2 approvals, including 1 from SRE".
+    pub missing: Option<String>,
+    /// The names of the people whose approvals count for this policy now, and then wouldn't.
+    pub lost_approvers: Vec<String>,
+}
 
 impl Request {
     /// Returns the policy's current version number if the request has an older one. `None` for an archived policy.
     pub fn newer_version(&self, policy: TemplateId, facts: &Facts) -> Option<u32> {
         let frozen = self.matched.iter().find(|matched| matched.policy.id == policy)?.policy.version;
-        facts.policies.policy(policy).map(|current| current.version).filter(|version| *version > frozen)
+        facts.policies.newer_version(policy, frozen)
     }
 
     /// Moves a pending request to the current versions of its policies. Requires `policies.manage`. Policies without a
@@ -51,6 +75,38 @@ impl Request {
         let unconfirmed = self.drop_unconfirmed(facts);
         let reevaluated = EventDetail::RequestReevaluated { policies, dropped, unconfirmed };
         Ok(Outcome::new(self, by, now, reevaluated).then_try(|request| request.reconsider(facts, now)))
+    }
+
+    /// Tries [`Self::reevaluate`] on a copy. Returns `None` if the member has nothing to re-evaluate here.
+    pub fn preview_reevaluation(&self, facts: &Facts, member: MemberId, now: Timestamp) -> Option<ReevaluationPreview> {
+        let after = match self.clone().reevaluate(facts, Actor::member(member), now) {
+            Ok(outcome) => outcome.request,
+            Err(Refusal::Violations(violations)) => {
+                return Some(ReevaluationPreview { violations, ..ReevaluationPreview::default() });
+            }
+            Err(_) => return None,
+        };
+
+        let roster = &after.narrow(&facts.roster);
+        let describe = |(matched, verdict): (&PolicyMatch, PolicyVerdict)| {
+            let policy = &matched.policy;
+            let earlier = self.enforced().filter(|earlier| earlier.policy.id == policy.id);
+            let counted = earlier.flat_map(|earlier| self.counted_approvals(&earlier.policy, &facts.roster));
+            let lost = counted.filter(|approval| !verdict.counted.contains(&approval.of));
+            ReevaluatedPolicy {
+                name: policy.template.name.clone(),
+                missing: verdict.describe_missing(policy, roster),
+                lost_approvers: lost.map(|approval| roster.member_name(approval.by).to_owned()).collect(),
+            }
+        };
+
+        let is_dropped = |earlier: &&PolicyMatch| after.enforced().all(|kept| kept.policy.id != earlier.policy.id);
+        Some(ReevaluationPreview {
+            violations: Vec::new(),
+            dropped: self.enforced().filter(is_dropped).map(|earlier| earlier.policy.template.name.clone()).collect(),
+            policies: after.enforced().zip(after.verdicts(&facts.roster)).map(describe).collect(),
+            approves: after.state.name() == StateName::Approved,
+        })
     }
 
     /// Returns the new versions that apply, and the old ones of the policies that no longer do.

@@ -42,6 +42,7 @@ mod preview;
 mod progress;
 mod protection;
 mod quorum;
+mod reevaluation_preview;
 mod remaining_approvers;
 mod reminders;
 mod replay;

@@ -19,6 +19,7 @@ use governance::delivery::pipelines::MAX_CLAIM_DELAY;
 use governance::event::{EventDetail, EventKind};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::payloads::payload::Payload;
+use governance::request::ReevaluationPreview;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
@@ -49,6 +50,8 @@ pub struct RequestOverview {
     pub held_by: Option<RequestRef>,
     /// The violations with which the policies in test mode would have refused the request.
     pub refusals_if_enforced: Vec<Violation>,
+    /// Present if the caller can re-evaluate the request, or only a violation prevents that.
+    pub reevaluation: Option<ReevaluationPreview>,
     /// Whether the caller can see the secrets in the payload. If not, a page must hide them.
     pub can_reveal_secrets: bool,
     /// The same for the request that this one resubmits.
@@ -108,6 +111,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         RequestOverview {
             askable: if detail.request.nudge.is_some() { askable(&current, member) } else { Vec::new() },
             can_reveal_secrets: request.can_reveal_secrets(member, &facts.roster),
+            reevaluation: request.preview_reevaluation(facts, member, now),
             awaits_job: ready_since.is_some(),
             is_job_missing: !is_left_to_rerun && ready_since.is_some_and(|since| now - since >= MAX_CLAIM_DELAY),
             detail,

@@ -11,9 +11,11 @@ mod policies;
 mod promotion;
 mod start;
 mod timing;
+mod versions;
 mod warnings;
 
 use governance::ids::{BreakGlassSessionId, MemberId};
+use governance::request::ReevaluationPreview;
 use governance::wire::Ref;
 use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, RequestRef, RequestWithContext};
@@ -154,6 +156,7 @@ pub struct CheckFacts {
     pub held_by: Option<RequestRef>,
     /// The violations with which the policies in test mode would have refused the request.
     pub refusals_if_enforced: Vec<Violation>,
+    pub reevaluation: Option<ReevaluationPreview>,
     /// The viewer's break-glass session, and whether the request is within its actions and targets.
     pub session: Option<(BreakGlassSessionId, bool)>,
 }
@@ -161,7 +164,6 @@ pub struct CheckFacts {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ViewerRights {
     pub can_open_requests: bool,
-    pub can_reevaluate: bool,
     pub can_invite: bool,
     /// Whether the viewer can start this request once it's approved.
     pub can_run: bool,
@@ -182,6 +184,7 @@ impl CheckFacts {
             newer_pending: None,
             held_by: None,
             refusals_if_enforced: Vec::new(),
+            reevaluation: None,
             session: None,
         }
     }

@@ -1,4 +1,4 @@
-//! The folded line that all policies of a request share, and the check that one has a newer version.
+//! The folded line that all policies of a request share.
 
 use governance::support::markdown::strip_markdown;
 use governance::wire::requests::PolicyProgress;
@@ -11,17 +11,14 @@ use super::super::progress::{ApprovalProgress, describe_overlap};
 use super::super::timing::violation_sentence;
 use super::super::upcoming::NextReminderLine;
 use super::start::timed_waits;
-use super::{Check, CheckFacts, CheckState};
+use super::{Check, CheckFacts, CheckState, versions};
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::one_line;
-use crate::form;
-use crate::kit::{Button, Form, Size};
-use crate::server_functions::requests::ReevaluateRequest;
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let mut checks = Vec::from_iter(all_policies(facts));
     if facts.is_pending() {
-        checks.extend(newer_versions(facts));
+        checks.extend(versions::newer_versions(facts));
     }
     checks
 }
@@ -94,35 +91,4 @@ impl PolicyNotes {
         let description = description.map(|text| view! { <div class="policy-description"><Markdown text /></div> });
         view! { <div><p class="font-medium">{why.unwrap_or(name)}</p> {description}</div> }.into_any()
     }
-}
-
-fn newer_versions(facts: &CheckFacts) -> Option<Check> {
-    let request = &facts.request;
-    let line = |policy: &PolicyProgress| {
-        let used = policy.version;
-        let newest = policy.newer_version?;
-        let compare = format!("/approval-policies/{}/versions?from={used}&to={newest}", policy.id);
-        Some(view! {
-            <p>
-                {t!(request.newer_policy_text, policy = policy.name, newest, used)}
-                <a class="link" href=compare>{t!(request.compare)}</a>
-            </p>
-        })
-    };
-    let lines = Vec::from_iter(request.policies.iter().chain(&request.observed).filter_map(line));
-    lines.first()?;
-    let id = request.id.to_string();
-    let reevaluate = facts.rights.can_reevaluate.then(|| {
-        view! {
-            <Form action={form::action::<ReevaluateRequest>()}>
-                <input type="hidden" name="request" value=id />
-                <div class="actions">
-                    <Button size=Size::Small>{t!(request.reevaluate)}</Button>
-                    <span class="text-sm">{t!(request.reevaluate_hint)}</span>
-                </div>
-            </Form>
-        }
-    });
-    let check = Check::new("versions", CheckState::Note, t!(request.newer_policy_title));
-    Some(check.with_details(view! { {lines} {reevaluate} }))
 }

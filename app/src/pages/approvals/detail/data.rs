@@ -20,7 +20,6 @@ pub(super) struct RequestPageData {
     pub overview: RequestOverview,
     pub me: MemberId,
     pub can_open_requests: bool,
-    pub can_reevaluate: bool,
     pub can_manage_requests: bool,
     pub can_invite: bool,
     /// The number of open invitations, if the request lacks approvers.
@@ -82,7 +81,6 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
         overview,
         me: viewer.caller.member,
         can_open_requests: viewer.can(Permission::RequestsOpen),
-        can_reevaluate: viewer.can(Permission::PoliciesManage),
         can_manage_requests: viewer.can(Permission::RequestsManage),
         can_invite: viewer.can(Permission::MembersManage),
         invited,

@@ -97,7 +97,6 @@ fn check_facts(data: &RequestPageData) -> CheckFacts {
     CheckFacts {
         rights: ViewerRights {
             can_open_requests: data.can_open_requests,
-            can_reevaluate: data.can_reevaluate,
             can_invite: data.can_invite,
             can_run: request.can_cancel && !data.is_only_approver(),
         },
@@ -109,6 +108,7 @@ fn check_facts(data: &RequestPageData) -> CheckFacts {
         newer_pending: overview.newer_pending.clone(),
         held_by: overview.held_by.clone(),
         refusals_if_enforced: overview.refusals_if_enforced.clone(),
+        reevaluation: overview.reevaluation.clone(),
         session: overview.break_glass.as_ref().and_then(|offer| offer.session),
         ..CheckFacts::new(
             RequestWithContext { view: request.clone(), context: overview.context.clone() },

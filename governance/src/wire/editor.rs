@@ -268,7 +268,7 @@ fn with_built_in_actions(definitions: &[Definition]) -> Actions {
 }
 
 /// Adds those of `new_teams` that don't exist yet, each with `first_member` as its only member.
-fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberId>) -> Roster {
+pub fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberId>) -> Roster {
     let missing = new_teams.iter().filter(|name| roster.find_team(name).is_none()).enumerate();
     let missing: Vec<Team> = missing
         .map(|(index, name)| Team { id: TeamId(Uuid::from_u128(index as u128 + 1)), name: name.clone() })

@@ -14,7 +14,7 @@ use serde_json::json;
 use std::collections::BTreeSet;
 
 /// Generates the access of both projects and both clusters.
-fn any_access() -> impl Strategy<Value = Vec<ResourceAccess>> {
+pub fn any_access() -> impl Strategy<Value = Vec<ResourceAccess>> {
     let mode = prop::sample::select(&["open", "restricted", "private", "private"][..]);
     let access = (mode, vec(0usize..6, TEAMS.len())).prop_map(|(mode, kinds)| {
         let grants = TEAMS.into_iter().zip(kinds).filter_map(|(team, kind)| match kind {
@@ -28,7 +28,7 @@ fn any_access() -> impl Strategy<Value = Vec<ResourceAccess>> {
     vec(access, 4)
 }
 
-fn with_access(roster: &Roster, access: Vec<ResourceAccess>) -> Roster {
+pub fn with_access(roster: &Roster, access: Vec<ResourceAccess>) -> Roster {
     let resources = PLACES.into_iter().filter_map(|place| match place {
         Place::Project(id) => Some(Resource::from(id)),
         Place::Cluster(id) => Some(id.into()),

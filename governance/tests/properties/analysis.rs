@@ -2,6 +2,7 @@
 //! compared with binding resolution. Version comparison and shadowing (one policy making another redundant) are
 //! compared with a brute-force search over all requesters and approvers.
 
+use crate::properties::archive_advice::archiving_loses_protection;
 use crate::properties::config;
 use crate::properties::oracle;
 use crate::properties::world::{MEMBERS, World, any_instant, any_policy, any_world, pick};
@@ -349,6 +350,11 @@ proptest! {
             let cells = cells.iter().zip(&gated[one]).filter(|(_, gated)| **gated);
             cells.map(|(cell, _)| (true, true, cell.action.required_permissions())).collect()
         };
+        let replaces = |shadow: usize, one: usize| {
+            let mut pair = facts.clone();
+            pair.policies.bindings.retain(|binding| [policies[shadow].id, policies[one].id].contains(&binding.policy));
+            !archiving_loses_protection(policies[one].id, &pair, now())
+        };
         let shadows = |shadow: usize, one: usize| {
             shadow != one
                 && gated[one].contains(&true)
@@ -357,6 +363,7 @@ proptest! {
                 && names_cover(&policies[shadow].template, &policies[one].template)
                 && oracle::can_be_satisfied(&policies[shadow], None, &facts.roster)
                 && !is_weaker(&policies[shadow], &policies[one], &applicability(one), &facts)
+                && replaces(shadow, one)
         };
         for one in 0..policies.len() {
             let finding_with = |code| found.iter().find(move |finding| finding.code == code && finding.policy.id == policies[one].id.0);

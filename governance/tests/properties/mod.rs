@@ -6,6 +6,7 @@
 
 mod access;
 mod analysis;
+mod archive_advice;
 mod audience;
 mod audit;
 mod binding;

@@ -2,6 +2,7 @@
 
 mod actions;
 mod analysis;
+mod archive_advice;
 mod audience;
 mod audit;
 mod audit_format;

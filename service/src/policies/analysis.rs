@@ -4,8 +4,8 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::authoring::analysis::{self, PolicyFinding, PolicyFlaw};
 use governance::ids::{OrganizationId, TemplateId};
-use governance::policy::PolicyBody;
 use governance::wire::directory::TokenScope;
+use governance::wire::editor::{Draft, with_teams};
 use governance::{Facts, Permission, Policy};
 
 /// Returns the findings for the live policies, sorted by policy name. Every member can see them.
@@ -19,19 +19,20 @@ pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFind
     analyze_cached(system, caller.organization, facts).await
 }
 
-/// Returns the findings that a new policy would have, leaving out the finding that it's unbound. Writes nothing. Needs
-/// `policies.manage`.
+/// Returns the findings that a new policy would have with its new teams, leaving out the finding that it's unbound.
+/// Writes nothing. Needs `policies.manage`.
 #[operation]
 pub async fn findings_for_new_policy(
     system: &System,
     caller: &Caller,
-    body: &PolicyBody,
+    draft: &Draft,
 ) -> Result<Vec<PolicyFinding>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let mut with_new_policy = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    let template = body.check_for_save(&with_new_policy.roster, with_new_policy.resources.actions())?;
+    with_new_policy.roster = with_teams(with_new_policy.roster, &draft.new_teams, Some(caller.member));
+    let template = draft.body.check_for_save(&with_new_policy.roster, with_new_policy.resources.actions())?;
     let (id, now): (TemplateId, _) = (system.new_id(), system.now());
     with_new_policy.policies.policies.push(Policy { id, version: 1, template });
     let mut found = system.analyses().run(move || analysis::findings(&with_new_policy, now)).await?;

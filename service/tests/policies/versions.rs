@@ -5,6 +5,7 @@ use governance::authoring::analysis::{Change, PolicyFlaw};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::samples::production_gate_body;
+use governance::wire::editor::Draft;
 use governance::wire::policies::{BindBody, ChangeOutcome, VersionBody};
 use governance::wire::requests::{OpenBody, TargetBody};
 use service::page::PageRequest;
@@ -119,6 +120,11 @@ async fn pending_requests_under_an_older_version_are_counted_until_they_are_re_e
     assert_eq!(count().await, 1, "the second one is under the new version");
     requests::reevaluate(system, &cast.di, older.id).await.unwrap();
     assert_eq!(count().await, 0);
+
+    save_version(&world, &cast, id, policy_requiring(3)).await;
+    assert_eq!(count().await, 2);
+    policies::archive(system, &cast.di, id, "").await.unwrap();
+    assert_eq!(count().await, 0, "an archived policy has no version to move to");
 }
 
 #[tokio::test]
@@ -170,18 +176,39 @@ async fn a_draft_is_compared_with_the_current_version_where_the_policy_is_bound(
 }
 
 #[tokio::test]
+async fn new_team_makes_a_draft_differ_from_an_existing_policy() {
+    let (world, cast) = world_with_cast().await;
+    policies::create(&world.system, &cast.di, &policy_requiring(1), None).await.unwrap();
+    let mut draft = Draft::new(PolicyBody { name: "Zeta".into(), ..policy_requiring(1) }, Vec::new());
+    let found = policies::findings_for_new_policy(&world.system, &cast.di, &draft).await.unwrap();
+    assert!(found[0].description.starts_with("This policy duplicates"), "{found:?}");
+
+    draft.new_teams.push("Compliance".into());
+    draft.body.quorum.required_team_ids.push("Compliance".into());
+    assert_eq!(policies::findings_for_new_policy(&world.system, &cast.di, &draft).await.unwrap(), []);
+}
+
+#[tokio::test]
 async fn new_policy_is_analyzed_before_it_is_saved() {
     let (world, cast) = world_with_cast().await;
     let mut typed = policy_requiring(1);
-    assert!(policies::findings_for_new_policy(&world.system, &cast.di, &typed).await.unwrap().is_empty());
+    assert!(
+        policies::findings_for_new_policy(&world.system, &cast.di, &Draft::new(typed.clone(), Vec::new()))
+            .await
+            .unwrap()
+            .is_empty()
+    );
     typed.conditions.environments = vec!["prodution".into()];
-    let found = policies::findings_for_new_policy(&world.system, &cast.di, &typed).await.unwrap();
+    let found = policies::findings_for_new_policy(&world.system, &cast.di, &Draft::new(typed.clone(), Vec::new()))
+        .await
+        .unwrap();
     let [finding] = &found[..] else { panic!("{found:?}") };
     assert!(
         finding.description.contains("named prodution") && finding.advice == "Did you mean production?",
         "{finding:?}"
     );
-    let without = policies::findings_for_new_policy(&world.system, &cast.el, &typed).await;
+    let without =
+        policies::findings_for_new_policy(&world.system, &cast.el, &Draft::new(typed.clone(), Vec::new())).await;
     assert!(matches!(without, Err(Error::Forbidden(_))));
 }
 

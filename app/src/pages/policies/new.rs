@@ -37,7 +37,7 @@ pub fn NewPolicyPage() -> impl IntoView {
             let replay = data::replay(None, &form).await;
             // Ignore errors here, because the form shows validation errors next to their fields.
             let comparison = match form.refused {
-                Some(_) => compare_with_current(None, PolicyForm::from(&form).into_body_without_new_teams()).await.ok(),
+                Some(_) => compare_with_current(None, PolicyForm::from(&form).into_draft()).await.ok(),
                 None => None,
             };
             Ok::<_, AppError>((editor, options, creates_teams, preset, action, form, replay, comparison))

@@ -18,7 +18,7 @@ pub async fn compare_policy(
     use crate::components::comparison::StrengthComparison;
     use crate::kit::form_answer::render_fragment;
 
-    match compare_with_current(id.parse().ok(), policy.into_body_without_new_teams()).await {
+    match compare_with_current(id.parse().ok(), policy.into_draft()).await {
         Ok(comparison) => Ok(render_fragment(|| view! { <StrengthComparison comparison /> })),
         Err(refused) if refused.status == 422 => Ok(String::new()),
         Err(refused) => Err(refused),
@@ -28,14 +28,14 @@ pub async fn compare_policy(
 /// Compares a draft with the current version of policy `id`. Fails with 422 if the draft is invalid.
 pub async fn compare_with_current(
     id: Option<governance::ids::TemplateId>,
-    policy: governance::policy::PolicyBody,
+    draft: governance::wire::editor::Draft,
 ) -> Result<ComparisonView, AppError> {
     use crate::session::{caller, system};
     use governance::authoring::analysis::Change;
 
     let (system, caller) = (system()?, caller().await?);
     Ok(match id {
-        Some(id) => service::policies::compare_draft(&system, &caller, id, &policy).await?,
+        Some(id) => service::policies::compare_draft(&system, &caller, id, &draft.body).await?,
         None => ComparisonView {
             from: 0,
             to: None,
@@ -44,7 +44,7 @@ pub async fn compare_with_current(
             weaker: None,
             stronger: None,
             fields: Vec::new(),
-            findings: service::policies::findings_for_new_policy(&system, &caller, &policy).await?,
+            findings: service::policies::findings_for_new_policy(&system, &caller, &draft).await?,
         },
     })
 }

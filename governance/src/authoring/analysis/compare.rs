@@ -2,7 +2,7 @@
 //!
 //! The edit is weaker if the new version allows a request that the old one doesn't, given the same approvals. It's
 //! stronger in the reverse case. The search covers every possible request, requester and set of approvals, with the
-//! current members. See [`super::implies`].
+//! current members and access. See [`super::implies`].
 //!
 //! # Changes besides the quorum
 //!
@@ -20,8 +20,9 @@
 use super::coverage::Coverage;
 use super::example::{Example, ExampleBuilder, ExampleScenario};
 use super::implies::{Counterexample, Implication, PreparedPolicy, implies};
+use super::restricted::{admits_outsiders, insiders_at, narrow};
 use super::space::{Cell, Space};
-use super::targets::with_hypothetical_resources;
+use super::targets::{targets_in, with_hypothetical_resources};
 use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
@@ -132,7 +133,9 @@ pub fn compare_within(
     now: Timestamp,
     budget: &SearchBudget,
 ) -> Comparison {
-    let comparison = compare_at_places(old, new, places, facts, now, budget);
+    let mut comparison = compare_at_places(old, new, places, facts, now, budget);
+    add_restricted_cases(&mut comparison, old, new, places, facts, now, budget);
+
     // A binding to a single environment never covers future resources, so hypothetical ones don't matter for it.
     if comparison.change() != Change::Same || places.iter().all(|place| place.scope() == Scope::Environment) {
         return comparison;
@@ -143,6 +146,44 @@ pub fn compare_within(
         return compare_at_places(old, new, &[], facts, now, budget);
     }
     comparison
+}
+
+/// Compares the versions once more for each group of people to which a covered target is restricted.
+fn add_restricted_cases(
+    found: &mut Comparison,
+    old: &Template,
+    new: &Template,
+    places: &[Place],
+    facts: &Facts,
+    now: Timestamp,
+    budget: &SearchBudget,
+) {
+    let can_weaken = admits_outsiders(new, old, facts);
+    let can_strengthen = admits_outsiders(old, new, facts);
+    let is_settled =
+        |found: &Comparison| (found.weaker.is_some() || !can_weaken) && (found.stronger.is_some() || !can_strengthen);
+    if is_settled(found) {
+        return;
+    }
+
+    let narrowed = if old.approvers.is_none() { old } else { new };
+    let places = if places.is_empty() { &[Place::Organization] } else { places };
+    let targets = places.iter().flat_map(|place| targets_in(*place, &facts.resources));
+    let mut seen = BTreeSet::new();
+    for target in targets.filter(|target| narrowed.conditions.matches_target(target, &facts.resources)) {
+        for insiders in insiders_at(narrowed, target, facts) {
+            if !seen.insert(insiders.clone()) {
+                continue;
+            }
+            let there = compare_at_places(old, new, &[target.narrowest_place()], &narrow(facts, insiders), now, budget);
+            found.weaker = found.weaker.take().or(there.weaker);
+            found.stronger = found.stronger.take().or(there.stronger);
+            found.proven &= there.proven;
+            if is_settled(found) {
+                return;
+            }
+        }
+    }
 }
 
 /// Such a target can be added again, and then has the new version.

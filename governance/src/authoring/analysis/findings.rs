@@ -5,13 +5,14 @@ use super::compare::has_same_rules;
 use super::coverage::Coverage;
 use super::finding::{PolicyFinding, PolicyFlaw};
 use super::implies::{Implication, PreparedPolicy, implies};
+use super::replacement::{Replacements, protected_targets};
 use super::space::Space;
 use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::organization::action::Actions;
 use crate::organization::people::summarize_names;
-use crate::organization::resources::{Environment, Resources};
+use crate::organization::resources::{Environment, Resources, Target};
 use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::production::PRODUCTION;
 use crate::policy::{Approvers, Conditions, Mode, Place, Policy, Scope, Template, UnknownTrigger};
@@ -42,6 +43,7 @@ pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> 
 
     let known_environments = environment_names(&facts.resources);
     let labels = known_labels(&facts.resources);
+    let mut replacements = Replacements::new(facts, now);
     let mut all = Vec::new();
     for (index, current) in analyzed.iter().enumerate() {
         all.extend(check_protects_nothing(current.policy, facts.resources.actions()));
@@ -50,7 +52,7 @@ pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> 
         all.extend(check_unknown_labels(current.policy, &labels));
         all.extend(check_unbound(current));
         all.extend(check_several_stages(current, &analyzed, &space, facts));
-        all.extend(check_redundant(index, &analyzed, &space, facts, budget));
+        all.extend(check_redundant(index, &analyzed, &space, facts, &mut replacements, budget));
     }
     all
 }
@@ -258,28 +260,36 @@ fn check_redundant(
     all: &[AnalyzedPolicy],
     space: &Space,
     facts: &Facts,
+    replacements: &mut Replacements,
     budget: &SearchBudget,
 ) -> Option<PolicyFinding> {
     let current = &all[index];
     if let Some(twin) =
         all[..index].iter().find(|other| has_same_rules(&current.policy.template, &other.policy.template))
     {
-        let finding = PolicyFinding::new(
-            PolicyFlaw::Twin,
-            current.policy,
-            t!(analysis.twin, policy = twin.name()),
-            t!(analysis.twin_advice, policy = twin.name()),
-        );
+        let is_covered = space.first_outside(&current.enforced_coverage, &twin.enforced_coverage).is_none()
+            && makes_archiving_harmless(twin.policy, current.policy, facts, replacements, budget);
+        let advice = if is_covered {
+            t!(analysis.twin_advice, policy = twin.name())
+        } else {
+            t!(analysis.twin_elsewhere_advice, policy = twin.name())
+        };
+        let finding =
+            PolicyFinding::new(PolicyFlaw::Twin, current.policy, t!(analysis.twin, policy = twin.name()), advice);
         return Some(finding.with_other(twin.policy));
     }
+
     space.first(&current.enforced_coverage)?;
-    let others = all.iter().enumerate().filter(|(other, _)| *other != index);
-    let shadow = others.filter(|(other, shadow)| {
+    let mut replaces = |kept: &AnalyzedPolicy, lost: &AnalyzedPolicy| {
+        shadows(kept, lost, space, facts, budget)
+            && makes_archiving_harmless(kept.policy, lost.policy, facts, replacements, budget)
+    };
+    let mut others = all.iter().enumerate().filter(|(other, _)| *other != index);
+    let (_, shadow) = others.find(|(other, shadow)| {
         !has_same_rules(&current.policy.template, &shadow.policy.template)
-            && shadows(shadow, current, space, facts, budget)
-            && (*other < index || !shadows(current, shadow, space, facts, budget))
-    });
-    let (_, shadow) = shadow.into_iter().next()?;
+            && replaces(shadow, current)
+            && (*other < index || !replaces(current, shadow))
+    })?;
     let finding = PolicyFinding::new(
         PolicyFlaw::Shadowed,
         current.policy,
@@ -287,6 +297,30 @@ fn check_redundant(
         t!(analysis.shadowed_advice, policy = shadow.name()),
     );
     Some(finding.with_other(shadow.policy))
+}
+
+/// Whether no target loses protection if `lost` is archived and `kept` stays.
+fn makes_archiving_harmless(
+    kept: &Policy,
+    lost: &Policy,
+    facts: &Facts,
+    replacements: &mut Replacements,
+    budget: &SearchBudget,
+) -> bool {
+    let resources = &facts.resources;
+    let enforced_places = |policy: &Policy| {
+        let enforced = facts.policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce);
+        Vec::from_iter(enforced.map(|binding| binding.place))
+    };
+    let kept_places = enforced_places(kept);
+    let is_kept_at = |target: &Target| {
+        kept_places.iter().any(|place| place.contains_target(target, resources))
+            && kept.template.conditions.matches_target(target, resources)
+    };
+
+    let mut targets =
+        enforced_places(lost).into_iter().flat_map(|place| protected_targets(&lost.template, place, resources));
+    targets.all(|target| is_kept_at(&target) && replacements.can_replace(kept, lost, target, budget))
 }
 
 /// Whether `shadow` covers every request that `shadowed` enforces, and is at least as strict on them. An unsatisfiable

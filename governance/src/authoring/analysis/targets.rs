@@ -3,7 +3,7 @@
 use super::condition_terms::ConditionTerms;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::organization::labels::Labels;
-use crate::organization::resources::{Cluster, Environment, Project, Resources, Target};
+use crate::organization::resources::{Cluster, Environment, Project, Resources, Scope, Target};
 use crate::policy::{Conditions, Place};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -56,6 +56,15 @@ pub(super) fn distinct_targets(
         targets.extend(unhosted.map(|environment| Target { cluster, ..in_environment(environment) }));
     }
     targets
+}
+
+/// Returns the environments and clusters within a resource.
+pub(crate) fn targets_in(place: Place, resources: &Resources) -> Vec<Target> {
+    if place.scope() == Scope::Environment {
+        return vec![place.target(resources)];
+    }
+    let all = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, resources));
+    all.map(|one| one.target(resources)).filter(|target| place.contains_target(target, resources)).collect()
 }
 
 fn first_per_key<'a, T, K: Ord>(items: impl Iterator<Item = &'a T>, key: impl Fn(&T) -> K) -> Vec<&'a T> {

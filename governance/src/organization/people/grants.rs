@@ -107,6 +107,10 @@ impl Roster {
         self.narrowing.is_some()
     }
 
+    pub(crate) fn insiders(&self) -> Option<&Insiders> {
+        self.narrowing.as_ref().map(|narrowing| &narrowing.insiders)
+    }
+
     pub(crate) fn is_insider(&self, member: &Member) -> bool {
         self.narrowing.as_ref().is_none_or(|narrowing| narrowing.insiders.includes(&member.teams))
     }

@@ -1,16 +1,16 @@
 //! Judges a change by what its targets need before and after it. Replacing a policy by a stricter one loses nothing.
 
-use super::targets::{TargetNames, targets_in};
+use super::targets::TargetNames;
 use super::{Evidence, GateChange, ScheduleRules};
 use crate::Timestamp;
-use crate::authoring::analysis::replacement::{Reach, asks_as_much};
+use crate::authoring::analysis::replacement::{Replacements, protected_targets};
+use crate::authoring::analysis::targets_in;
 use crate::evaluation::SearchBudget;
 use crate::event::PolicyRef;
 use crate::facts::Facts;
-use crate::ids::{ProjectId, ScheduleId, TemplateId};
-use crate::organization::action::Definition;
+use crate::ids::{ProjectId, ScheduleId};
 use crate::organization::resources::{BoundSchedule, ClusterGateMode, Resources, Scope, Target};
-use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicySet, Template};
+use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicySet};
 use crate::support::list::abridge;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,13 +37,19 @@ pub(super) struct LossJudge<'a> {
     resources: &'a Resources,
     now: Timestamp,
     budget: SearchBudget,
-    /// Whether the first policy, as it is afterwards, replaces the second, as it was before.
-    compared: BTreeMap<(TemplateId, TemplateId), bool>,
+    replacements: Replacements<'a>,
 }
 
 impl<'a> LossJudge<'a> {
     pub fn new(before: &'a Facts, policies: &'a PolicySet, resources: &'a Resources, now: Timestamp) -> Self {
-        Self { before, policies, resources, now, budget: SearchBudget::default(), compared: BTreeMap::new() }
+        Self {
+            before,
+            policies,
+            resources,
+            now,
+            budget: SearchBudget::default(),
+            replacements: Replacements::new(before, now),
+        }
     }
 
     /// Records what a step of `set` loses.
@@ -81,8 +87,7 @@ impl<'a> LossJudge<'a> {
         let (resources, mut losing) = (&self.before.resources, Vec::new());
         for Binding { policy, place, .. } in bindings.filter(|binding| binding.mode == Mode::Enforce) {
             let Some(policy) = self.before.policies.policy(*policy) else { continue };
-            let within = targets_in(*place, resources).into_iter();
-            let matching = within.filter(|target| can_apply(&policy.template, target, resources));
+            let matching = protected_targets(&policy.template, *place, resources);
             losing.extend(matching.filter(|target| !self.is_replaced(policy, target)));
             if place.scope() == Scope::Environment {
                 evidence.set_attributes_with_host(*place, resources);
@@ -92,11 +97,8 @@ impl<'a> LossJudge<'a> {
     }
 
     fn is_replaced(&mut self, lost: &Policy, target: &Target) -> bool {
-        self.policies.enforced_at(target, self.resources).into_iter().any(|kept| {
-            *self.compared.entry((kept.id, lost.id)).or_insert_with(|| {
-                asks_as_much(&kept.template, &lost.template, Reach::MatchingTarget, self.before, self.now, &self.budget)
-            })
-        })
+        let kept = self.policies.enforced_at(target, self.resources);
+        kept.into_iter().any(|kept| self.replacements.can_replace(kept, lost, *target, &self.budget))
     }
 
     /// Returns the targets at which no schedule blocks as much after `set` as this one did before.
@@ -120,13 +122,6 @@ impl<'a> LossJudge<'a> {
 /// Exceptions take nothing away from a gate that doesn't enforce.
 fn is_only_tuned(GateChange { before, after, .. }: &GateChange) -> bool {
     before.mode != ClusterGateMode::Enforce && after.mode >= before.mode
-}
-
-/// Whether requests at the target can meet the policy. Those for a cluster never meet one for deployments.
-fn can_apply(template: &Template, target: &Target, resources: &Resources) -> bool {
-    let is_for_clusters = |one: &Definition| one.targets.contains(&Scope::Cluster) && template.protects(one.action);
-    template.conditions.matches_target(target, resources)
-        && (target.environment.is_some() || resources.actions().all().any(is_for_clusters))
 }
 
 fn schedules_after<'a>(set: &'a ChangeSet, resources: &'a Resources) -> BTreeMap<ScheduleId, &'a BoundSchedule> {

@@ -1,7 +1,8 @@
 //! Marks the starts of break-glass that add to a session, or record one after an outage.
 
 use super::Evidence;
-use super::targets::{TargetNames, targets_in};
+use super::targets::TargetNames;
+use crate::authoring::analysis::targets_in;
 use crate::organization::resources::Resources;
 use crate::support::sessions::{Grant, StatedPeriod};
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! The targets that an event concerns, by which the report selects it.
 
 use crate::ids::Ref;
-use crate::organization::resources::{Place, Resources, Scope, Target};
+use crate::organization::resources::{Place, Resources, Target};
 use crate::policy::production::{hosted_production, is_production, names_production};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -41,13 +41,4 @@ impl TargetNames {
     pub fn is_in_production(&self) -> bool {
         names_production(&self.environments, &self.clusters)
     }
-}
-
-/// Returns the environments and clusters within a resource.
-pub(super) fn targets_in(place: Place, resources: &Resources) -> Vec<Target> {
-    if place.scope() == Scope::Environment {
-        return vec![place.target(resources)];
-    }
-    let all = [Scope::Environment, Scope::Cluster].into_iter().flat_map(|scope| Place::all(scope, resources));
-    all.map(|one| one.target(resources)).filter(|target| place.contains_target(target, resources)).collect()
 }

@@ -38,7 +38,7 @@ pub(super) struct History {
     /// The places of each policy's enforced bindings.
     enforced: BTreeMap<TemplateId, BTreeSet<Place>>,
     /// The requirements of each version in words, with the names that teams and roles had when it was saved.
-    pub requirements: BTreeMap<PolicyVersion, String>,
+    requirements: BTreeMap<PolicyVersion, String>,
     pub places: Places,
     /// The rights that members gave since the first enforced binding, in order.
     pub rights: Vec<GivenRight>,
@@ -113,7 +113,8 @@ impl History {
                 if let Some(template) = parse_definition(&definition)
                     && !self.policies.contains_key(&(id, version))
                 {
-                    self.requirements.insert((id, version), self.describe_requirements(&template));
+                    self.requirements
+                        .insert((id, version), self.describe_requirements(&template, &AccessScope::default()));
                     self.policies.insert((id, version), Policy { id, version, template });
                 }
             }
@@ -132,10 +133,24 @@ impl History {
         }
     }
 
+    /// Says what a policy requires of a request. With a `scope`, restricted access chooses the approvers that it
+    /// doesn't name.
+    pub fn requirements_of(&self, version: PolicyVersion, scope: Option<&AccessScope>) -> Option<String> {
+        let template = &self.policies.get(&version)?.template;
+        match scope {
+            Some(scope) if template.approvers.is_none() => Some(self.describe_requirements(template, scope)),
+            _ => self.requirements.get(&version).cloned(),
+        }
+    }
+
     /// Says what a policy requires: "Releases: 2 approvals from SRE or Ana, with a ticket".
-    fn describe_requirements(&self, template: &Template) -> String {
+    fn describe_requirements(&self, template: &Template, scope: &AccessScope) -> String {
         let named = template.named_users().filter_map(|id| self.members.get(id)).cloned();
-        let roster = Roster::new(named, self.teams.values().cloned(), self.roles.values().cloned());
+        let granted = scope.restricted(&self.access).flat_map(|(_, environment, access)| access.teams(environment));
+        let teams = template.named_teams().copied().chain(granted).filter_map(|id| self.teams.get(&id)).cloned();
+        let roles = template.named_roles().filter_map(|id| self.roles.get(id)).cloned();
+        let roster = self.with_access(Roster::new(named, teams, roles), scope).within(scope);
+
         let mut approvals = template.quorum.sentence(&roster);
         if let Some(approvers) = template.describe_approvers(&roster) {
             approvals = t!(report.approvals_from, approvals, approvers);

@@ -133,8 +133,10 @@ impl Requests {
                 let QuorumCheck { basis, approvers, has_other_approver, problems: found } =
                     if request.is_checkable { open.check(entry, &evidence, history) } else { open.describe(entry) };
                 let policies = open.policies.iter().chain(open.let_through.iter().flat_map(|(_, further)| further));
-                let requirements = policies.clone().filter_map(|one| history.requirements.get(&(one.id, one.version)));
-                request.requirements = Some(self.policies.share(requirements.cloned().collect()));
+                let requirements = policies
+                    .clone()
+                    .filter_map(|one| history.requirements_of((one.id, one.version), evidence.scope.as_ref()));
+                request.requirements = Some(self.policies.share(requirements.collect()));
                 request.policies = Some(self.policies.share(policies.map(describe_policy).collect()));
                 if detail.kind() == EventKind::RequestApproved && !request.subject.is_outside_production {
                     request.arranged = open.find_arranged(entry, &evidence, &approvers, history);

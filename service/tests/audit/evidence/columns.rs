@@ -3,7 +3,7 @@
 use super::company::{Company, exception_fields};
 use super::{body, row, written};
 use crate::break_glass::one_hour_session;
-use crate::organization::resource_access::approve;
+use crate::organization::resource_access::{self, approve};
 use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::Mode;
@@ -41,6 +41,24 @@ async fn row_has_the_ticket_reason_artifact_requirements_and_ids_until_an_erasur
     let erased = row(&company.report(|_| {}).await, id);
     assert_eq!((&*erased.reason, erased.requester.as_deref()), ("Erased", Some("Erased person 1")));
     assert_eq!((erased.check, erased.requester_id), (found.check, found.requester_id));
+}
+
+#[tokio::test]
+async fn requirements_name_the_team_of_a_restricted_project() {
+    let company = Company::new().await;
+    let (system, cast) = (company.system(), &company.cast);
+    let owning_team = json!({ "name": "Owning team", "scope": "organization", "actions": ["release.deploy"] });
+    company.bind(owning_team, json!({ "organization": true })).await;
+    let requirements = async || {
+        let id = company.request(&cast.bo, None, "api/production").await;
+        approve(system, &cast.ana, id).await.unwrap();
+        run(system, &cast.bo, id, "succeeded").await;
+        row(&company.report(|_| {}).await, id).requirements
+    };
+    assert_eq!(requirements().await, ["Owning team: 1 approval"]);
+
+    resource_access::set(system, &cast.di, cast.api, resource_access::restricted_to(&["SRE"])).await;
+    assert_eq!(requirements().await, ["Owning team: 1 approval (approvers: SRE)"]);
 }
 
 #[tokio::test]

@@ -2,7 +2,6 @@
 
 use super::ScopeBody;
 use crate::ids::BreakGlassSessionId;
-use crate::organization::action::Action;
 use crate::support::sessions::StatedPeriod;
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +15,7 @@ pub struct AdditionBody {
     pub reason: String,
     /// Keys of further actions.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<Action>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::Action>))]
     pub actions: Vec<String>,
     /// Further targets.
     #[serde(default)]
@@ -34,7 +33,7 @@ pub struct RecordBody {
     /// What ran, and why it couldn't wait.
     pub reason: String,
     /// Keys of the actions that ran.
-    #[cfg_attr(feature = "openapi", schema(value_type = Vec<Action>))]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::Action>))]
     pub actions: Vec<String>,
     pub scope: ScopeBody,
     /// The time of the first change, such as `2026-12-31T14:30`. Without an offset, it's local to the organization.

@@ -47,6 +47,16 @@ fn policy_of_the_owning_team_is_redundant_only_while_the_project_is_open() {
 }
 
 #[test]
+fn asking_the_owning_team_first_needs_no_attention() {
+    let (mut open, _) = production_and_owning_team();
+    for policy in &mut open.policies.policies {
+        policy.template.stage = Some(if policy.template.approvers.is_none() { 1 } else { 2 });
+    }
+    assert_eq!(findings(&open, noon())[0].code, PolicyFlaw::SeveralStages);
+    assert_eq!(findings(&restricted_to_sre(open), noon()), []);
+}
+
+#[test]
 fn version_that_lets_outsiders_approve_is_weaker() {
     let (open, owning_team) = production_and_owning_team();
     let restricted = restricted_to_sre(open.clone());

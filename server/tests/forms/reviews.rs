@@ -171,7 +171,7 @@ async fn reevaluating_moves_a_request_to_the_newer_version_of_its_policy() {
     owner.expand("A policy has a newer version");
     owner.main().assert_shows("is at version 2. This request uses version 1.");
     owner.main().assert_shows("0 of 1");
-    owner.main().assert_shows("still needs 2 approvals.");
+    owner.main().assert_shows("is then missing 2 approvals.");
 
     owner.press("Re-evaluate").await;
     owner.assert_notice("Re-evaluated. The request uses the current versions of its policies.");

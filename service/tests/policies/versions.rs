@@ -182,6 +182,7 @@ async fn new_team_makes_a_draft_differ_from_an_existing_policy() {
     let mut draft = Draft::new(PolicyBody { name: "Zeta".into(), ..policy_requiring(1) }, Vec::new());
     let found = policies::findings_for_new_policy(&world.system, &cast.di, &draft).await.unwrap();
     assert!(found[0].description.starts_with("This policy duplicates"), "{found:?}");
+    assert!(!found[0].advice.contains("archive"), "a draft can't be archived");
 
     draft.new_teams.push("Compliance".into());
     draft.body.quorum.required_team_ids.push("Compliance".into());

@@ -225,8 +225,11 @@ fn check_several_stages(
     facts: &Facts,
 ) -> Option<PolicyFinding> {
     let (stage, roster) = (current.policy.template.stage?, &facts.roster);
+    // Asking a project's own team first, and then anyone, overlaps on purpose.
+    let asks_own_team = |other: &AnalyzedPolicy| roster.has_restrictions() && other.policy.template.approvers.is_none();
     let mut earlier = all.iter().filter(|other| {
         other.policy.template.stage.is_some_and(|earlier| earlier < stage)
+            && !asks_own_team(other)
             && space.first(&current.enforced_coverage.intersection(&other.enforced_coverage)).is_some()
     });
     earlier.find_map(|other| {
@@ -269,7 +272,9 @@ fn check_redundant(
     {
         let is_covered = space.first_outside(&current.enforced_coverage, &twin.enforced_coverage).is_none()
             && makes_archiving_harmless(twin.policy, current.policy, facts, replacements, budget);
-        let advice = if is_covered {
+        let advice = if current.places.is_empty() {
+            t!(analysis.twin_unbound_advice, policy = twin.name())
+        } else if is_covered {
             t!(analysis.twin_advice, policy = twin.name())
         } else {
             t!(analysis.twin_elsewhere_advice, policy = twin.name())
